@@ -41,6 +41,7 @@ mod term_cli;
 mod term_input;
 pub(super) mod terminals;
 mod time_travel;
+pub(crate) mod timeline;
 mod versions;
 mod vim;
 mod watchers;

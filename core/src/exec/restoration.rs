@@ -20,6 +20,8 @@ use crate::text::{Span, Text, diff};
 pub(crate) struct Restoration {
     pub(super) view: ViewId,
     pub(super) buffer: BufferId,
+    /// The stored version.
+    pub(super) version: u64,
     base: Version,
     revision: Revision,
     /// The text at `base`.
@@ -37,6 +39,7 @@ impl Restoration {
         Ok(Self {
             view,
             buffer: id,
+            version: 0,
             base: buffer.version(),
             revision: env.node().revision(id).logged(),
             text: buffer.text().clone(),
@@ -47,7 +50,8 @@ impl Restoration {
     }
 
     /// Computes the edit.
-    pub(super) fn towards(mut self, contents: Contents) -> Self {
+    pub(super) fn towards(mut self, version: u64, contents: Contents) -> Self {
+        self.version = version;
         let wanted = Text::from(contents.text().as_str());
         self.splices = diff::splices(&self.text, &wanted);
         // An empty edit marks the buffer as modified, and lets Undo restore the encoding.

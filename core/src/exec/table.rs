@@ -262,7 +262,7 @@ const COMMANDS: &[Command] = &[
     .immediate(),
     Command::new("History", versions::history)
         .label("Versions of a named file")
-        .help("restore earlier versions (also since WHEN, mark, forget)")
+        .help("restore earlier versions (also timeline, since WHEN, mark, forget)")
         .risks(&[Risk::AnyText])
         .kind(Kind::Focus)
         .taking("[FILE]", Completion::Files),

@@ -208,10 +208,13 @@ fn a_restore_that_has_lost_its_base_keeps_later_edits_or_is_refused() {
         let env = Env::daemon(&mut session.authority, &mut out, Millis::new(0));
         let started = Restoration::new(&env, ViewId::Body(session.window)).unwrap();
         let id = started.buffer;
-        let prepared = started.towards(Contents {
-            bytes: b"old\nsame\n".to_vec().into(),
-            encoding: None,
-        });
+        let prepared = started.towards(
+            1,
+            Contents {
+                bytes: b"old\nsame\n".to_vec().into(),
+                encoding: None,
+            },
+        );
         let node = session.authority.node_mut();
         let base = node.revision(id);
         let mut at = Span::at(q);

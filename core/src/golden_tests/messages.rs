@@ -763,7 +763,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with drawing", read("with drawing")),
         ("with tool-terminals", read("with tool-terminals")),
         ("with the catalogue", read("with the catalogue")),
-        ("with output for UIs", Features::ALL),
+        ("with output for UIs", read("with output for UIs")),
+        ("with the timeline", Features::ALL),
     ];
     check_lines(
         file,

@@ -114,10 +114,13 @@ pub enum Feature {
     /// Internal: a UI that asks the daemon to run a tool's command gets its output.
     #[doc(hidden)]
     OutputForUis,
+    /// Internal: the daemon records a project's operations, and takes them back.
+    #[doc(hidden)]
+    Timeline,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 37] = [
+const NAMES: [(Feature, &str); 38] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -155,6 +158,7 @@ const NAMES: [(Feature, &str); 37] = [
     (Feature::Catalogue, "catalogue"),
     (Feature::KeepTheme, "keep-theme"),
     (Feature::OutputForUis, "output-for-uis"),
+    (Feature::Timeline, "timeline"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

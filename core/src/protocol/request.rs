@@ -18,7 +18,7 @@ use super::v2::extension::feed::FeedRequest;
 use super::v2::extension::history::HistoryRequest;
 use super::v2::extension::presence::PresenceRequest;
 use super::v2::extension::shell::{Login, Mention, Origin};
-use super::v2::extension::snapshots::SnapshotRequest;
+use super::v2::extension::timeline::TimelineRequest;
 use super::v2::extension::versions::VersionRequest;
 use super::v2::extension::{terminal, trust};
 use super::v2::{Pipe, Run, SessionName, ToolOrder};
@@ -69,6 +69,9 @@ pub enum Request {
     /// Internal: for the session's history service.
     #[doc(hidden)]
     Versions(VersionRequest),
+    /// Internal: uses the timeline of a directory. For a client, that of its project.
+    #[doc(hidden)]
+    Timeline(String, TimelineRequest),
 }
 
 /// A request about the daemon or its machine.
@@ -213,9 +216,6 @@ pub enum FileRequest {
     /// Internal: opens or closes a comparison.
     #[doc(hidden)]
     Comparison(ComparisonRequest),
-    /// Internal: takes or uses the snapshots of a directory. For tools.
-    #[doc(hidden)]
-    Snapshot(String, SnapshotRequest),
 }
 
 /// The text to write, and the lease that allows writing it.

@@ -29,10 +29,13 @@ use apex_core::ids::{ConnectionId, Millis, Secret};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::records::PathDigest;
+use apex_core::model::role::Role;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::{
     FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
+use apex_core::protocol::v2::extension::timeline::TimelineRequest;
+use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_core::protocol::v2::extension::{self, ClientFrame};
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
@@ -48,6 +51,7 @@ use self::context::Context;
 use self::project_settings::ProjectSettings;
 use self::services::Launcher;
 use self::services::commands::{self, Commands};
+use self::services::files::Scope;
 use self::services::files::{self, Files};
 use self::services::journal::{Change, Journal, Urgency};
 use self::services::presence::Presence;
@@ -333,7 +337,12 @@ impl Session {
                 self.input(input)?;
                 drop(receipt);
             }
-            Event::Files(event) => self.files.event(ctx, event),
+            Event::Files(event) => {
+                if event.needs_history() {
+                    self.journal.flush(ctx);
+                }
+                self.files.event(ctx, event);
+            }
             Event::Processes(event) => self.processes.event(ctx, event),
             Event::Terminals(event) => self.terminals.event(ctx, event),
             Event::Commands(event) => self.commands.event(ctx, event),
@@ -511,10 +520,6 @@ impl Session {
                 if matches!(request, FileRequest::Save(_)) {
                     self.presence.end_typing(ctx, reply.attachment);
                 }
-                if matches!(request, FileRequest::Snapshot(..)) {
-                    // The history must have the entries so far.
-                    self.journal.flush(ctx);
-                }
                 self.files.request(ctx, reply, request);
             }
             Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
@@ -536,10 +541,15 @@ impl Session {
                 self.tools.request(ctx, reply, request);
             }
             Request::Presence(request) => self.presence.request(ctx, reply, request),
-            Request::Versions(request) => {
-                // The answer must include the entries so far.
-                self.journal.flush(ctx);
-                self.versions.request(ctx, &reply, request);
+            Request::Versions(request) => self.history(reply, request),
+            Request::Timeline(directory, request) => {
+                let scope = match ctx.role_of(&reply) {
+                    Role::Tool => Scope::Directory(directory),
+                    _ => Scope::Project(directory),
+                };
+                if versions::admit(ctx, &reply, true) {
+                    self.files.timeline(ctx, reply, scope, request);
+                }
             }
             Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
             Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
@@ -558,6 +568,24 @@ impl Session {
             }
             Request::Inspect(_, what) => self.inspect(reply, what),
             _ => ctx.answer(&reply, Err(extension::unsupported())),
+        }
+    }
+
+    /// The requests about a whole project go to its timeline.
+    fn history(&mut self, reply: Reply, request: VersionRequest) {
+        let ctx = &mut self.ctx;
+        // The answer must include the entries so far.
+        self.journal.flush(ctx);
+        let (directory, request) = match request {
+            VersionRequest::Mark { directory, name } => (directory, TimelineRequest::Mark(name)),
+            VersionRequest::Changes { directory, since } => {
+                (directory, TimelineRequest::Since(since))
+            }
+            other => return self.versions.request(ctx, &reply, other),
+        };
+        if versions::admit(ctx, &reply, true) {
+            self.files
+                .timeline(ctx, reply, Scope::Project(directory), request);
         }
     }
 

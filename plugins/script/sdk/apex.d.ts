@@ -142,13 +142,13 @@ declare module "apex" {
     decode(bytes: Uint8Array): string;
     /** Proposes changes in the form of wit.d.ts, as one Undo step. */
     propose(
-      ...changes: Array<import("apex:tool/proposals@1.3.0").Change>
-    ): Promise<Array<import("apex:tool/outcomes@1.3.0").Landed>>;
+      ...changes: Array<import("apex:tool/proposals@1.4.0").Change>
+    ): Promise<Array<import("apex:tool/outcomes@1.4.0").Landed>>;
     /** Waits for a request that a function in wit.d.ts has started. */
     finished(
       request: bigint,
       onItems?: (items: any[]) => unknown,
-    ): Promise<import("apex:tool/responses@1.3.0").Response>;
+    ): Promise<import("apex:tool/responses@1.4.0").Response>;
   }
 
   /** The events of `apex.on`. Those about buffers need `shard.follow`. */
@@ -186,7 +186,7 @@ declare module "apex" {
      * Any event in the form of wit.d.ts, before the event above that it causes. This follows
      * nothing by itself, so name the sources with `apex.follow`.
      */
-    entry(entry: import("apex:tool/types@1.3.0").Entry): unknown;
+    entry(entry: import("apex:tool/types@1.4.0").Entry): unknown;
   }
 
   /** One run of a command. */
@@ -774,20 +774,20 @@ declare module "apex" {
   export type Awaitable<T> = T | Promise<T>;
 
   // The exports of the component, which a compiled tool passes on with `export * from "apex"`.
-  export const alarms: import("apex:tool/alarms@1.3.0").Exports;
-  export const children: import("apex:tool/children@1.3.0").Exports;
-  export const commands: import("apex:tool/commands@1.3.0").Exports;
-  export const follower: import("apex:tool/follower@1.3.0").Exports;
-  export const highlighter: import("apex:tool/highlighter@1.3.0").Exports;
-  export const httpResponses: import("apex:tool/http-responses@1.3.0").Exports;
-  export const lifecycle: import("apex:tool/lifecycle@1.3.0").Exports;
-  export const outcomes: import("apex:tool/outcomes@1.3.0").Exports;
-  export const overlayEvents: import("apex:tool/overlay-events@1.3.0").Exports;
-  export const plumber: import("apex:tool/plumber@1.3.0").Exports;
-  export const responses: import("apex:tool/responses@1.3.0").Exports;
-  export const saveHook: import("apex:tool/save-hook@1.3.0").Exports;
-  export const serviceProvider: import("apex:tool/service-provider@1.3.0").Exports;
-  export const transfer: import("apex:tool/transfer@1.3.0").Exports;
+  export const alarms: import("apex:tool/alarms@1.4.0").Exports;
+  export const children: import("apex:tool/children@1.4.0").Exports;
+  export const commands: import("apex:tool/commands@1.4.0").Exports;
+  export const follower: import("apex:tool/follower@1.4.0").Exports;
+  export const highlighter: import("apex:tool/highlighter@1.4.0").Exports;
+  export const httpResponses: import("apex:tool/http-responses@1.4.0").Exports;
+  export const lifecycle: import("apex:tool/lifecycle@1.4.0").Exports;
+  export const outcomes: import("apex:tool/outcomes@1.4.0").Exports;
+  export const overlayEvents: import("apex:tool/overlay-events@1.4.0").Exports;
+  export const plumber: import("apex:tool/plumber@1.4.0").Exports;
+  export const responses: import("apex:tool/responses@1.4.0").Exports;
+  export const saveHook: import("apex:tool/save-hook@1.4.0").Exports;
+  export const serviceProvider: import("apex:tool/service-provider@1.4.0").Exports;
+  export const transfer: import("apex:tool/transfer@1.4.0").Exports;
 }
 
 /** Writes to the tool's log, which `apex tool log NAME` prints. */

@@ -1,12 +1,12 @@
 // The module "apex". `apex.d.ts` documents its default export. The other exports are those of the
 // component, which a compiled tool passes on with `export * from "apex"`.
-import * as config from "apex:tool/config@1.3.0";
-import * as desk from "apex:tool/desk@1.3.0";
-import * as diagnostics from "apex:tool/diagnostics@1.3.0";
-import * as machine from "apex:tool/machine@1.3.0";
-import * as permissions from "apex:tool/permissions@1.3.0";
-import * as session from "apex:tool/session@1.3.0";
-import * as status from "apex:tool/status@1.3.0";
+import * as config from "apex:tool/config@1.4.0";
+import * as desk from "apex:tool/desk@1.4.0";
+import * as diagnostics from "apex:tool/diagnostics@1.4.0";
+import * as machine from "apex:tool/machine@1.4.0";
+import * as permissions from "apex:tool/permissions@1.4.0";
+import * as session from "apex:tool/session@1.4.0";
+import * as status from "apex:tool/status@1.4.0";
 
 import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";

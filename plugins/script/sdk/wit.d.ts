@@ -2,7 +2,7 @@
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 
 /** Records and ids shared by the other interfaces. */
-declare module "apex:tool/types@1.3.0" {
+declare module "apex:tool/types@1.4.0" {
   /**
    * A client of a session: a UI, a command or a tool. Ids start at 1 and are never reused. 0 is
    * the daemon.
@@ -286,15 +286,15 @@ declare module "apex:tool/types@1.3.0" {
  * several pieces. Reading a buffer requires the `shard.follow` permission with a scope that
  * matches its name, such as `buffer:*` or `buffer:*.rs`.
  */
-declare module "apex:tool/session@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type BufferInfo = import("apex:tool/types@1.3.0").BufferInfo;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type WindowInfo = import("apex:tool/types@1.3.0").WindowInfo;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Selection = import("apex:tool/types@1.3.0").Selection;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
+declare module "apex:tool/session@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type BufferInfo = import("apex:tool/types@1.4.0").BufferInfo;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type WindowInfo = import("apex:tool/types@1.4.0").WindowInfo;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Selection = import("apex:tool/types@1.4.0").Selection;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
   /**
    * Returns this tool's id in the session. Edits made for its proposals have this id as their
    * author.
@@ -358,9 +358,9 @@ declare module "apex:tool/session@1.3.0" {
  * Converts between positions and line/column pairs, for working with programs that use lines and
  * columns.
  */
-declare module "apex:tool/positions@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/positions@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A line and column, both zero-based. */
   export interface LineColumn {
     /** The line. */
@@ -390,14 +390,14 @@ declare module "apex:tool/positions@1.3.0" {
  * tags; a tag uses the name of its window's body. `put` requires `file.put`, `get-if-clean`
  * requires `file.get`, and `open` and `look` require `file.open`.
  */
-declare module "apex:tool/proposals@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type ProposalId = import("apex:tool/types@1.3.0").ProposalId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type Splice = import("apex:tool/types@1.3.0").Splice;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/proposals@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type ProposalId = import("apex:tool/types@1.4.0").ProposalId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type Splice = import("apex:tool/types@1.4.0").Splice;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** An edit to a buffer, given as splices. */
   export interface Edit {
     /** The buffer. */
@@ -521,10 +521,10 @@ declare module "apex:tool/proposals@1.3.0" {
 }
 
 /** Host services: logging, notices, settings and plumbing rules. */
-declare module "apex:tool/desk@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+declare module "apex:tool/desk@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
   /**
    * Writes a line to the tool's log, which `apex tool log NAME` prints. `level` is 0 trace, 1
    * debug, 2 info, 3 warning or 4 error. Long lines are truncated, and some lines are dropped if
@@ -577,9 +577,9 @@ declare module "apex:tool/desk@1.3.0" {
  * Every function requires `shard.follow` for the buffer. Results reflect the disk at the time of
  * the call, so call these functions when a file is opened or saved, not for every edit.
  */
-declare module "apex:tool/project@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/project@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A configuration file of a project. */
   export interface ConfigFile {
     /** The absolute path of the directory that contains it. */
@@ -639,8 +639,8 @@ declare module "apex:tool/project@1.3.0" {
  * this file lists as `command = ["program", "argument"]`, in any table. Users can thus choose a
  * tool's programs without changing its manifest. A last word "..." allows further arguments.
  */
-declare module "apex:tool/config@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/config@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A configuration file. */
   export interface UserFile {
     /** Its absolute path. */
@@ -680,9 +680,9 @@ declare module "apex:tool/config@1.3.0" {
  * At most 16 of those can be lists, searches or watches, and 64 can create, rename or delete.
  * More fail with limit (6).
  */
-declare module "apex:tool/files@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/files@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** Identifies a request in `responses`. `editor` uses the same sequence. */
   export type RequestId = bigint;
   /** A search for lines. */
@@ -765,13 +765,13 @@ declare module "apex:tool/files@1.3.0" {
  * Requests have the limits described in `files`, and start after the tool's earlier proposals are
  * decided. At most 16 built-in commands and 64 setting changes can be unfinished.
  */
-declare module "apex:tool/editor@1.3.0" {
-  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/editor@1.4.0" {
+  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /** Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool. */
   export function isUi(client: AttachmentId): boolean;
   /**
@@ -838,11 +838,11 @@ declare module "apex:tool/editor@1.3.0" {
  *   taken after the call into the tool returns.
  * - A layer or style name: 64 bytes. The text of one item: 4,096 bytes.
  */
-declare module "apex:tool/decorations@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/decorations@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** One decoration. */
   export interface Decoration {
     /**
@@ -929,13 +929,13 @@ declare module "apex:tool/decorations@1.3.0" {
  *
  * If several tools have called `panels.on-gutter-click`, the user chooses among their commands.
  */
-declare module "apex:tool/drawing@1.3.0" {
-  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Decoration = import("apex:tool/decorations@1.3.0").Decoration;
+declare module "apex:tool/drawing@1.4.0" {
+  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Decoration = import("apex:tool/decorations@1.4.0").Decoration;
   /** How a layer is set. */
   export interface Options {
     /** The range to replace, or none for the whole layer. */
@@ -956,11 +956,11 @@ declare module "apex:tool/drawing@1.3.0" {
 }
 
 /** The text that each attached UI shows. Since 1.1. */
-declare module "apex:tool/viewports@1.3.0" {
-  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type Span = import("apex:tool/types@1.3.0").Span;
+declare module "apex:tool/viewports@1.4.0" {
+  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type Span = import("apex:tool/types@1.4.0").Span;
   /** The visible part of a window's body in one UI. */
   export interface Viewport {
     /** The UI. */
@@ -995,13 +995,13 @@ declare module "apex:tool/viewports@1.3.0" {
  * to this interface and pass 24 MiB, at most 3 MiB at once; more fail with limit (6). A tool's
  * overlays end with its instance. Since 1.1.
  */
-declare module "apex:tool/overlays@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Splice = import("apex:tool/types@1.3.0").Splice;
+declare module "apex:tool/overlays@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Splice = import("apex:tool/types@1.4.0").Splice;
   /** A prompt, picker or popup of this tool. */
   export type OverlayId = bigint;
   /** Text shown next to the cursor. */
@@ -1137,10 +1137,10 @@ declare module "apex:tool/overlays@1.3.0" {
  * Esc, Ctrl-Q, F1, F8, F9, Alt-P, Alt-X, Alt-Shift-Y and Alt-Shift-N cannot be bound. A binding is
  * ignored if the user has given its keys one of their actions or, except in `output`, any other.
  */
-declare module "apex:tool/keymaps@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+declare module "apex:tool/keymaps@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
   /** Where a keymap applies. */
   export type Scope =
     /**
@@ -1209,10 +1209,10 @@ declare module "apex:tool/keymaps@1.3.0" {
  *   20,000 segments that have a style are shown in it.
  * - A name or a command line: one line of 4,096 bytes.
  */
-declare module "apex:tool/panels@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+declare module "apex:tool/panels@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
   /** The options of a panel. */
   export interface Panel {
     /**
@@ -1296,8 +1296,8 @@ declare module "apex:tool/panels@1.3.0" {
  * A key has up to 1 KiB and a value up to 1 MiB. The quota is 8 MiB for all projects together,
  * counting each value with its key, its project's path and 64 bytes.
  */
-declare module "apex:tool/storage@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/storage@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** Returns a key's value, or none if it has none. */
   export function load(project: string | null, key: string): Uint8Array | null;
   /** Sets a key's value, or removes it. Fails with limit (6) beyond the tool's quota. */
@@ -1307,9 +1307,9 @@ declare module "apex:tool/storage@1.3.0" {
 }
 
 /** Tells a tool that runs git when to run it again. Since 1.2. */
-declare module "apex:tool/repository@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/repository@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /**
    * Requests one event for the next change to what git knows about a buffer's file: the index,
    * the current commit or branch, the attributes or the configuration, or which repository the file
@@ -1334,8 +1334,8 @@ declare module "apex:tool/repository@1.3.0" {
 }
 
 /** One-shot timers. They are cancelled when the tool restarts. */
-declare module "apex:tool/timers@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/timers@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /**
    * Calls `alarms.fired` with this tag once, after at least `after-ms` milliseconds. A pending
    * timer with the same tag is replaced.
@@ -1358,8 +1358,8 @@ declare module "apex:tool/timers@1.3.0" {
  * `start` fails with pending grant (2). A copy in the project's `node_modules/.bin` or `.venv/bin`
  * takes precedence over PATH.
  */
-declare module "apex:tool/process@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/process@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /**
    * Starts a program without a shell, and returns the process id used by the other functions and
    * by `children`. The program starts after the current call into the tool returns, so a call that
@@ -1385,8 +1385,8 @@ declare module "apex:tool/process@1.3.0" {
 }
 
 /** Looks for programs on the user's machine. Since 1.2. */
-declare module "apex:tool/programs@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/programs@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** How another program runs the `apex` command for this session. */
   export interface Client {
     /** Its absolute path, or "apex" if it is not installed beside the daemon. */
@@ -1415,7 +1415,7 @@ declare module "apex:tool/programs@1.3.0" {
 }
 
 /** Tells a tool which of its optional permissions the user has granted. Since 1.2. */
-declare module "apex:tool/permissions@1.3.0" {
+declare module "apex:tool/permissions@1.4.0" {
   /**
    * Returns whether a capability, such as "file.put", is granted for a subject now. The subject is
    * matched against the scopes in the manifest: "buffer:NAME" for a buffer, a path for "file.open",
@@ -1430,10 +1430,10 @@ declare module "apex:tool/permissions@1.3.0" {
  * Access to the session's terminals. A terminal's name is the command that it runs, such as
  * "bash".
  */
-declare module "apex:tool/terminal@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type TermId = import("apex:tool/types@1.3.0").TermId;
+declare module "apex:tool/terminal@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type TermId = import("apex:tool/types@1.4.0").TermId;
   /** A terminal that the tool has opened. Since 1.3. */
   export interface OpenedTerminal {
     /** The terminal. */
@@ -1486,11 +1486,11 @@ declare module "apex:tool/terminal@1.3.0" {
  *
  * The limits are 4096 selections, and 1024 changes in one command.
  */
-declare module "apex:tool/selections@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Version = import("apex:tool/types@1.3.0").Version;
+declare module "apex:tool/selections@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Version = import("apex:tool/types@1.4.0").Version;
   /** A selection with a direction. It is a cursor if both ends are equal. */
   export interface Range {
     /** The end that stays in place when the selection is extended. */
@@ -1535,10 +1535,10 @@ declare module "apex:tool/selections@1.3.0" {
  * A service's full name is the providing tool's name, a dot and its own name, such as
  * "syntax.node". Requests and answers are text, by convention JSON.
  */
-declare module "apex:tool/services@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/services@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /**
    * Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
    * up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
@@ -1576,9 +1576,9 @@ declare module "apex:tool/services@1.3.0" {
  * The permissions, paths and requests are those of `files`. No function here visits subdirectories
  * to read or watch, so its cost does not depend on the size of the project.
  */
-declare module "apex:tool/directories@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/directories@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /** A name in a directory. */
   export interface DirectoryEntry {
     /** The name, without the directory. */
@@ -1621,9 +1621,9 @@ declare module "apex:tool/directories@1.3.0" {
 }
 
 /** HTTP requests that do not block the tool. Since 1.2. */
-declare module "apex:tool/http@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/http@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /** A request. */
   export interface HttpRequest {
     /** A method such as "GET". */
@@ -1651,10 +1651,10 @@ declare module "apex:tool/http@1.3.0" {
 }
 
 /** Colours for code outside buffers: in a picker's preview and in documentation. Since 1.2. */
-declare module "apex:tool/highlighting@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Span = import("apex:tool/types@1.3.0").Span;
+declare module "apex:tool/highlighting@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Span = import("apex:tool/types@1.4.0").Span;
   /** Code in a popup or in documentation. */
   export interface CodeBlock {
     /** Its code points in the text. */
@@ -1692,10 +1692,10 @@ declare module "apex:tool/highlighting@1.3.0" {
  * To compare many files, list them in a panel, call `follow-rows`, and `show` each row's texts
  * under the same name.
  */
-declare module "apex:tool/comparisons@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/comparisons@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** What a side shows. */
   export type Content =
     /**
@@ -1795,9 +1795,9 @@ declare module "apex:tool/comparisons@1.3.0" {
  * `history.read`, with the scopes of `dir.read`. A request finishes with unsupported (7) if history
  * is switched off, and with refused (10) for a file that gets no versions.
  */
-declare module "apex:tool/history@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/history@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /** The time between two snapshots. */
   export interface Interval {
     /** The snapshots' directory. */
@@ -1860,8 +1860,8 @@ declare module "apex:tool/history@1.3.0" {
 }
 
 /** Short texts in the top row. Since 1.3. */
-declare module "apex:tool/status@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/status@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /**
    * Shows a text while the user works in an absolute directory or below it. Of one tool's segments
    * only that with the nearest directory is shown, cut to 48 characters. A click runs `command`,
@@ -1872,10 +1872,10 @@ declare module "apex:tool/status@1.3.0" {
 }
 
 /** Asks for passwords. Neither questions nor answers are journaled or logged. Since 1.3. */
-declare module "apex:tool/prompts@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type OverlayId = import("apex:tool/overlays@1.3.0").OverlayId;
+declare module "apex:tool/prompts@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.4.0").OverlayId;
   /**
    * Like `overlays.prompt`, but the answer is not displayed, and stays out of macros, registers
    * and the history of prompts.
@@ -1903,9 +1903,9 @@ declare module "apex:tool/prompts@1.3.0" {
  *
  * A tool can have 32 streams and terminals at once.
  */
-declare module "apex:tool/streams@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type HttpRequest = import("apex:tool/http@1.3.0").HttpRequest;
+declare module "apex:tool/streams@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type HttpRequest = import("apex:tool/http@1.4.0").HttpRequest;
   /** The start of a response. */
   export interface ResponseHead {
     /** The status code. Redirects are not followed. */
@@ -1945,8 +1945,8 @@ declare module "apex:tool/streams@1.3.0" {
  *
  * A tool can have 64 secrets. A name has 1 to 256 bytes, and a value up to 16 KiB.
  */
-declare module "apex:tool/secrets@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/secrets@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** Returns a secret, or none if there is none of this name. */
   export function load(name: string): string | null;
   /** Sets a secret, or removes it. `prompts.ask-secret` gets one from the user. */
@@ -1956,10 +1956,10 @@ declare module "apex:tool/secrets@1.3.0" {
 }
 
 /** The errors and warnings that tools have reported. Since 1.3. */
-declare module "apex:tool/diagnostics@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+declare module "apex:tool/diagnostics@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
   /**
    * Requests the diagnostics of a buffer, or of all that the permission `diagnostics.read` covers.
    * A tool can have 16 such requests at once.
@@ -1978,8 +1978,8 @@ declare module "apex:tool/diagnostics@1.3.0" {
 }
 
 /** The environment and the time zone of the daemon. Since 1.3. */
-declare module "apex:tool/machine@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/machine@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** Returns an environment variable, or none if it is not set. Requires `env` for its name. */
   export function variable(name: string): string | null;
   /**
@@ -2004,10 +2004,10 @@ declare module "apex:tool/machine@1.3.0" {
  * 4 MiB; more fail with limit (6). All functions but `show` fail with not found (3) unless the
  * console exists.
  */
-declare module "apex:tool/consoles@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Segment = import("apex:tool/panels@1.3.0").Segment;
+declare module "apex:tool/consoles@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Segment = import("apex:tool/panels@1.4.0").Segment;
   /** The options of a console. */
   export interface Console {
     /** The transcript's name, such as "/src/+chat". Its last part must start with `+`. */
@@ -2050,8 +2050,8 @@ declare module "apex:tool/consoles@1.3.0" {
  * The first answer reaches `follower.apply` as an `other` event of kind "question-answered" with
  * the body `{"id": ID, "choice": INDEX}`. Questions end with the instance, and are not journaled.
  */
-declare module "apex:tool/questions@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/questions@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A question. Its texts are shown whole. Control characters are displayed, never interpreted. */
   export interface Question {
     /** 1 to 1,024 bytes. */
@@ -2080,12 +2080,12 @@ declare module "apex:tool/questions@1.3.0" {
  * When a UI leaves a mode of `keymaps` or loses its connection, `follower.apply` receives an
  * `other` event of kind "mode-ended", with the body `{"mode": NAME, "ui": ID}`.
  */
-declare module "apex:tool/input@1.3.0" {
-  export type CallId = import("apex:tool/types@1.3.0").CallId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Span = import("apex:tool/types@1.3.0").Span;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type Binding = import("apex:tool/keymaps@1.3.0").Binding;
+declare module "apex:tool/input@1.4.0" {
+  export type CallId = import("apex:tool/types@1.4.0").CallId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Span = import("apex:tool/types@1.4.0").Span;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type Binding = import("apex:tool/keymaps@1.4.0").Binding;
   /**
    * Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
    * `shard.follow` cover. The rules, limits and errors are those of `keymaps.bind`.
@@ -2129,9 +2129,102 @@ declare module "apex:tool/input@1.3.0" {
   export function moveTo(call: CallId, base: Version, target: Span, reach: number): void;
 }
 
+/**
+ * A project's operations, which the user can compare and take back. Since 1.4.
+ *
+ * An operation is the time between two snapshots of a directory. Permissions, requests and errors
+ * are as in `history`, and paths are relative to the directory. Requests run in order.
+ */
+declare module "apex:tool/timeline@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+  /** An operation that is about to start. */
+  export interface Plan {
+    /** The root of the project. */
+    directory: string;
+    /** A line for the user, such as "rename foo to bar". */
+    summary: string;
+    /** The files and directories that it may destroy. They are stored even if they are ignored. */
+    paths: Array<string>;
+    /** Whether it changes nothing but those. Then it does not wait long for a first snapshot. */
+    confined: boolean;
+    /**
+     * A mark for the first snapshot, or "". With "-end", it also marks the second. Such snapshots
+     * hold the files that git has too. Requires `history.read`.
+     */
+    mark: string;
+    /** Whether it has been going on since the last snapshot, which then becomes its first. */
+    started: boolean;
+    /**
+     * If it changes more than files, the tool's command line that takes it back, or else "". apex
+     * runs that with the operation's id, a word and the directory. The word is "alone", "force"
+     * to overwrite later changes, or "since" for all operations from that one on.
+     */
+    command: string;
+    /** Up to 4 MiB that the command needs. */
+    note: string;
+  }
+  /** The time in which changes were made. */
+  export type Period =
+    /** During these operations, as one. */
+    | { tag: "operations"; val: Array<bigint> }
+    /** From the start of an operation until now. */
+    | { tag: "since"; val: bigint }
+    /** Between two marks. */
+    | { tag: "marks"; val: [string, string] };
+  /** The changes to take back. */
+  export interface Reversal {
+    /** When they were made. */
+    period: Period;
+    /** Files and directories, or else everything. */
+    paths: Array<string>;
+    /**
+     * If later changes are in the way, 0 finishes with conflict (8) and changes nothing, 1 skips
+     * those files, and 2 overwrites them.
+     */
+    onConflict: number;
+    /** Whether only to look for such conflicts. */
+    trial: boolean;
+    /** The directory, summary, mark, command and note of the operation that this becomes. */
+    plan: Plan;
+  }
+  /**
+   * Takes the first snapshot, and finishes once that would survive a power loss. The `output` is
+   * JSON with the `id`, a `skipped_count`, and up to 1,000 `skipped` pairs of a path and a reason.
+   * Those cannot be had back: some of the plan's paths, or with a mark any files that are not
+   * ignored. The tool's `files` requests become part of the operation. Requires `history.write`.
+   *
+   * A tool can have 16 running operations. If it stops, the next snapshot ends them.
+   */
+  export function begin(plan: Plan): RequestId;
+  /**
+   * Takes the second snapshot for a `begin` that has finished. The note replaces the plan's, and
+   * so does a summary that is not empty. An operation without changes, note and mark is dropped.
+   */
+  export function end(begun: RequestId, summary: string, note: string): RequestId;
+  /** Drops an operation that has changed nothing. */
+  export function cancel(begun: RequestId): RequestId;
+  /** Adds an operation that has changed no file, and so needs no snapshot. Requires `history.write`. */
+  export function add(plan: Plan): RequestId;
+  /**
+   * Lists the operations, newest first, as JSON like that of `apex history timeline --json`.
+   * Requires `history.read`.
+   */
+  export function operations(directory: string): RequestId;
+  /** Reads the note of one of the tool's own operations. Requires `history.read`. */
+  export function note(directory: string, id: bigint): RequestId;
+  /**
+   * Takes back changes, as `history.revert` does for one file, and follows moves. The `output` is
+   * the new operation as JSON, or `null` if nothing was to be done. Its `problems` are the files
+   * that could not be brought back. Another tool's operation that has a command is refused (10).
+   * Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for all the files.
+   */
+  export function takeBack(reversal: Reversal): RequestId;
+}
+
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
-declare module "apex:tool/lifecycle@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/lifecycle@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** The events that a tool subscribes to. */
   export interface Interest {
     /**
@@ -2159,9 +2252,9 @@ declare module "apex:tool/lifecycle@1.3.0" {
 }
 
 /** Receives the events of the shards that the tool follows. */
-declare module "apex:tool/follower@1.3.0" {
-  export type Entry = import("apex:tool/types@1.3.0").Entry;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/follower@1.4.0" {
+  export type Entry = import("apex:tool/types@1.4.0").Entry;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   export interface Exports {
     /**
      * Handles a non-empty batch of entries, in session order. Once the call returns, the entries
@@ -2173,12 +2266,12 @@ declare module "apex:tool/follower@1.3.0" {
 }
 
 /** Receives the results of proposals. Every tool that makes proposals exports this interface. */
-declare module "apex:tool/outcomes@1.3.0" {
-  export type ProposalId = import("apex:tool/types@1.3.0").ProposalId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/outcomes@1.4.0" {
+  export type ProposalId = import("apex:tool/types@1.4.0").ProposalId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** The result of one applied change. */
   export interface Landed {
     /** The buffer that was changed, opened or saved, or 0 if there is none. */
@@ -2203,9 +2296,9 @@ declare module "apex:tool/outcomes@1.3.0" {
 }
 
 /** Provides commands: words that the user executes with the middle mouse button (B2). */
-declare module "apex:tool/commands@1.3.0" {
-  export type Executed = import("apex:tool/types@1.3.0").Executed;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/commands@1.4.0" {
+  export type Executed = import("apex:tool/types@1.4.0").Executed;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A command that the tool provides. */
   export interface Command {
     /** The word to execute. Start it with a capital letter to distinguish it from program names. */
@@ -2229,9 +2322,9 @@ declare module "apex:tool/commands@1.3.0" {
  * Receives text that the user looks up (B3) or executes (B2). Register for it with `desk.add-rule`
  * or `desk.take-commands`.
  */
-declare module "apex:tool/plumber@1.3.0" {
-  export type Executed = import("apex:tool/types@1.3.0").Executed;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/plumber@1.4.0" {
+  export type Executed = import("apex:tool/types@1.4.0").Executed;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   export interface Exports {
     /**
      * Handles text sent to `port`. Return true if the tool handled it, or false to pass it on to the
@@ -2242,7 +2335,7 @@ declare module "apex:tool/plumber@1.3.0" {
 }
 
 /** Receives the timers set with `timers.set`. */
-declare module "apex:tool/alarms@1.3.0" {
+declare module "apex:tool/alarms@1.4.0" {
   export interface Exports {
     /** Called when the timer with this tag expires. */
     fired(tag: bigint): void;
@@ -2250,7 +2343,7 @@ declare module "apex:tool/alarms@1.3.0" {
 }
 
 /** Receives events from the processes started with `process.start`. */
-declare module "apex:tool/children@1.3.0" {
+declare module "apex:tool/children@1.4.0" {
   export interface Exports {
     /**
      * Called when the process writes output. Channel 1 is standard output; channel 2 is standard
@@ -2272,7 +2365,7 @@ declare module "apex:tool/children@1.3.0" {
  * Transfers a tool's state to a new instance when its file is replaced, its memory is nearly full
  * or it moves elsewhere. A tool that does not export this interface restarts without its state.
  */
-declare module "apex:tool/transfer@1.3.0" {
+declare module "apex:tool/transfer@1.4.0" {
   export interface Exports {
     /**
      * Returns the state to transfer, at most 1 MiB. Called just before `lifecycle.stop`, with the
@@ -2288,10 +2381,10 @@ declare module "apex:tool/transfer@1.3.0" {
 }
 
 /** Receives the results of requests made through `files` and `editor`. Since 1.1. */
-declare module "apex:tool/responses@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
-  export type Span = import("apex:tool/types@1.3.0").Span;
+declare module "apex:tool/responses@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
+  export type Span = import("apex:tool/types@1.4.0").Span;
   /** A line that matches a search. */
   export interface LineMatch {
     /** The file, relative to the searched directory. */
@@ -2336,8 +2429,8 @@ declare module "apex:tool/responses@1.3.0" {
 }
 
 /** Edits a buffer before it is saved. Register with `editor.hook-put`. Since 1.1. */
-declare module "apex:tool/save-hook@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+declare module "apex:tool/save-hook@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
   export interface Exports {
     /**
      * Called before the buffer's current version is written. Edits that the tool proposes become
@@ -2352,10 +2445,10 @@ declare module "apex:tool/save-hook@1.3.0" {
 }
 
 /** Receives the user's input to overlays. Since 1.1. */
-declare module "apex:tool/overlay-events@1.3.0" {
-  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Version = import("apex:tool/types@1.3.0").Version;
+declare module "apex:tool/overlay-events@1.4.0" {
+  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Version = import("apex:tool/types@1.4.0").Version;
   /** The result of a picker. */
   export interface Choice {
     /** The generation of the items that the user saw. */
@@ -2408,9 +2501,9 @@ declare module "apex:tool/overlay-events@1.3.0" {
 }
 
 /** Answers the calls of other tools. Since 1.2. */
-declare module "apex:tool/service-provider@1.3.0" {
-  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/service-provider@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A call from another tool. */
   export interface ServiceCall {
     /** The name that was passed to `services.provide`. */
@@ -2433,8 +2526,8 @@ declare module "apex:tool/service-provider@1.3.0" {
 }
 
 /** Receives the results of `http.fetch`. Since 1.2. */
-declare module "apex:tool/http-responses@1.3.0" {
-  export type Error = import("apex:tool/types@1.3.0").Error;
+declare module "apex:tool/http-responses@1.4.0" {
+  export type Error = import("apex:tool/types@1.4.0").Error;
   /** A complete response. */
   export interface HttpResponse {
     /** The status code. Redirects are not followed. */
@@ -2451,8 +2544,8 @@ declare module "apex:tool/http-responses@1.3.0" {
 }
 
 /** Colours a piece of code. Since 1.2. */
-declare module "apex:tool/highlighter@1.3.0" {
-  export type Span = import("apex:tool/types@1.3.0").Span;
+declare module "apex:tool/highlighter@1.4.0" {
+  export type Span = import("apex:tool/types@1.4.0").Span;
   /** A part of the text and its style. */
   export interface StyledSpan {
     /** The code points. */
@@ -2472,158 +2565,161 @@ declare module "apex:tool/highlighter@1.3.0" {
 
 // The names that earlier scripts import.
 declare module "apex:tool/types@1.2.0" {
-  export * from "apex:tool/types@1.3.0";
+  export * from "apex:tool/types@1.4.0";
 }
 declare module "apex:tool/session@1.2.0" {
-  export * from "apex:tool/session@1.3.0";
+  export * from "apex:tool/session@1.4.0";
 }
 declare module "apex:tool/positions@1.2.0" {
-  export * from "apex:tool/positions@1.3.0";
+  export * from "apex:tool/positions@1.4.0";
 }
 declare module "apex:tool/proposals@1.2.0" {
-  export * from "apex:tool/proposals@1.3.0";
+  export * from "apex:tool/proposals@1.4.0";
 }
 declare module "apex:tool/desk@1.2.0" {
-  export * from "apex:tool/desk@1.3.0";
+  export * from "apex:tool/desk@1.4.0";
 }
 declare module "apex:tool/project@1.2.0" {
-  export * from "apex:tool/project@1.3.0";
+  export * from "apex:tool/project@1.4.0";
 }
 declare module "apex:tool/config@1.2.0" {
-  export * from "apex:tool/config@1.3.0";
+  export * from "apex:tool/config@1.4.0";
 }
 declare module "apex:tool/files@1.2.0" {
-  export * from "apex:tool/files@1.3.0";
+  export * from "apex:tool/files@1.4.0";
 }
 declare module "apex:tool/editor@1.2.0" {
-  export * from "apex:tool/editor@1.3.0";
+  export * from "apex:tool/editor@1.4.0";
 }
 declare module "apex:tool/decorations@1.2.0" {
-  export * from "apex:tool/decorations@1.3.0";
+  export * from "apex:tool/decorations@1.4.0";
 }
 declare module "apex:tool/drawing@1.2.0" {
-  export * from "apex:tool/drawing@1.3.0";
+  export * from "apex:tool/drawing@1.4.0";
 }
 declare module "apex:tool/viewports@1.2.0" {
-  export * from "apex:tool/viewports@1.3.0";
+  export * from "apex:tool/viewports@1.4.0";
 }
 declare module "apex:tool/overlays@1.2.0" {
-  export * from "apex:tool/overlays@1.3.0";
+  export * from "apex:tool/overlays@1.4.0";
 }
 declare module "apex:tool/keymaps@1.2.0" {
-  export * from "apex:tool/keymaps@1.3.0";
+  export * from "apex:tool/keymaps@1.4.0";
 }
 declare module "apex:tool/panels@1.2.0" {
-  export * from "apex:tool/panels@1.3.0";
+  export * from "apex:tool/panels@1.4.0";
 }
 declare module "apex:tool/storage@1.2.0" {
-  export * from "apex:tool/storage@1.3.0";
+  export * from "apex:tool/storage@1.4.0";
 }
 declare module "apex:tool/repository@1.2.0" {
-  export * from "apex:tool/repository@1.3.0";
+  export * from "apex:tool/repository@1.4.0";
 }
 declare module "apex:tool/timers@1.2.0" {
-  export * from "apex:tool/timers@1.3.0";
+  export * from "apex:tool/timers@1.4.0";
 }
 declare module "apex:tool/process@1.2.0" {
-  export * from "apex:tool/process@1.3.0";
+  export * from "apex:tool/process@1.4.0";
 }
 declare module "apex:tool/programs@1.2.0" {
-  export * from "apex:tool/programs@1.3.0";
+  export * from "apex:tool/programs@1.4.0";
 }
 declare module "apex:tool/permissions@1.2.0" {
-  export * from "apex:tool/permissions@1.3.0";
+  export * from "apex:tool/permissions@1.4.0";
 }
 declare module "apex:tool/terminal@1.2.0" {
-  export * from "apex:tool/terminal@1.3.0";
+  export * from "apex:tool/terminal@1.4.0";
 }
 declare module "apex:tool/selections@1.2.0" {
-  export * from "apex:tool/selections@1.3.0";
+  export * from "apex:tool/selections@1.4.0";
 }
 declare module "apex:tool/services@1.2.0" {
-  export * from "apex:tool/services@1.3.0";
+  export * from "apex:tool/services@1.4.0";
 }
 declare module "apex:tool/directories@1.2.0" {
-  export * from "apex:tool/directories@1.3.0";
+  export * from "apex:tool/directories@1.4.0";
 }
 declare module "apex:tool/http@1.2.0" {
-  export * from "apex:tool/http@1.3.0";
+  export * from "apex:tool/http@1.4.0";
 }
 declare module "apex:tool/highlighting@1.2.0" {
-  export * from "apex:tool/highlighting@1.3.0";
+  export * from "apex:tool/highlighting@1.4.0";
 }
 declare module "apex:tool/comparisons@1.2.0" {
-  export * from "apex:tool/comparisons@1.3.0";
+  export * from "apex:tool/comparisons@1.4.0";
 }
 declare module "apex:tool/history@1.2.0" {
-  export * from "apex:tool/history@1.3.0";
+  export * from "apex:tool/history@1.4.0";
 }
 declare module "apex:tool/status@1.2.0" {
-  export * from "apex:tool/status@1.3.0";
+  export * from "apex:tool/status@1.4.0";
 }
 declare module "apex:tool/prompts@1.2.0" {
-  export * from "apex:tool/prompts@1.3.0";
+  export * from "apex:tool/prompts@1.4.0";
 }
 declare module "apex:tool/streams@1.2.0" {
-  export * from "apex:tool/streams@1.3.0";
+  export * from "apex:tool/streams@1.4.0";
 }
 declare module "apex:tool/secrets@1.2.0" {
-  export * from "apex:tool/secrets@1.3.0";
+  export * from "apex:tool/secrets@1.4.0";
 }
 declare module "apex:tool/diagnostics@1.2.0" {
-  export * from "apex:tool/diagnostics@1.3.0";
+  export * from "apex:tool/diagnostics@1.4.0";
 }
 declare module "apex:tool/machine@1.2.0" {
-  export * from "apex:tool/machine@1.3.0";
+  export * from "apex:tool/machine@1.4.0";
 }
 declare module "apex:tool/consoles@1.2.0" {
-  export * from "apex:tool/consoles@1.3.0";
+  export * from "apex:tool/consoles@1.4.0";
 }
 declare module "apex:tool/questions@1.2.0" {
-  export * from "apex:tool/questions@1.3.0";
+  export * from "apex:tool/questions@1.4.0";
 }
 declare module "apex:tool/input@1.2.0" {
-  export * from "apex:tool/input@1.3.0";
+  export * from "apex:tool/input@1.4.0";
+}
+declare module "apex:tool/timeline@1.2.0" {
+  export * from "apex:tool/timeline@1.4.0";
 }
 declare module "apex:tool/lifecycle@1.2.0" {
-  export * from "apex:tool/lifecycle@1.3.0";
+  export * from "apex:tool/lifecycle@1.4.0";
 }
 declare module "apex:tool/follower@1.2.0" {
-  export * from "apex:tool/follower@1.3.0";
+  export * from "apex:tool/follower@1.4.0";
 }
 declare module "apex:tool/outcomes@1.2.0" {
-  export * from "apex:tool/outcomes@1.3.0";
+  export * from "apex:tool/outcomes@1.4.0";
 }
 declare module "apex:tool/commands@1.2.0" {
-  export * from "apex:tool/commands@1.3.0";
+  export * from "apex:tool/commands@1.4.0";
 }
 declare module "apex:tool/plumber@1.2.0" {
-  export * from "apex:tool/plumber@1.3.0";
+  export * from "apex:tool/plumber@1.4.0";
 }
 declare module "apex:tool/alarms@1.2.0" {
-  export * from "apex:tool/alarms@1.3.0";
+  export * from "apex:tool/alarms@1.4.0";
 }
 declare module "apex:tool/children@1.2.0" {
-  export * from "apex:tool/children@1.3.0";
+  export * from "apex:tool/children@1.4.0";
 }
 declare module "apex:tool/transfer@1.2.0" {
-  export * from "apex:tool/transfer@1.3.0";
+  export * from "apex:tool/transfer@1.4.0";
 }
 declare module "apex:tool/responses@1.2.0" {
-  export * from "apex:tool/responses@1.3.0";
+  export * from "apex:tool/responses@1.4.0";
 }
 declare module "apex:tool/save-hook@1.2.0" {
-  export * from "apex:tool/save-hook@1.3.0";
+  export * from "apex:tool/save-hook@1.4.0";
 }
 declare module "apex:tool/overlay-events@1.2.0" {
-  export * from "apex:tool/overlay-events@1.3.0";
+  export * from "apex:tool/overlay-events@1.4.0";
 }
 declare module "apex:tool/service-provider@1.2.0" {
-  export * from "apex:tool/service-provider@1.3.0";
+  export * from "apex:tool/service-provider@1.4.0";
 }
 declare module "apex:tool/http-responses@1.2.0" {
-  export * from "apex:tool/http-responses@1.3.0";
+  export * from "apex:tool/http-responses@1.4.0";
 }
 declare module "apex:tool/highlighter@1.2.0" {
-  export * from "apex:tool/highlighter@1.3.0";
+  export * from "apex:tool/highlighter@1.4.0";
 }

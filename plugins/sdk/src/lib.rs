@@ -24,7 +24,7 @@
 //! apex_sdk::export_tool!(Upper);
 //! ```
 
-/// The bindings generated from `wit/1.3/`.
+/// The bindings generated from `wit/1.4/`.
 pub mod bindings {
     wit_bindgen::generate!({
         path: "wit",
@@ -44,6 +44,7 @@ pub mod frame;
 mod layer;
 mod mirror;
 mod panel;
+mod plan;
 #[doc(hidden)]
 pub mod runtime;
 mod save;

@@ -122,7 +122,7 @@ fn go_reads_the_variables_and_files_that_are_granted_and_no_others() {
 fn the_go_and_python_sdks_cover_the_whole_world() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
-    let worlds = read("wit/1.3/worlds.wit");
+    let worlds = read("wit/1.4/worlds.wit");
     let (_, world) = worlds.split_once("world full-tool").unwrap();
     let python = read("ui/templates/python/sdk/apex/__init__.py");
     let names = |keyword| {
@@ -136,7 +136,7 @@ fn the_go_and_python_sdks_cover_the_whole_world() {
     let letters = |text: &str| text.to_lowercase().replace(['-', '_', '.'], "");
     let go = letters(&read("ui/templates/go/sdk/exports.go"));
     let python = letters(&read("ui/templates/python/sdk/apex_exports.py"));
-    let files = fs::read_dir(root.join("wit/1.3")).unwrap();
+    let files = fs::read_dir(root.join("wit/1.4")).unwrap();
     let wit = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
     let wit: String = wit.collect();
     for export in names("export ") {

@@ -1,13 +1,16 @@
 //! `apex history`: the stored versions of files, for scripts.
 
+mod timeline;
+
 use std::borrow::Cow;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use apex_core::ids::WindowId;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_core::protocol::v2::extension::timeline::{Remark, Since};
 use apex_core::protocol::v2::extension::versions::{
-    Contents, FileVersion, HistoryMark, ProjectChanges, VersionRequest,
+    Contents, FileVersion, HistoryMark, VersionRequest,
 };
 use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::protocol::v2::{Answer, ErrorCode};
@@ -79,6 +82,12 @@ enum Action {
         #[command(flatten)]
         project: Project,
     },
+    /// Lists the project's operations, newest first.
+    Timeline {
+        #[command(flatten)]
+        project: Project,
+    },
+    Undo(timeline::Undo),
     /// Erases all versions of a file, or of the files under a directory.
     Forget {
         /// The file or directory.
@@ -113,7 +122,7 @@ struct Restore {
     project: Project,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct Restored {
     path: String,
     id: u64,
@@ -131,7 +140,16 @@ pub(super) async fn run(
     arguments: Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let is_file = |name: &str| Path::new(name).symlink_metadata().is_ok();
+    let list = |name: &str| Action::List { file: name.into() };
     let action = match (arguments.action, arguments.file) {
+        // These words were the names of files first.
+        (Some(Action::Timeline { project }), None)
+            if project.directory == "." && is_file("timeline") =>
+        {
+            list("timeline")
+        }
+        (Some(Action::Undo(undo)), None) if undo.id.is_none() && is_file("undo") => list("undo"),
         (Some(action), None) => action,
         (None, Some(file)) => Action::List { file },
         _ => {
@@ -160,6 +178,8 @@ pub(super) async fn run(
             label: None,
             project,
         } => history.list_marks(&project).await,
+        Action::Timeline { project } => timeline::list(&mut history, &project).await,
+        Action::Undo(undo) => timeline::undo(&mut history, undo).await,
         Action::Forget { path, yes } => history.forget(&path, yes).await,
     };
     result.and(history.following.leave().await)
@@ -191,7 +211,9 @@ impl History<'_> {
     }
 
     async fn since(&mut self, when: &str, project: &Project) -> Result<(), CliError> {
-        let changes = self.changes(when, project).await?;
+        let Since {
+            changes, problems, ..
+        } = self.changes(when, project).await?;
         let rows = changes.files.iter().map(|it| {
             let size = format!("+{} -{}", it.added, it.removed);
             [
@@ -201,22 +223,73 @@ impl History<'_> {
                 it.path.clone(),
             ]
         });
-        self.print(&changes, rows)
+        let unstored = problems.iter().map(|it| {
+            [
+                "unstored".into(),
+                String::new(),
+                it.reason.clone(),
+                it.path.clone(),
+            ]
+        });
+        let value = json!({"root": changes.root, "since": changes.since, "files": changes.files, "problems": problems});
+        self.print(&value, rows.chain(unstored))
     }
 
-    async fn changes(&mut self, when: &str, project: &Project) -> Result<ProjectChanges, CliError> {
+    async fn changes(&mut self, when: &str, project: &Project) -> Result<Since, CliError> {
         let directory = self.context.absolute(&project.directory)?;
         let since = when.into();
-        self.ask(VersionRequest::Changes { directory, since }).await
+        let request = Request::Versions(VersionRequest::Changes { directory, since });
+        let answer = self.following.ask_extension(WHAT, request).await?;
+        Since::decode(&answer).map_err(CliError::Answer)
     }
 
     async fn restore(&mut self, restore: &Restore) -> Result<(), CliError> {
-        let versions = match &restore.since {
-            Some(when) => self.versions_at(when, restore).await?,
-            None => vec![self.named_version(&restore.names).await?],
+        let Some(when) = &restore.since else {
+            let versions = [self.named_version(&restore.names).await?];
+            self.restore_in_buffers(&versions, restore.save).await?;
+            return self.print_restored(&versions);
         };
+        let mut since = self.changes(when, &restore.project).await?;
+        let named = self.resolve(&restore.names).await?;
+        let mut versions = select(&mut since, &named, when)?;
+        let Since {
+            changes,
+            mut problems,
+            has_snapshot,
+        } = since;
+        if has_snapshot && restore.save {
+            problems = timeline::restore(self, &changes.root, when, &named).await?;
+            versions.retain(|it| !problems.iter().any(|failed| failed.path == it.path));
+            // The snapshot lacks a file that was both created and deleted since.
+            let rest = versions.iter().filter(|it| {
+                changes
+                    .files
+                    .iter()
+                    .any(|file| file.path == it.path && file.before.is_none())
+            });
+            self.restore_in_buffers(&Vec::from_iter(rest.cloned()), true)
+                .await?;
+        } else {
+            self.restore_in_buffers(&versions, restore.save).await?;
+        }
+        if !has_snapshot && named.is_empty() && io::stderr().is_terminal() {
+            complain("apex: that time has no snapshot, so only known files were compared\n");
+        }
+        self.print_restored(&versions)?;
+        timeline::check_complete(&problems)
+    }
+
+    fn print_restored(&mut self, versions: &[Restored]) -> Result<(), CliError> {
+        self.print(&versions, versions.iter().map(|it| [it.path.clone()]))
+    }
+
+    async fn restore_in_buffers(
+        &mut self,
+        versions: &[Restored],
+        saves: bool,
+    ) -> Result<(), CliError> {
         if !versions.is_empty() {
-            let mut text = String::from(if restore.save {
+            let mut text = String::from(if saves {
                 "History -save"
             } else {
                 "History restore"
@@ -238,7 +311,7 @@ impl History<'_> {
             )
             .await?;
         }
-        self.print(&versions, versions.iter().map(|it| [it.path.clone()]))
+        Ok(())
     }
 
     /// Checks that the version exists, so that a mistake opens no window.
@@ -255,38 +328,6 @@ impl History<'_> {
         })
         .await?;
         Ok(Restored { path, id })
-    }
-
-    async fn versions_at(
-        &mut self,
-        when: &str,
-        restore: &Restore,
-    ) -> Result<Vec<Restored>, CliError> {
-        let mut files = self.changes(when, &restore.project).await?.files;
-        let named = self.resolve(&restore.names).await?;
-        let is_under = |path: &str, name: &String| Path::new(path).starts_with(name);
-        if let Some(name) = named
-            .iter()
-            .find(|name| !files.iter().any(|it| is_under(&it.path, name)))
-        {
-            let message = format!("{name} has no changes since {when}; nothing was restored");
-            return Err(exec::failure(ErrorCode::NotFound, &message));
-        }
-        files.retain(|it| named.is_empty() || named.iter().any(|name| is_under(&it.path, name)));
-        let mut versions = Vec::new();
-        for file in files {
-            let path = file.path;
-            match file.before {
-                Some(id) => versions.push(Restored { path, id }),
-                None if !file.deleted => complain(&format!("apex: kept the new file {path}\n")),
-                None if named.contains(&path) => versions.push(Restored {
-                    path,
-                    id: file.after,
-                }),
-                None => {}
-            }
-        }
-        Ok(versions)
     }
 
     /// Returns canonical paths, as the daemon's answers have them.
@@ -359,6 +400,41 @@ impl History<'_> {
         }
         self.output.text(&table(&Vec::from_iter(rows)))
     }
+}
+
+/// Keeps the changes at or under some paths, and returns the versions that take them back.
+fn select(since: &mut Since, named: &[String], when: &str) -> Result<Vec<Restored>, CliError> {
+    let (files, problems) = (&mut since.changes.files, &mut since.problems);
+    let is_under = |path: &str, name: &String| Path::new(path).starts_with(name);
+    // A problem can be that of a whole directory.
+    let concerns =
+        |it: &Remark, name: &String| is_under(&it.path, name) || is_under(name, &it.path);
+    let is_changed = |name: &String| {
+        files.iter().any(|it| is_under(&it.path, name))
+            || problems.iter().any(|it| concerns(it, name))
+    };
+    if let Some(name) = named.iter().find(|name| !is_changed(name)) {
+        let message = format!("{name} has no changes since {when}; nothing was restored");
+        return Err(exec::failure(ErrorCode::NotFound, &message));
+    }
+    if !named.is_empty() {
+        files.retain(|it| named.iter().any(|name| is_under(&it.path, name)));
+        problems.retain(|it| named.iter().any(|name| concerns(it, name)));
+    }
+    let mut versions = Vec::new();
+    for file in files {
+        let path = file.path.clone();
+        match file.before {
+            Some(id) => versions.push(Restored { path, id }),
+            None if !file.deleted => complain(&format!("apex: kept the new file {path}\n")),
+            None if named.contains(&path) => versions.push(Restored {
+                path,
+                id: file.after,
+            }),
+            None => {}
+        }
+    }
+    Ok(versions)
 }
 
 /// Quotes a path for a command line, whose line endings the engine would convert.

@@ -5,6 +5,7 @@ mod panels;
 mod requests;
 mod restore;
 mod rows;
+mod timeline;
 mod travel;
 
 use alloc::format;
@@ -46,6 +47,15 @@ fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
     match (verb, rest.trim()) {
         ("since", "") => panels::list_moments(cx),
         ("since", moment) => panels::list_changes(cx, name::unquote(moment).into()),
+        // A file may have this name.
+        ("timeline", "") if !is_open(cx, verb) => timeline::list(cx),
+        ("undo" | "undo!" | "back", id) if !id.is_empty() || !is_open(cx, verb) => {
+            timeline::take_back(cx, view, verb, id)
+        }
+        ("-operation", "") => timeline::list_files(cx, view),
+        ("-change", "") => timeline::compare(cx, view, Mode::Show),
+        ("-change", "enter") => timeline::compare(cx, view, Mode::Focus),
+        ("-undo", "file") => timeline::take_back_file(cx, view),
         ("mark", label) => mark(cx, name::unquote(label).into()),
         ("forget", file) => offer_to_forget(cx, view, file),
         ("earlier", distance) => travel::go(cx, view, Direction::Back, distance),
@@ -63,6 +73,11 @@ fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
             panels::list_versions(cx, path)
         }
     }
+}
+
+fn is_open(cx: &mut Context<'_>, name: &str) -> bool {
+    let path = absolute(cx, name);
+    cx.env.state().buffer_named(&path).is_some()
 }
 
 /// Runs `Changes FILE`. A script gets diffs, and the user the list of versions.

@@ -23,10 +23,10 @@ pub mod payload;
 pub mod presence;
 pub mod shell;
 #[doc(hidden)]
-pub mod snapshots;
-#[doc(hidden)]
 pub mod sudo;
 pub mod terminal;
+#[doc(hidden)]
+pub mod timeline;
 pub mod trust;
 #[doc(hidden)]
 pub mod versions;
@@ -174,6 +174,9 @@ pub enum Request {
     /// Internal: writes the name of a theme to the user's settings file.
     #[doc(hidden)]
     KeepTheme(String),
+    /// Internal: uses the timeline of the project that contains an absolute directory.
+    #[doc(hidden)]
+    Timeline(String, timeline::TimelineRequest),
 }
 
 impl Request {
@@ -228,6 +231,7 @@ impl Request {
             Self::Versions(_) => Feature::Versions,
             Self::Catalogue(_) => Feature::Catalogue,
             Self::KeepTheme(_) => Feature::KeepTheme,
+            Self::Timeline(..) => Feature::Timeline,
             _ => Feature::Extensions,
         }
     }

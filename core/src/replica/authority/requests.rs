@@ -17,6 +17,7 @@ use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
 use crate::protocol::v2::adapter::NO_REPLY;
+use crate::protocol::v2::extension::timeline::TimelineRequest;
 use crate::protocol::v2::extension::versions::VersionRequest;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, ServerMessage};
 use crate::replica::node::Node;
@@ -50,6 +51,12 @@ impl Authority {
                 FileRequest::Open { .. } | FileRequest::Read { .. } | FileRequest::Reload(_),
             )
             | Request::Versions(VersionRequest::Forget { .. } | VersionRequest::Mark { .. })
+            | Request::Timeline(
+                _,
+                TimelineRequest::TakeBack(_)
+                | TimelineRequest::Recreate(..)
+                | TimelineRequest::Mark(_),
+            )
             | Request::Process(_)
             | Request::Terminal(TerminalRequest::Open(..) | TerminalRequest::RestartShell(_))
             | Request::Command(CommandRequest::Run(_)) => "make changes",

@@ -127,6 +127,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::Comparison(_)
         | R::SudoSave(..)
         | R::Versions(_)
+        | R::Timeline(..)
         | R::Feed(_)
         | R::SetTrust { .. }
         | R::ResolvePaths(_)

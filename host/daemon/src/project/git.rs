@@ -1,8 +1,9 @@
-//! Reads a git repository's own files. Git itself is never run, because the project may not be
-//! trusted and its configuration can name programs.
+//! Reads a git repository's own files. The project may not be trusted and its configuration can
+//! name programs, so git itself is run only to read objects.
 
 mod config;
 mod index;
+pub(crate) mod objects;
 
 use std::ffi::OsStr;
 use std::io;

@@ -1,42 +1,205 @@
-//! Lists a project for a snapshot. Unlike a walk, it also reports what it does not enter.
+//! Lists a project for a snapshot. Unlike a walk, it also reports what is ignored.
 
+use std::fs::{self, DirEntry, Metadata};
+use std::io;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
-use std::{fs, io};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
-use super::filter::Filter;
+use apex_core::sort::Sort;
+use apex_sys::project::VCS_MARKERS;
+use rayon::prelude::*;
+
+use super::filter::{Filter, Rules};
 use crate::storage::files::name_of;
-use crate::storage::history::snapshots::Sighted;
+use crate::storage::history::operations::Paths;
+use crate::storage::history::stamp::{MODE_MASK, Stamp};
+use crate::storage::history::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 
+/// The most entries that are not ignored.
 const ENTRY_COUNT_MAX: usize = 200_000;
+/// The most entries that are read in one ignored directory, which may hold a whole build.
+const IGNORED_COUNT_MAX: usize = 1000;
+/// A file that has changed this shortly before can change again and keep its stamp.
+const SETTLED_MS: u64 = 3000;
 
-/// Returns the entries under a directory, by their relative names. Blocks.
-pub(crate) fn survey(root: &Path) -> io::Result<Vec<(String, Sighted)>> {
-    let filter = Filter::new(root);
-    let read = |path: &Path| fs::read_dir(path)?.collect::<io::Result<Vec<_>>>();
-    let paths = |entries: Vec<fs::DirEntry>| entries.into_iter().map(|it| it.path());
-    let mut rest = Vec::from_iter(paths(read(root)?));
-    let mut found = Vec::new();
-    while let Some(path) = rest.pop() {
-        let rules = filter.rules(path.parent().unwrap_or(root));
-        let sighted = path.symlink_metadata().and_then(|metadata| {
-            if !filter.includes(&rules, &path, metadata.is_dir()) {
-                return Ok(Sighted::Ignored);
-            }
-            if metadata.is_dir() {
-                rest.extend(paths(read(&path)?));
-            }
-            Ok(Sighted::Present(metadata))
-        });
-        let name = name_of(path.strip_prefix(root).unwrap_or(&path));
-        match sighted {
-            Ok(sighted) => found.push((name, sighted)),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => found.push((name, Sighted::Unreadable(error.to_string()))),
-        }
-        if found.len() > ENTRY_COUNT_MAX {
-            let message = format!("it has over {ENTRY_COUNT_MAX} files; list some in .ignore");
-            return Err(io::Error::other(message));
+pub(crate) struct Survey<'a> {
+    pub(crate) root: &'a Path,
+    pub(crate) started_ms: u64,
+    pub(crate) paths: &'a Paths,
+    /// Whether to read only the named paths, and copy the other entries from the previous tree.
+    pub(crate) is_partial: bool,
+    /// Decides whether a file that has not changed keeps its source.
+    pub(crate) keeps: &'a (dyn Fn(&Source, bool) -> bool + Sync),
+}
+
+struct Reader<'a> {
+    survey: &'a Survey<'a>,
+    filter: Filter,
+    count: AtomicUsize,
+}
+
+/// A directory that is being read.
+#[derive(Clone, Copy)]
+struct Place<'a> {
+    /// Relative, and with its slash.
+    prefix: &'a str,
+    depth: usize,
+    previous: Option<&'a Tree>,
+    /// In an ignored directory, how many more entries may be read.
+    allowance: Option<&'a AtomicUsize>,
+}
+
+impl Survey<'_> {
+    /// Returns a tree in which the files that have to be read are [`Gap::Pending`]. Blocks.
+    pub(crate) fn run(&self, previous: &Tree) -> io::Result<Tree> {
+        let reader = Reader {
+            survey: self,
+            filter: Filter::new(self.root),
+            count: AtomicUsize::new(0),
+        };
+        let top = Place {
+            prefix: "",
+            depth: 0,
+            previous: Some(previous),
+            allowance: None,
+        };
+        // The global pool may be busy compiling a tool.
+        let pool = rayon::ThreadPoolBuilder::new().build();
+        let kind = pool
+            .map_err(io::Error::other)?
+            .install(|| reader.directory(self.root, top))?;
+        match kind {
+            Kind::Directory(tree) if reader.count.into_inner() <= ENTRY_COUNT_MAX => Ok(tree),
+            _ => Err(io::Error::other(format!(
+                "it has over {ENTRY_COUNT_MAX} files; list some in .ignore"
+            ))),
         }
     }
-    Ok(found)
+}
+
+impl Reader<'_> {
+    fn directory(&self, path: &Path, at: Place<'_>) -> io::Result<Kind> {
+        let paths = self.survey.paths;
+        let own = at.prefix.trim_end_matches('/');
+        let allowance = at.allowance.filter(|_| !paths.at_risk.touches(own));
+        let count_max = allowance.map_or(ENTRY_COUNT_MAX, |it| it.load(Ordering::Relaxed));
+        let listed = fs::read_dir(path)?.take(count_max + 1);
+        let named = listed.map(|it| it.map(|it| (name_of(it.file_name().as_ref()), it)));
+        let mut found = named.collect::<io::Result<Vec<_>>>()?;
+        let is_too_large = found.len() > count_max;
+        match allowance {
+            Some(_) if is_too_large => return Ok(Kind::Unread(Gap::Ignored)),
+            Some(rest) => drop(rest.fetch_sub(found.len(), Ordering::Relaxed)),
+            None if self.count.fetch_add(found.len(), Ordering::Relaxed) > ENTRY_COUNT_MAX => {
+                return Ok(Kind::Unread(Gap::NoRoom));
+            }
+            None => {}
+        }
+        found.order_by(|a, b| a.0.cmp(&b.0));
+        let is_wanted = |name: &str| {
+            !self.survey.is_partial || paths.named.touches(&format!("{}{name}", at.prefix))
+        };
+        found.retain(|(name, _)| is_wanted(name));
+        let rules = at.allowance.is_none().then(|| self.filter.rules(path));
+        // An allowance must run out at the same entry each time.
+        let chunk_len = if rules.is_some() { 1 } else { usize::MAX };
+        let read = |(name, it): (String, DirEntry)| {
+            let entry = self.entry(&name, &it, rules.as_deref(), at)?;
+            Some((name, entry))
+        };
+        let found = found.into_par_iter().with_min_len(chunk_len);
+        let mut entries: Vec<_> = found.filter_map(read).collect();
+        if let Some(previous) = at.previous.filter(|_| self.survey.is_partial) {
+            entries.extend(
+                previous
+                    .entries
+                    .iter()
+                    .filter(|it| !is_wanted(&it.0))
+                    .cloned(),
+            );
+            entries.order_by(|a, b| a.0.cmp(&b.0));
+        }
+        Ok(Kind::Directory(Tree { id: 0, entries }))
+    }
+
+    /// Returns none if it is gone. There are no rules in an ignored directory.
+    fn entry(
+        &self,
+        name: &str,
+        found: &DirEntry,
+        rules: Option<&Rules>,
+        at: Place<'_>,
+    ) -> Option<Entry> {
+        let unreadable = |error: io::Error| Gap::Other(format!("it cannot be read: {error}"));
+        let metadata = match found.metadata() {
+            Ok(metadata) => metadata,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
+            Err(_) => return Some(Entry::bare(Kind::Unknown)),
+        };
+        let path = found.path();
+        let mut entry = Entry {
+            kind: Kind::Unknown,
+            mode: Some(metadata.mode() & MODE_MASK),
+            stamp: self.stamp(&metadata),
+            is_ignored: rules.is_none_or(|it| !self.filter.includes(it, &path, metadata.is_dir())),
+        };
+        let old = at.previous.and_then(|it| it.child(name));
+        entry.kind = if VCS_MARKERS.contains(&name) {
+            // Only its existence matters.
+            (
+                entry.stamp.len,
+                entry.stamp.modified_ns,
+                entry.stamp.changed_ns,
+            ) = (0, 0, 0);
+            Kind::Unread(Gap::Other("it is version control metadata".into()))
+        } else if metadata.is_symlink() {
+            fs::read_link(&path).map_or(Kind::Unknown, |it| Kind::Link(name_of(&it)))
+        } else if metadata.is_file() {
+            Kind::File(self.source(name, &entry, old, at))
+        } else if !metadata.is_dir() {
+            Kind::File(Source::Nowhere(Gap::Other(
+                "it is not a regular file".into(),
+            )))
+        } else if at.depth >= DEPTH_MAX {
+            Kind::Unread(Gap::Other("it is nested too deeply".into()))
+        } else {
+            let allowance = AtomicUsize::new(IGNORED_COUNT_MAX);
+            let inside = Place {
+                prefix: &format!("{}{name}/", at.prefix),
+                depth: at.depth + 1,
+                previous: old.and_then(Entry::tree),
+                allowance: at.allowance.or(entry.is_ignored.then_some(&allowance)),
+            };
+            let kind = self.directory(&path, inside);
+            kind.unwrap_or_else(|error| Kind::Unread(unreadable(error)))
+        };
+        Some(entry)
+    }
+
+    /// As in git's index, a stamp that cannot be trusted is made to differ from the next one.
+    fn stamp(&self, metadata: &Metadata) -> Stamp {
+        let mut stamp = Stamp::of(metadata);
+        let settled_ms = self.survey.started_ms.saturating_sub(SETTLED_MS);
+        if metadata.is_dir() || stamp.changed_ns / 1_000_000 >= settled_ms.cast_signed() {
+            stamp.changed_ns = 0;
+        }
+        stamp
+    }
+
+    fn source(&self, name: &str, entry: &Entry, old: Option<&Entry>, at: Place<'_>) -> Source {
+        let Paths { named, at_risk, .. } = self.survey.paths;
+        let path = || format!("{}{name}", at.prefix);
+        if entry.is_ignored && (at_risk.is_empty() || !at_risk.covers(&path())) {
+            return Source::Nowhere(Gap::Ignored);
+        }
+        let is_named = !named.is_empty() && named.covers(&path());
+        match old.filter(|old| old.stamp == entry.stamp && old.stamp.changed_ns != 0) {
+            Some(Entry {
+                kind: Kind::File(it),
+                ..
+            }) if (self.survey.keeps)(it, is_named) => it.clone(),
+            _ => Source::Nowhere(Gap::Pending),
+        }
+    }
 }

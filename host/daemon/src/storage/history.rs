@@ -9,17 +9,22 @@ mod delta;
 mod error;
 mod follower;
 mod keeper;
-pub(crate) mod manifest;
+mod manifest;
 mod moment;
+pub(crate) mod operations;
+mod pages;
 mod policy;
 mod recorder;
 mod requests;
 mod retention;
-mod slice;
-pub(crate) mod snapshots;
+mod salvage;
+pub(crate) mod snapshot;
+pub(crate) mod stamp;
 mod store;
 #[cfg(test)]
 mod tests;
+pub(crate) mod timeline;
+pub(crate) mod tree;
 mod version;
 
 use std::path::Path;
@@ -37,8 +42,9 @@ use apex_core::protocol::v2::{Answer, ErrorMessage};
 use self::database::FileRow;
 use self::keeper::Keeper;
 pub(crate) use self::recorder::describe_author;
+pub(crate) use self::requests::{check_label, root_of};
 pub(crate) use self::store::{Report, is_store_file};
-use self::version::{DISK, now_ms};
+pub(crate) use self::version::{DISK, hash, now_ms};
 use crate::mailbox::Mailbox;
 
 /// How long entries gather, so that most keys wake no thread.
@@ -100,7 +106,7 @@ impl History {
         self.post(move |keeper| keeper.saved(id, &buffer, &name));
     }
 
-    /// Stores a file, or the files in a directory, that will be destroyed. Blocks.
+    /// Stores a file that will be destroyed. Blocks.
     pub(crate) fn preserve(&self, path: &Path, reason: &'static str) {
         let path = path.to_owned();
         self.wait_for(WAIT_MAX, move |keeper| keeper.preserve(&path, reason));
@@ -128,6 +134,11 @@ impl History {
     pub(crate) fn moved(&self, from: &Path, to: &Path) {
         let update = version::Update::Move(from.to_owned(), to.to_owned());
         self.wait_for(WAIT_MAX, move |keeper| keeper.update(update));
+    }
+
+    /// Lets the next snapshot end the operations that a stopped tool has left running.
+    pub(crate) fn abandon(&self, tool: AttachmentId) {
+        self.post(move |keeper| keeper.store.running.retain(|_, it| it.0 != tool));
     }
 
     /// Serves a request that the session has admitted. Returns false if the thread has stopped.

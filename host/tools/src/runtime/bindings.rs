@@ -10,7 +10,7 @@ use wasmtime::component::{ComponentType, Lower};
 mod generated {
     wasmtime::component::bindgen!({
         // wasmtime matches compatible versions, so these bindings also serve older components.
-        path: "../../wit/1.3",
+        path: "../../wit/1.4",
         world: "full-tool",
         // Imports never wait. Slow work starts after the call has returned.
         exports: { default: async },

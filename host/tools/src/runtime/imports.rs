@@ -33,6 +33,7 @@ mod status;
 mod storage;
 mod streams;
 mod terminal;
+mod timeline;
 
 pub(super) use self::consoles::may_use as may_use_console;
 pub(super) use self::highlighting::Job as HighlightJob;

@@ -11,7 +11,9 @@ use apex_core::model::decoration::{Diagnostic, Severity};
 use apex_core::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::snapshots::{ChangedFile, ChangedTexts, SnapshotSummary};
+use apex_core::protocol::v2::extension::timeline::{
+    ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
+};
 use apex_core::protocol::v2::extension::versions::{Contents, FileVersion};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_daemon::channels::reply;
@@ -101,6 +103,11 @@ pub(super) enum HistoryAnswer {
     Names,
     Changes,
     Texts,
+    /// One file has been taken back, or the answer is its problem.
+    Reverted,
+    Operations,
+    Note,
+    TakenBack,
 }
 
 #[derive(Debug, Default)]
@@ -148,6 +155,8 @@ impl Pending {
 #[derive(Debug)]
 pub(super) struct Requests {
     port: ToolPort,
+    /// The directory of each running operation and its id once that is known, by its request.
+    pub(super) operations: BTreeMap<u64, (String, Option<u64>)>,
     sender: mpsc::Sender<Callback>,
     receiver: mpsc::Receiver<Callback>,
     pub(super) pending: BTreeMap<u64, Pending>,
@@ -166,6 +175,7 @@ impl Requests {
         let (sender, receiver) = mpsc::channel(QUEUE_COUNT_MAX);
         Self {
             port,
+            operations: BTreeMap::new(),
             sender,
             receiver,
             pending: BTreeMap::new(),
@@ -249,6 +259,12 @@ impl Requests {
             }
             Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
             &mut (Pending::History(kind) | Pending::Snapshot(kind)) => {
+                if let Some((directory, _)) = self.operations.remove(&id)
+                    && let Ok(Ok(SnapshotSummary { id: begun, .. })) =
+                        answer.as_ref().map(payload::decode)
+                {
+                    self.operations.insert(id, (directory, Some(begun)));
+                }
                 return Some(Callback::Finished(id, history_response(kind, answer)));
             }
             Pending::Setting | Pending::Comparison(_) => {
@@ -354,6 +370,20 @@ fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Resp
         HistoryAnswer::Names => json::<Vec<String>>(&answer),
         HistoryAnswer::Changes => json::<Vec<ChangedFile>>(&answer),
         HistoryAnswer::Texts => json::<ChangedTexts>(&answer),
+        HistoryAnswer::Operations => {
+            let found = payload::decode::<Timeline>(&answer).ok();
+            found.and_then(|it| serde_json::to_string(&it.operations).ok())
+        }
+        HistoryAnswer::Note => payload::decode(&answer).ok(),
+        HistoryAnswer::TakenBack => serde_json::to_string(&taken_back(&answer)?).ok(),
+        HistoryAnswer::Reverted => {
+            let done = taken_back(&answer)?.unwrap_or_default();
+            match done.problems.into_iter().chain(done.kept).next() {
+                Some(it) if it.conflict => return Err(Code::Conflict.error(it.reason)),
+                Some(it) => return Err(Code::Refused.error(it.reason)),
+                None => Some(String::new()),
+            }
+        }
         HistoryAnswer::Text => payload::decode::<Contents>(&answer)
             .ok()
             .map(|it| it.text()),
@@ -363,6 +393,16 @@ fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Resp
         output: output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))?,
         truncated: false,
     })
+}
+
+fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
+    match payload::decode(answer).map_err(convert)? {
+        TakenBack::Done(operation) => Ok(Some(*operation)),
+        TakenBack::Nothing => Ok(None),
+        TakenBack::Tool(tool, _) => {
+            Err(Code::Refused.error(format!("only {tool} can take that back")))
+        }
+    }
 }
 
 fn json<T: Serialize + DeserializeOwned>(answer: &Answer) -> Option<String> {

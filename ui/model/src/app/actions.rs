@@ -447,11 +447,14 @@ const TABLE: &[(&str, &[Row])] = &[
         ask("file-history", "Alt-H H", "list the file's earlier versions",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History")))))
            
-            .label("File's versions", "local history, timeline, restore earlier version, undo tree")
+            .label("File's versions", "local history, restore earlier version, undo tree")
             .menu("H h", "History").when("file"),
         ask("project-history", "Alt-H Shift-H", "list changed and deleted files",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History since")))))
             .label("Project's changes", "deleted files, restore project").menu("H p", "History"),
+        ask("project-timeline", "", "list what has happened to the project, to take it back",
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History timeline")))))
+            .label("Timeline", "operation log, undo in project, roll back").menu("H t", "History"),
         call("mark-history", "Alt-H M", "name this moment",
             |ui, _| { ui.overlays.open_command_line("History mark "); Ok(()) })
             .label("Name this moment", "put label, checkpoint").menu("H m", "History"),

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::requests::ask;
+use super::requests::{ask, send};
 use super::restore::{self, Options, Target};
 use super::rows::{self, SUFFIX, Subject};
 use crate::exec::builtins::comparisons;
@@ -17,7 +17,8 @@ use crate::ids::ViewId;
 use crate::model::comparison::{Description, Mode, Row};
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use crate::protocol::v2::extension::versions::{FileVersion, ProjectChanges, VersionRequest};
+use crate::protocol::v2::extension::timeline::Since;
+use crate::protocol::v2::extension::versions::{FileVersion, VersionRequest};
 use crate::text::name;
 
 type Keys = &'static [(&'static str, &'static str)];
@@ -68,19 +69,25 @@ pub(super) fn choose_moment(cx: &mut Context<'_>, view: ViewId) -> Result {
 
 pub(super) fn list_changes(cx: &mut Context<'_>, since: String) -> Result {
     let directory = cx.task().directory.clone();
-
-    let request = VersionRequest::Changes { directory, since };
-    ask(cx, request, move |cx, changes: ProjectChanges| {
-        if changes.files.is_empty() {
-            return Err(Error::hint(format!(
-                "no file has changed since {}",
-                changes.since
-            )));
-        }
-        let root = format!("{}/", changes.root.trim_end_matches('/'));
-        let list = new_list(format!("{root}{SUFFIX}"), rows::of_changes(&changes, &root));
-        open(cx, list)
-    })
+    send(
+        cx,
+        VersionRequest::Changes { directory, since },
+        |cx, answer| {
+            let Since {
+                changes, problems, ..
+            } = Since::decode(&answer)?;
+            if changes.files.is_empty() && problems.is_empty() {
+                return Err(Error::hint(format!(
+                    "no file has changed since {}",
+                    changes.since
+                )));
+            }
+            let root = format!("{}/", changes.root.trim_end_matches('/'));
+            let mut all = rows::of_changes(&changes, &root);
+            all.extend(rows::of_problems(&problems, &root));
+            open(cx, new_list(format!("{root}{SUFFIX}"), all))
+        },
+    )
 }
 
 fn new_list(name: String, rows: Vec<Row>) -> List {
@@ -127,6 +134,9 @@ fn open(cx: &mut Context<'_>, list: List) -> Result {
 
 fn current(env: &Env<'_>, view: ViewId) -> Result<(String, Subject)> {
     let (list, row) = lists::current(env, view).ok_or_else(no_row)?;
+    if row.starts_with(rows::PROBLEM) {
+        return Err(Error::hint("this row has no version; choose another"));
+    }
     let subject = Subject::parse(&list, &row).ok_or_else(no_row)?;
     Ok((list, subject))
 }
@@ -194,8 +204,15 @@ pub(super) fn toggle_row(cx: &mut Context<'_>, view: ViewId) -> Result {
 pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, takes_all: bool) -> Result {
     let (list, current) = current(&cx.env, view)?;
     let mut subjects = Vec::new();
+    let mut missed = Vec::new();
     if is_of_project(&list) {
         for row in lists::rows(&cx.env, view).ok_or_else(no_row)? {
+            missed.extend(
+                row.id
+                    .strip_prefix(rows::PROBLEM)
+                    .filter(|_| takes_all)
+                    .map(String::from),
+            );
             let is_selected = row.text.starts_with(rows::SELECTED);
             let is_wanted = |it: &Subject| is_selected || takes_all && it.label != rows::TRANSIENT;
             subjects.extend(Subject::parse(&list, &row.id).filter(is_wanted));
@@ -223,13 +240,14 @@ pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, takes_all: bool) 
         Options {
             list,
             new_count,
+            missed,
             saves: false,
         },
     )
 }
 
 /// Closes the lists that a new one replaces: all that no other UI is using.
-fn close_others(cx: &mut Context<'_>, new: &str) -> Result {
+pub(super) fn close_others(cx: &mut Context<'_>, new: &str) -> Result {
     let own = cx.env.node().attachment();
     let state = cx.env.state();
     let foreign = state
@@ -243,7 +261,12 @@ fn close_others(cx: &mut Context<'_>, new: &str) -> Result {
 pub(super) fn close_except(cx: &mut Context<'_>, kept: &[String]) -> Result {
     let buffers = cx.env.state().private_buffers();
     let mut names: Vec<String> = buffers.map(|(_, it)| it.name().into()).collect();
-    names.retain(|it| (it.ends_with(SUFFIX) || it.ends_with(MOMENTS)) && !kept.contains(it));
+    names.retain(|it| {
+        [SUFFIX, MOMENTS, rows::TIMELINE, rows::OPERATION]
+            .iter()
+            .any(|end| it.ends_with(end))
+            && !kept.contains(it)
+    });
     names
         .iter()
         .try_for_each(|name| lists::close(cx, name, |_| Ok(())))

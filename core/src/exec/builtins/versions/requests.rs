@@ -12,6 +12,7 @@ use crate::ids::ViewId;
 use crate::model::entry::BufferKind;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::Answer;
+use crate::protocol::v2::extension::timeline::TimelineRequest;
 use crate::protocol::v2::extension::versions::VersionRequest;
 use crate::protocol::v2::extension::{self, Request, payload};
 
@@ -31,10 +32,36 @@ pub(super) fn send(
     request: VersionRequest,
     then: impl ThenWith<Answer>,
 ) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(Feature::Versions) {
+    send_any(cx, Request::Versions(request), then)
+}
+
+/// Asks the timeline of the project that contains a directory.
+pub(super) fn ask_timeline<T: DeserializeOwned>(
+    cx: &mut Context<'_>,
+    directory: &str,
+    request: TimelineRequest,
+    then: impl ThenWith<T>,
+) -> Result {
+    send_any(
+        cx,
+        Request::Timeline(directory.into(), request),
+        |cx, answer| then(cx, payload::decode(&answer)?),
+    )
+}
+
+pub(super) fn has_timeline(env: &Env<'_>) -> bool {
+    env.node().daemon_features.has(Feature::Timeline)
+}
+
+pub(super) fn send_any(
+    cx: &mut Context<'_>,
+    request: Request,
+    then: impl ThenWith<Answer>,
+) -> Result {
+    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(request.feature()) {
         return Err(extension::unsupported().into());
     }
-    cx.ask_extension(Purpose::Query, Request::Versions(request), |cx, reply| {
+    cx.ask_extension(Purpose::Query, request, |cx, reply| {
         // Tools and viewers can read `+Errors`, so the error is only a message.
         let answer = reply.answer.map_err(|error| Error {
             severity: Severity::Alert,

@@ -8,18 +8,20 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::requests::{ask, counted};
+use super::requests::{ask, counted, has_timeline, send_any};
 use crate::exec::builtins::{comparisons, files, lists, open};
 use crate::exec::context::{Context, ThenWith};
 use crate::exec::error::{Error, Result};
 use crate::exec::restoration::{self, Restoration};
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::timeline::TimelineRequest;
 use crate::protocol::v2::extension::versions::{Contents, VersionRequest};
 use crate::sort::Sort;
 
 use crate::replica::windows::{self, Placement};
-use crate::text::Span;
+use crate::text::{Span, name};
 
 /// The most versions that are requested at once.
 const BATCH_COUNT_MAX: usize = 16;
@@ -35,6 +37,8 @@ pub(super) struct Options {
     pub(super) list: String,
     /// How many of the chosen files are left alone, because they did not exist.
     pub(super) new_count: usize,
+    /// The files that have changed too, but have no version to restore.
+    pub(super) missed: Vec<String>,
     /// Whether to save all files, and not only those that are missing on disk.
     pub(super) saves: bool,
 }
@@ -111,8 +115,8 @@ pub(super) fn read(
     ask(
         cx,
         VersionRequest::Read { path, id },
-        |cx, contents: Contents| {
-            cx.job(|_| restoration.towards(contents), then);
+        move |cx, contents: Contents| {
+            cx.job(move |_| restoration.towards(id, contents), then);
             Ok(())
         },
     )
@@ -151,6 +155,7 @@ fn conclude(cx: &mut Context<'_>, all: Vec<Restoration>, options: Options) -> Re
     let Options {
         list,
         new_count,
+        missed,
         saves,
     } = options;
     let mut message = format!("restored {}", counted(all.len(), "file"));
@@ -162,7 +167,12 @@ fn conclude(cx: &mut Context<'_>, all: Vec<Restoration>, options: Options) -> Re
         None => "; the text was the same",
     };
     cx.join(move |cx| {
-        if cx.task().report.error.is_none() {
+        if cx.task().report.error.is_none() && !missed.is_empty() {
+            return Err(Error::alert(format!(
+                "could not restore {}, but {message}",
+                name::list(&missed)
+            )));
+        } else if cx.task().report.error.is_none() {
             cx.status(message);
         }
         Ok(())
@@ -179,8 +189,16 @@ fn save(cx: &mut Context<'_>, all: Vec<Restoration>, saves_all: bool) -> Result 
     cx.probe(paths, move |cx, existing| {
         for done in all {
             let is_missing = existing.iter().all(|it| it != cx.env.name(done.buffer));
-            if saves_all || is_missing {
-                cx.attempt(|cx| files::put_window(cx, done.view, "", is_missing));
+            let put = move |cx: &mut Context<'_>| files::put_window(cx, done.view, "", is_missing);
+            if is_missing && has_timeline(&cx.env) {
+                // Saving keeps the permissions with which this creates the file.
+                let path = String::from(cx.env.name(done.buffer));
+                let request = TimelineRequest::Recreate(path.clone(), done.version);
+                cx.attempt(|cx| {
+                    send_any(cx, Request::Timeline(path, request), move |cx, _| put(cx))
+                });
+            } else if saves_all || is_missing {
+                cx.attempt(put);
             }
         }
         Ok(())

@@ -8,12 +8,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::model::comparison::Row;
+use crate::protocol::v2::extension::timeline::Remark;
 use crate::protocol::v2::extension::versions::{
     FileChange, FileVersion, HistoryMark, ProjectChanges,
 };
 
 /// Ends the name of each list.
 pub(super) const SUFFIX: &str = "+History";
+pub(super) const TIMELINE: &str = "+Timeline";
+/// The list of one operation's files.
+pub(super) const OPERATION: &str = "+Operation";
+/// Starts the id of a row that stands for a change which no version can take back.
+pub(super) const PROBLEM: &str = "!";
 pub(super) const SELECTED: &str = "[x]";
 const UNSELECTED: &str = "[ ]";
 /// The label of a file that was both created and deleted since the moment.
@@ -46,8 +52,13 @@ impl Subject {
 }
 
 pub(super) fn of_versions(versions: &[FileVersion]) -> Vec<Row> {
+    let current = versions.iter().find(|it| it.current).map(|it| it.id);
     aligned(versions, |it| {
-        let note = if it.current { "current" } else { "" };
+        let note = if current == Some(it.id) {
+            "current"
+        } else {
+            ""
+        };
         let cells = [
             it.time.clone(),
             it.author.clone(),
@@ -78,6 +89,16 @@ pub(super) fn of_changes(changes: &ProjectChanges, root: &str) -> Vec<Row> {
     })
 }
 
+pub(super) fn of_problems(problems: &[Remark], root: &str) -> impl Iterator<Item = Row> {
+    problems.iter().map(move |it| {
+        let path = it.path.strip_prefix(root).unwrap_or(&it.path);
+        Row {
+            id: format!("{PROBLEM}{path}"),
+            text: format!("[!] {path}  cannot be restored: {}", it.reason),
+        }
+    })
+}
+
 /// The id of each row is an argument for `History since`.
 pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<Row> {
     let marks = marks
@@ -99,7 +120,7 @@ pub(super) fn toggle(row: &mut Row) {
 }
 
 /// Makes rows in columns from the id and the cells of each item.
-fn aligned<T, const N: usize>(
+pub(super) fn aligned<T, const N: usize>(
     items: impl IntoIterator<Item = T>,
     describe: impl Fn(T) -> (String, [String; N]),
 ) -> Vec<Row> {

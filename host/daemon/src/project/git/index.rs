@@ -1,4 +1,4 @@
-//! Reads the paths in a git index, as described in `gitformat-index(5)`.
+//! Reads the paths and objects in a git index, as described in `gitformat-index(5)`.
 //!
 //! The index is untrusted. Its paths are only compared with those that a walk has found and are
 //! never opened, so they cannot lead out of the project. The gix-index crate would add some thirty
@@ -21,7 +21,11 @@ const PATH_LEN_MASK: u16 = 0x0fff;
 
 /// The sorted paths of the tracked files, links and submodules.
 #[derive(Debug, Default)]
-pub(in crate::project) struct Index(Vec<Vec<u8>>);
+pub(in crate::project) struct Index {
+    paths: Vec<Vec<u8>>,
+    /// The object of each path, one after another. Empty if they are not known.
+    objects: Vec<u8>,
+}
 
 impl Index {
     pub(super) fn read(
@@ -37,10 +41,16 @@ impl Index {
             let file = IndexFile::decode(&bytes, hash_len, budget_len);
             file.map(Some).ok_or_else(damaged)
         };
-        let Some(IndexFile { mut paths, link }) = read("index")? else {
+        let Some(IndexFile {
+            mut paths,
+            mut objects,
+            link,
+        }) = read("index")?
+        else {
             return Ok(Self::default());
         };
         // A split index lists the changes to a shared one.
+        let is_split = !link.is_empty();
         let mut link = Reader(&link);
         if let Some(hash) = link
             .take(hash_len)
@@ -52,8 +62,21 @@ impl Index {
             let kept = shared.paths.into_iter();
             paths.extend(kept.filter(|_| deleted.next() != Some(true)));
         }
-        paths.sort_unstable();
-        Ok(Self(paths))
+        if !paths.is_sorted() || is_split {
+            objects.clear();
+            paths.sort_unstable();
+        }
+        Ok(Self { paths, objects })
+    }
+
+    /// Returns the name of a tracked file's staged contents.
+    pub(super) fn object(&self, path: &[u8]) -> Option<&[u8]> {
+        let index = self
+            .paths
+            .binary_search_by(|it| it.as_slice().cmp(path))
+            .ok()?;
+        let len = self.objects.len() / self.paths.len();
+        Some(&self.objects[index * len..][..len]).filter(|it| !it.is_empty())
     }
 
     /// Returns whether a path, relative to the work tree, is tracked.
@@ -69,8 +92,8 @@ impl Index {
     }
 
     fn first_from(&self, start: &[u8]) -> Option<&[u8]> {
-        let index = self.0.partition_point(|path| path.as_slice() < start);
-        self.0.get(index).map(Vec::as_slice)
+        let index = self.paths.partition_point(|path| path.as_slice() < start);
+        self.paths.get(index).map(Vec::as_slice)
     }
 }
 
@@ -81,6 +104,7 @@ fn damaged() -> io::Error {
 struct IndexFile {
     /// An entry that replaces one of a shared index has an empty path.
     paths: Vec<Vec<u8>>,
+    objects: Vec<u8>,
     /// The contents of the split index extension, or empty.
     link: Vec<u8>,
 }
@@ -91,7 +115,9 @@ impl IndexFile {
         let mut reader = Reader(without_checksum.strip_prefix(b"DIRC")?);
         let version = reader.number().filter(|it| (2..=4).contains(it))?;
         let mut paths: Vec<Vec<u8>> = Vec::new();
+        let mut objects = Vec::new();
         for _ in 0..reader.number()? {
+            objects.extend(reader.0.get(ATTRIBUTES_LEN..)?.get(..hash_len)?);
             let previous = paths.last().map_or(&[][..], Vec::as_slice);
             let path = reader.entry(version, hash_len, previous)?;
             *budget_len = budget_len.checked_sub(path.len())?;
@@ -105,7 +131,11 @@ impl IndexFile {
                 link = contents.to_vec();
             }
         }
-        Some(Self { paths, link })
+        Some(Self {
+            paths,
+            objects,
+            link,
+        })
     }
 }
 

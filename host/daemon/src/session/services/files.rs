@@ -16,13 +16,15 @@ mod opening;
 mod operations;
 mod preview;
 mod read;
+mod rebasing;
 mod reloading;
 mod saving;
-mod snapshots;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod tracker;
+mod worker;
 
 use std::path::PathBuf;
 
@@ -36,30 +38,30 @@ use apex_core::protocol::v2::extension::agent::AgentRequest;
 use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::snapshots::SnapshotRequest;
+use apex_core::protocol::v2::extension::timeline::TimelineRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 
 use self::history::authors::Authors;
 use self::history::{listing, revert};
 pub(in crate::session) use self::loading::first_piece;
 use self::opening::{Opener, Opens};
-use self::operations::{Operation, Operations};
+use self::operations::Operation;
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
-use self::snapshots::Served;
+pub(in crate::session) use self::timeline::Scope;
 use self::tracker::Tracker;
+use self::worker::{Served, Worker};
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::{Reply, Response};
 use crate::channels::session::Move;
 use crate::locate;
 use crate::mailbox::Mailbox;
 use crate::session::comparisons;
-use crate::session::context::{Context, Then};
+use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::path_of;
 use crate::storage::history::History;
-use crate::storage::history::snapshots::Snapshots;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -75,8 +77,14 @@ enum Work {
     Load(loading::Event),
     Reload(reloading::Compared),
     Save(saving::Event),
-    Operation(operations::Finished),
-    Snapshot(Reply, Result<Served, ErrorMessage>),
+    Worker(worker::Event),
+}
+
+impl Event {
+    /// Returns whether the history must have the entries so far.
+    pub(in crate::session) fn needs_history(&self) -> bool {
+        matches!(*self.0, Work::Worker(worker::Event::State(_)))
+    }
 }
 
 #[derive(Debug)]
@@ -86,11 +94,10 @@ pub(in crate::session) struct Files {
     opens: Opens,
     reloads: Reloads,
     saves: Saves,
-    operations: Operations,
+    worker: Worker,
     authors: Authors,
     texts: Texts,
     history: History,
-    backups: PathBuf,
 }
 
 impl Files {
@@ -110,11 +117,10 @@ impl Files {
             opens: Opens::new(mailbox.map(Work::Open)),
             reloads: Reloads::new(mailbox.map(Work::Reload)),
             saves: Saves::new(mailbox.map(Work::Save), backups.clone(), history.clone()),
-            operations: Operations::new(mailbox.map(Work::Operation), daemon, history.clone()),
+            worker: Worker::new(mailbox.map(Work::Worker), daemon, history.clone(), backups),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             history: history.clone(),
-            backups,
             mailbox,
         }
     }
@@ -165,30 +171,29 @@ impl Files {
             FileRequest::ContinueSave(id) => self.saves.hooks.resume(reply.attachment, id),
             FileRequest::Create(path, text) => {
                 let operation = Operation::Create(path_of(&path), text);
-                self.operations.enqueue(reply, operation);
+                self.operate(reply, operation);
             }
             FileRequest::Rename(from, to) => {
                 let operation = Operation::Rename(Move {
                     from: path_of(&from),
                     to: path_of(&to),
                 });
-                self.operations.enqueue(reply, operation);
+                self.operate(reply, operation);
             }
             FileRequest::Delete(path) => {
                 let operation = Operation::Delete(path_of(&path));
-                self.operations.enqueue(reply, operation);
+                self.operate(reply, operation);
             }
             FileRequest::CreateDirectory(path) => {
                 let operation = Operation::CreateDirectory(path_of(&path));
-                self.operations.enqueue(reply, operation);
+                self.operate(reply, operation);
             }
             FileRequest::Trash(path) => {
                 let operation = Operation::Trash(path_of(&path));
-                self.operations.enqueue(reply, operation);
+                self.operate(reply, operation);
             }
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Comparison(request) => self.compare(ctx, reply, request),
-            FileRequest::Snapshot(root, request) => self.snapshot(ctx, reply, &root, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
                 self.reload_for_agent(ctx, reply, buffer);
             }
@@ -210,8 +215,32 @@ impl Files {
 
     /// Points buffers at the files that another session has moved.
     pub(in crate::session) fn follow(&mut self, moved: Move) {
-        self.operations
-            .enqueue(Reply::NOBODY, Operation::Follow(moved));
+        self.operate(Reply::NOBODY, Operation::Follow(moved));
+    }
+
+    pub(in crate::session) fn timeline(
+        &mut self,
+        ctx: &mut Context,
+        reply: Reply,
+        scope: Scope,
+        request: TimelineRequest,
+    ) {
+        if self.worker.is_full() {
+            return ctx.refuse(
+                &reply,
+                ErrorCode::Retry,
+                "the file history is busy; try again",
+            );
+        }
+        self.worker.enqueue(reply, move |session| {
+            timeline::serve(session, &scope, request)
+        });
+    }
+
+    fn operate(&mut self, reply: Reply, operation: Operation) {
+        self.worker.enqueue(reply, |session| {
+            operations::perform(session, operation).map(|()| Served::Answer(Answer::Done))
+        });
     }
 
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
@@ -266,19 +295,6 @@ impl Files {
         }
     }
 
-    fn snapshot(&self, ctx: &Context, reply: Reply, root: &str, request: SnapshotRequest) {
-        let state = ctx.state().clone();
-        let backups = self.backups.clone();
-        let store = Snapshots {
-            history: self.history.clone(),
-            root: path_of(root),
-            requester: reply.attachment,
-        };
-        self.mailbox.post_result(move || {
-            Work::Snapshot(reply, snapshots::serve(&state, &store, &backups, request))
-        });
-    }
-
     fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
@@ -319,11 +335,6 @@ impl Files {
                 comparisons::watch_buffers(ctx, &show);
                 ctx.answer(&reply, Err(error));
             }
-            Work::Snapshot(reply, Ok(Served::Answer(answer))) => ctx.answer(&reply, Ok(answer)),
-            Work::Snapshot(reply, Ok(Served::Propose(change))) => {
-                ctx.propose_then(vec![*change], Then::Answer(reply));
-            }
-            Work::Snapshot(reply, Err(error)) => ctx.answer(&reply, Err(error)),
             Work::Open(event) => {
                 if let Some((open, version)) = self.opens.event(ctx, tracker, event) {
                     self.reloads.reload_for_open(open, version);
@@ -340,7 +351,7 @@ impl Files {
                 }
             }
             Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
-            Work::Operation(finished) => self.operations.finish(ctx, finished),
+            Work::Worker(event) => self.worker.event(ctx, tracker, event),
         }
         self.continue_reloads(ctx);
     }
@@ -355,9 +366,9 @@ impl Files {
         let tracker = &mut self.tracker;
         self.reloads.decided(ctx, tracker, &self.saves, id, outcome);
         self.opens.decided(ctx, tracker, id);
-        self.operations.decided(ctx, id, outcome);
+        self.worker.decided(id, outcome);
         self.continue_reloads(ctx);
-        self.continue_operations(ctx);
+        self.continue_operations();
     }
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
@@ -369,7 +380,7 @@ impl Files {
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.start_saves(ctx);
         self.opens.advance(ctx, &self.tracker.loader);
-        self.continue_operations(ctx);
+        self.continue_operations();
     }
 
     pub(in crate::session) fn tick(&mut self, ctx: &mut Context, now: Millis) {
@@ -398,6 +409,7 @@ impl Files {
     pub(in crate::session) fn release(&mut self, ctx: &mut Context, tool: AttachmentId) {
         self.opens.windowless.release(tool, None);
         self.saves.hooks.unregister(ctx, tool);
+        self.history.abandon(tool);
     }
 
     fn start_saves(&mut self, ctx: &mut Context) {
@@ -415,9 +427,9 @@ impl Files {
     }
 
     /// An operation waits for saves, which could recreate a moved or deleted file.
-    fn continue_operations(&mut self, ctx: &Context) {
+    fn continue_operations(&mut self) {
         if self.saves.is_idle() {
-            self.operations.start_next(ctx.state());
+            self.worker.start_next();
         }
     }
 }

@@ -55,15 +55,8 @@ impl Versions {
         request: VersionRequest,
     ) {
         let is_forget = matches!(request, VersionRequest::Forget { .. });
-        let is_allowed = match ctx.role_of(reply) {
-            Role::Editor | Role::Command => true,
-            // The tool host has checked the permission.
-            Role::Tool => matches!(reply.peer(), Some(Peer::Local(_))) && !is_forget,
-            _ => false,
-        };
-        if !is_allowed {
-            let message = "only the user and permitted tools can use the file history";
-            return ctx.refuse(reply, ErrorCode::Denied, message);
+        if !admit(ctx, reply, !is_forget) {
+            return;
         }
         if self.request_count >= REQUEST_COUNT_MAX {
             return ctx.refuse(
@@ -132,6 +125,21 @@ impl Versions {
         let history = self.history.clone();
         drop(tasks::run_blocking(move || history.stop(is_deleted)).await);
     }
+}
+
+/// Refuses a requester that may not use the history, and returns whether it may.
+pub(in crate::session) fn admit(ctx: &mut Context, reply: &Reply, is_for_tools: bool) -> bool {
+    let is_allowed = match ctx.role_of(reply) {
+        Role::Editor | Role::Command => true,
+        // The tool host has checked the permission.
+        Role::Tool => matches!(reply.peer(), Some(Peer::Local(_))) && is_for_tools,
+        _ => false,
+    };
+    if !is_allowed {
+        let message = "only the user and permitted tools can use the file history";
+        ctx.refuse(reply, ErrorCode::Denied, message);
+    }
+    is_allowed
 }
 
 fn compare(ctx: &mut Context, reply: Reply, version: Response, mut show: Show) {

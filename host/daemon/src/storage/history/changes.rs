@@ -21,10 +21,16 @@ pub(super) enum Since {
     Version(u64),
 }
 
-pub(super) fn set_mark(db: &Database, root: &Path, name: &str, author: &str) -> Result {
+pub(super) fn set_mark(
+    db: &Database,
+    root: &Path,
+    name: &str,
+    author: &str,
+    snapshot: Option<u64>,
+) -> Result {
     db.sql.execute(
-        "REPLACE INTO marks SELECT ?, ?, ?, ?, ifnull(max(id), 0), NULL FROM versions",
-        params![name_of(root), name, now_ms(), author],
+        "REPLACE INTO marks SELECT ?, ?, ?, ?, ifnull(max(id), 0), NULL, ? FROM versions",
+        params![name_of(root), name, now_ms(), author, snapshot],
     )?;
     db.sql.execute(
         "DELETE FROM marks WHERE rowid NOT IN \

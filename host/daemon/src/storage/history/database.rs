@@ -8,10 +8,16 @@ use rusqlite::{Connection, OptionalExtension as _, Params, Row, params};
 
 use super::delta::{self, Delta};
 use super::error::{Result, StoreError};
-use super::version::{Hash, Kind, NewVersion, Source, hash, now_ms};
+use super::stamp::{MODE_MASK, Stamp};
+use super::version::{DISK, Hash, Kind, NewVersion, Source, hash, now_ms};
 use crate::storage::files::{name_of, path_of};
 
-const FORMAT: u32 = 2;
+/// Each entry leads to the next format.
+const UPGRADES: [&str; 3] = [
+    include_str!("schema.sql"),
+    "ALTER TABLE marks ADD COLUMN manifest BLOB;",
+    include_str!("timeline.sql"),
+];
 /// The most deltas that are applied to read a version.
 const CHAIN_COUNT_MAX: u64 = 128;
 /// With `EXTRA`, a commit also syncs the removal of its rollback journal.
@@ -29,12 +35,14 @@ pub(super) struct FileRow {
     pub(super) id: u64,
     pub(super) path: PathBuf,
     pub(super) is_private: bool,
+    pub(super) mode: Option<u32>,
 }
 
 #[derive(Debug)]
 pub(super) struct VersionRow {
     pub(super) id: u64,
     pub(super) time_ms: u64,
+    pub(super) seen_ms: u64,
     pub(super) author: String,
     pub(super) reason: String,
     pub(super) kind: Kind,
@@ -49,20 +57,16 @@ pub(super) struct VersionRow {
 
 impl Database {
     pub(super) fn new(sql: Connection) -> Result<Self> {
-        let format = sql.query_row("PRAGMA user_version", [], |row| row.get(0))?;
-        if format > FORMAT {
-            return Err(StoreError::Newer(format));
-        }
+        let format: u32 = sql.query_row("PRAGMA user_version", [], |row| row.get(0))?;
+        let upgrades = UPGRADES.get(format as usize..);
+        let upgrades = upgrades.ok_or(StoreError::Newer(format))?.concat();
         sql.execute_batch(PRAGMAS)?;
-        // A snapshot is a mark with a manifest.
-        let upgrade = "ALTER TABLE marks ADD COLUMN manifest BLOB; PRAGMA user_version = 2;";
-        if format == 0 {
-            let schema = include_str!("schema.sql");
+        if !upgrades.is_empty() {
+            let newest = UPGRADES.len();
             sql.execute_batch(&format!(
-                "PRAGMA auto_vacuum = FULL; BEGIN; {schema} {upgrade} COMMIT;"
+                "PRAGMA auto_vacuum = FULL; \
+                 BEGIN; {upgrades} PRAGMA user_version = {newest}; COMMIT;"
             ))?;
-        } else if format == 1 {
-            sql.execute_batch(&format!("BEGIN; {upgrade} COMMIT;"))?;
         }
         Ok(Self { sql })
     }
@@ -76,6 +80,16 @@ impl Database {
         let mut statement = self.sql.prepare(query)?;
         let rows = statement.query_map(parameters, read)?;
         Ok(rows.collect::<rusqlite::Result<_>>()?)
+    }
+
+    pub(super) fn ids(&self, query: &str, parameters: impl Params) -> Result<Vec<u64>> {
+        self.rows(query, parameters, |row| row.get(0))
+    }
+
+    /// Returns the id of the new row.
+    pub(super) fn insert(&self, statement: &str, parameters: impl Params) -> Result<u64> {
+        self.sql.execute(statement, parameters)?;
+        Ok(self.sql.last_insert_rowid().cast_unsigned())
     }
 
     pub(super) fn number(&self, query: &str) -> Result<u64> {
@@ -115,6 +129,14 @@ impl Database {
         self.files_under_where(path, has_changed)
     }
 
+    /// The same without the files that only snapshots know.
+    pub(super) fn watched_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+        let filter = "is_watched AND path > ?1 || '/' AND path < ?1 || '0'";
+        let filter =
+            format!("id IN (SELECT id FROM files INDEXED BY watched_files WHERE {filter})");
+        self.files(&filter, [name_of(path).trim_end_matches('/')])
+    }
+
     fn files_under_where(&self, path: &Path, condition: &str) -> Result<Vec<FileRow>> {
         // `0` is the character after `/`.
         let is_under = "path = ?1 OR (path > ?1 || '/' AND path < ?1 || '0')";
@@ -128,12 +150,13 @@ impl Database {
     }
 
     fn files(&self, filter: &str, parameters: impl Params) -> Result<Vec<FileRow>> {
-        let query = format!("SELECT id, path, is_private FROM files WHERE {filter}");
+        let query = format!("SELECT id, path, is_private, mode FROM files WHERE {filter}");
         self.rows(&query, parameters, |row| {
             Ok(FileRow {
                 id: row.get(0)?,
                 path: path_of(&row.get::<_, String>(1)?),
                 is_private: row.get(2)?,
+                mode: row.get(3)?,
             })
         })
     }
@@ -141,7 +164,7 @@ impl Database {
     pub(super) fn versions(&self, filter: &str, values: impl Params) -> Result<Vec<VersionRow>> {
         let query = format!(
             "SELECT id, time_ms, author, reason, kind, is_new_file, added, removed, len, hash, \
-             encoding, depth FROM versions WHERE {filter}"
+             encoding, depth, seen_ms FROM versions WHERE {filter}"
         );
         self.rows(&query, values, |row| {
             Ok(VersionRow {
@@ -162,6 +185,7 @@ impl Database {
                 hash: row.get(9)?,
                 encoding: row.get(10)?,
                 depth: row.get(11)?,
+                seen_ms: row.get(12)?,
             })
         })
     }
@@ -180,7 +204,15 @@ impl Database {
 
     /// Returns a version's contents, or `None` if they are damaged.
     pub(super) fn contents(&self, version: &VersionRow) -> Result<Option<Vec<u8>>> {
-        let query = "SELECT base, delta FROM versions WHERE id = ? AND ifnull(base, 0) < id";
+        let own = "SELECT base, delta FROM versions WHERE id = ?1 AND ifnull(base, 0) < id";
+        if let Some(bytes) = self.apply_chain(own, version)? {
+            return Ok(Some(bytes));
+        }
+        let spare = "SELECT base, delta FROM spares WHERE id = ?1 AND ifnull(base, 0) < id";
+        self.apply_chain(&format!("{spare} UNION ALL {own}"), version)
+    }
+
+    fn apply_chain(&self, query: &str, version: &VersionRow) -> Result<Option<Vec<u8>>> {
         let mut statement = self.sql.prepare(query)?;
         let mut deltas: Vec<Vec<u8>> = Vec::new();
         let mut next = Some(version.id);
@@ -198,34 +230,50 @@ impl Database {
         Ok(bytes.filter(|bytes| hash(bytes) == version.hash))
     }
 
-    pub(super) fn add(&self, new: &NewVersion) -> Result {
+    /// Returns the version that has the contents now, unless the file is private.
+    pub(super) fn add(&self, new: &NewVersion) -> Result<Option<u64>> {
         let hash = hash(&new.bytes);
-        let inode = new.path.metadata().ok().map(|it| it.ino().cast_signed());
+        let metadata = new.path.metadata().ok();
+        let inode = metadata.as_ref().map(|it| it.ino().cast_signed());
+        let mode = metadata.map(|it| it.mode() & MODE_MASK);
         self.follow_outside_rename(&new.path, inode, hash)?;
         let file = self.ensure_file(&new.path)?;
         if file.is_private && new.source != Source::Buffer {
-            return Ok(());
+            return Ok(None);
         }
-        let update = "UPDATE files SET is_private = 0, inode = ifnull(?, inode) WHERE id = ?";
-        self.sql.execute(update, params![inode, file.id])?;
+        self.sql.execute(
+            "UPDATE files SET is_private = 0, inode = ifnull(?, inode), mode = ifnull(?, mode), \
+             is_watched = is_watched OR ? WHERE id = ?",
+            params![inode, mode, new.source != Source::Snapshot, file.id],
+        )?;
         let Some(same) = self.duplicate(file.id, new, hash)? else {
-            return self.insert(file.id, new, hash);
+            let id = self.add_version(file.id, new, hash)?;
+            if new.source == Source::Snapshot {
+                self.sql.execute("REPLACE INTO backups VALUES (?)", [id])?;
+            }
+            return Ok(Some(id));
         };
         self.sql.execute(
             "UPDATE versions SET seen_ms = ? WHERE id = ?",
             [now_ms(), same.id],
         )?;
+        if new.source == Source::Buffer {
+            let delete = "DELETE FROM backups WHERE id = ?";
+            self.sql.execute(delete, [same.id])?;
+        }
         if same.kind == Kind::Unsaved && new.kind == Kind::Saved {
             let update = "UPDATE versions SET kind = ?, reason = ? WHERE id = ?";
             self.sql
                 .execute(update, params![new.kind as u8, new.reason, same.id])?;
         }
-        Ok(())
+        Ok(Some(same.id))
     }
 
     fn duplicate(&self, file: u64, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
         let mut candidates = Vec::new();
-        if new.source == Source::Precaution {
+        if new.source == Source::Precaution
+            || new.source == Source::Snapshot && new.kind == Kind::Elsewhere
+        {
             candidates.extend(self.newest(file, &[Kind::Saved, Kind::Deleted])?);
         }
         candidates.extend(self.present(file)?);
@@ -243,7 +291,7 @@ impl Database {
         }
     }
 
-    fn insert(&self, file: u64, new: &NewVersion, hash: Hash) -> Result {
+    fn add_version(&self, file: u64, new: &NewVersion, hash: Hash) -> Result<u64> {
         let previous = self.present(file)?;
         let previous = previous.as_ref();
         // Reading the base back keeps damage from spreading to new versions.
@@ -267,11 +315,14 @@ impl Database {
             None if str::from_utf8(&new.bytes).is_ok() && !new.bytes.contains(&0) => None,
             None => previous.and_then(|it| it.encoding.as_deref()),
         };
-        self.sql.execute(
+        let spare =
+            "INSERT OR IGNORE INTO spares SELECT id, base, delta FROM versions WHERE id = ?";
+        self.sql.execute(spare, [base])?;
+        self.insert(
             "INSERT INTO versions VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
             params![
                 file,
-                new.time_ms
+                time_of(new, previous)
                     .max(previous.map_or(0, |it| it.time_ms))
                     .min(now_ms()),
                 now_ms(),
@@ -288,8 +339,7 @@ impl Database {
                 depth,
                 delta.encode(),
             ],
-        )?;
-        Ok(())
+        )
     }
 
     /// Gives an unknown file the history of a missing one with the same inode and contents.
@@ -341,4 +391,18 @@ impl Database {
             .file(path)?
             .ok_or(rusqlite::Error::QueryReturnedNoRows)?)
     }
+}
+
+/// Dates contents that were found in a file by when they got there, which may be long ago.
+fn time_of(new: &NewVersion, previous: Option<&VersionRow>) -> u64 {
+    let is_found = new.author == DISK && new.kind == Kind::Saved;
+    let previous = previous.filter(|it| is_found && it.kind == Kind::Saved);
+    let Some((previous, file)) = previous.zip(new.path.metadata().ok()) else {
+        return new.time_ms;
+    };
+    let stamp = Stamp::of(&file);
+    let ms = |ns: i64| u64::try_from(ns / 1_000_000).unwrap_or_default();
+    // A file that was moved into place has an older time, and `chmod` gives it a later one.
+    let written = Some(ms(stamp.modified_ns)).filter(|it| *it > previous.seen_ms);
+    written.unwrap_or(ms(stamp.changed_ns)).min(new.time_ms)
 }

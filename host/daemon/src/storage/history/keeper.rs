@@ -1,6 +1,7 @@
 //! The state of the history's thread: passes versions from buffers and from disk to the store.
 
 use std::collections::BTreeSet;
+use std::fs::Metadata;
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
@@ -27,9 +28,6 @@ use crate::storage::files::paths::canonical;
 const MAINTENANCE_MS: u64 = 3_600_000;
 /// How often a failing store is tried again.
 const RETRY_MS: u64 = 2_000;
-/// The most files, and bytes, that are stored from a directory before it is deleted.
-const PRESERVED_COUNT_MAX: usize = 1000;
-const PRESERVED_LEN_MAX: usize = 32_000_000;
 const ON_DISK: &str = "on disk";
 
 #[derive(Debug)]
@@ -135,24 +133,11 @@ impl Keeper {
         out.into_iter().for_each(|it| self.update(it));
     }
 
-    pub(super) fn preserve(&mut self, root: &Path, reason: &str) {
-        if root.is_symlink() || !self.store.policy.is_on() {
-            return;
-        }
-        let entries = ignore::WalkBuilder::new(root)
-            .hidden(false)
-            .build()
-            .flatten();
-        let files = entries.filter(|it| it.file_type().is_some_and(|kind| kind.is_file()));
-        let mut len = 0;
-        for file in files.take(PRESERVED_COUNT_MAX) {
-            if let Ok(version) = self.read_disk(file.path(), Source::Precaution, reason) {
-                len += version.bytes.len();
-                self.update(Update::Add(version));
-            }
-            if len > PRESERVED_LEN_MAX {
-                break;
-            }
+    pub(super) fn preserve(&mut self, path: &Path, reason: &str) {
+        if !path.is_symlink()
+            && let Ok(version) = self.read_disk(path, Source::Precaution, reason)
+        {
+            self.update(Update::Add(version));
         }
     }
 
@@ -221,13 +206,13 @@ impl Keeper {
                 let bytes = self.store.read(|db| db.contents(&last))?;
                 return Ok(bytes.map(|bytes| NewVersion {
                     kind: Kind::Deleted,
+                    time_ms: deleted_by_ms(&file.path),
                     ..NewVersion::new(&file.path, bytes, Source::Scan, "deleted")
                 }));
             }
             _ => return Ok(None),
         };
-        let changed_ms = metadata.ctime() * 1000 + metadata.ctime_nsec() / 1_000_000;
-        let time_ms = u64::try_from(changed_ms).unwrap_or_default();
+        let time_ms = changed_ms(&metadata);
         let found = self.read_disk(&file.path, Source::Scan, ON_DISK).ok();
         let new = found.filter(|it| present.kind != Kind::Saved || hash(&it.bytes) != present.hash);
         Ok(new.map(|new| NewVersion { time_ms, ..new }))
@@ -298,4 +283,14 @@ impl Keeper {
         self.store.maintain(now_ms());
         self.is_stopped = true;
     }
+}
+
+fn changed_ms(it: &Metadata) -> u64 {
+    u64::try_from(it.ctime() * 1000 + it.ctime_nsec() / 1_000_000).unwrap_or_default()
+}
+
+/// Returns the latest time at which a missing file can have been deleted.
+fn deleted_by_ms(path: &Path) -> u64 {
+    let directory = path.ancestors().find_map(|it| it.metadata().ok());
+    directory.map_or_else(now_ms, |it| changed_ms(&it))
 }

@@ -12,6 +12,7 @@ use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 use apex_core::text::wildcard;
 use apex_sys::project;
 
+use super::version::{Hash, hash};
 use crate::storage::files::{name_of, paths};
 
 pub(super) const DAY_MS: u64 = 24 * 3600 * 1000;
@@ -46,7 +47,7 @@ pub(super) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
 
 /// The session's settings that concern history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Policy(BTreeMap<String, String>);
+pub(crate) struct Policy(BTreeMap<String, String>);
 
 impl Policy {
     pub(super) fn of(state: &State) -> Self {
@@ -73,6 +74,14 @@ impl Policy {
         };
     }
 
+    pub(crate) fn digest(&self) -> Hash {
+        let own = self
+            .0
+            .iter()
+            .filter(|it| TEMPORARY_FILE.parameter(it.0).is_none());
+        hash(format!("{:?}", Vec::from_iter(own)).as_bytes())
+    }
+
     pub(super) fn is_on(&self) -> bool {
         self.value(SWITCH, truth).unwrap_or(true)
     }
@@ -83,11 +92,11 @@ impl Policy {
             .map_or(u64::MAX, |days| days.saturating_mul(DAY_MS))
     }
 
-    pub(super) fn store_len_max(&self) -> u64 {
+    pub(crate) fn store_len_max(&self) -> u64 {
         self.value(SIZE, history::size).unwrap_or(u64::MAX)
     }
 
-    pub(super) fn file_len_max(&self) -> u64 {
+    pub(crate) fn file_len_max(&self) -> u64 {
         self.value(FILE_SIZE, history::size)
             .unwrap_or(u64::MAX)
             .min(CONTENTS_LEN_MAX)

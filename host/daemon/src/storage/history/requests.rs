@@ -84,7 +84,7 @@ pub(super) fn serve(
             check_label(&name)?;
             keeper
                 .store
-                .write(|db| changes::set_mark(db, &root, &name, &author))?;
+                .write(|db| changes::set_mark(db, &root, &name, &author, None))?;
             Ok(Answer::Done)
         }
         VersionRequest::Store { path, reason } => {
@@ -277,12 +277,12 @@ fn resolve(name: &str) -> Reply<PathBuf> {
     }
 }
 
-fn root_of(directory: &str) -> Reply<PathBuf> {
+pub(crate) fn root_of(directory: &str) -> Reply<PathBuf> {
     let directory = resolve(directory)?;
     Ok(project::root(&directory).unwrap_or(&directory).to_owned())
 }
 
-pub(super) fn check_label(label: &str) -> Reply<()> {
+pub(crate) fn check_label(label: &str) -> Reply<()> {
     if label.trim().is_empty() || label.len() > LABEL_LEN_MAX || label.contains(char::is_control) {
         let message = format!("invalid name or reason; use one line of 1 to {LABEL_LEN_MAX} bytes");
         return fail(ErrorCode::Limit, message);

@@ -1,5 +1,7 @@
-//! Removes versions: those that exceed the limits, and those that the user wants forgotten.
+//! Removes versions and snapshots: those that exceed the limits, and those that the user wants
+//! forgotten. A version stays as long as a snapshot needs it.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use rusqlite::params;
@@ -8,12 +10,26 @@ use super::database::Database;
 use super::delta::Delta;
 use super::error::Result;
 use super::policy::Policy;
+use super::snapshot::Snapshot;
+use super::tree::{self, Pins};
 use crate::storage::files::name_of;
 
-const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
+pub(super) const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
     FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+/// Selects the versions that were made in a buffer, which may exist nowhere else.
+const DRAFTS: &str = "author != 'disk' AND id NOT IN backups";
+pub(super) const FORGOTTEN: &str = "its versions were forgotten";
+const OPERATION_COUNT_MAX: u64 = 5000;
 
-/// Erases the versions and marks at or under a path. Returns the number of versions.
+/// Why the store has grown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Growth {
+    Versions,
+    /// A snapshot removes neither drafts nor the newest operation.
+    Snapshot,
+}
+
+/// Erases the versions, marks and operations at or under a path. Returns the number of versions.
 pub(super) fn erase(db: &Database, path: &Path) -> Result<u64> {
     let mut count = 0;
     for file in db.files_under(path)? {
@@ -21,53 +37,187 @@ pub(super) fn erase(db: &Database, path: &Path) -> Result<u64> {
             .sql
             .execute("DELETE FROM versions WHERE file = ?", [file.id])?;
     }
-    let marks = "DELETE FROM marks WHERE instr(root || '/', ? || '/') = 1";
-    db.sql
-        .execute(marks, [name_of(path).trim_end_matches('/')])?;
+    let mut row_count = count;
+    for table in ["marks", "operations", "snapshots"] {
+        let delete = format!("DELETE FROM {table} WHERE instr(root || '/', ? || '/') = 1");
+        let name = name_of(path);
+        row_count += db.sql.execute(&delete, [name.trim_end_matches('/')])?;
+    }
+    if row_count > 0 {
+        collect_garbage(db)?;
+        tree::scrub(db, FORGOTTEN)?;
+    }
     remove_unused_files(db)?;
     Ok(count as u64)
 }
 
-/// Removes the versions and marks that are too old.
+/// Removes everything that is too old, and the operations beyond their limit.
 pub(super) fn expire(db: &Database, policy: &Policy, now_ms: u64) -> Result {
     let oldest = now_ms.saturating_sub(policy.age_ms_max());
-    db.sql
-        .execute("DELETE FROM marks WHERE time_ms < ?", [oldest])?;
-    let count = db.number(&format!(
-        "SELECT count(*) FROM versions WHERE seen_ms < {oldest}"
-    ))?;
-    if count > 0 {
-        remove_oldest(db, count)?;
+    let mut count = 0;
+    for table in ["marks", "operations", "snapshots"] {
+        let delete = format!("DELETE FROM {table} WHERE time_ms < ?");
+        count += db.sql.execute(&delete, [oldest])?;
     }
-    Ok(())
+    count += db.sql.execute(
+        "DELETE FROM operations WHERE id NOT IN \
+         (SELECT id FROM operations ORDER BY id DESC LIMIT ?)",
+        [OPERATION_COUNT_MAX],
+    )?;
+    let mut old = db.ids("SELECT id FROM versions WHERE seen_ms < ?", [oldest])?;
+    if count == 0 && old.is_empty() {
+        return Ok(());
+    }
+    let pins = collect_garbage(db)?;
+    old.retain(|id| !pins.versions.contains_key(id));
+    remove_versions(db, &old)
 }
 
-/// Removes the oldest versions until the store fits, or only one is left.
-pub(super) fn shrink(db: &Database, policy: &Policy) -> Result {
-    while db.number(USED_LEN)? > policy.store_len_max() {
-        let count = db.number("SELECT count(*) FROM versions")?;
-        if count <= 1 {
+/// Removes the oldest contents until the store fits, or only one version is left.
+pub(super) fn shrink(db: &Database, policy: &Policy, running: &[u64], growth: Growth) -> Result {
+    let len_max = policy.store_len_max();
+    while db.number(USED_LEN)? > len_max {
+        let pins = collect_garbage(db)?;
+        let unpinned = |filter: &str| -> Result<Vec<(u64, u64)>> {
+            let query = format!("SELECT id, seen_ms FROM versions WHERE {filter} ORDER BY 2, 1");
+            let mut all = db.rows(&query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+            all.retain(|(id, _)| !pins.versions.contains_key(id));
+            Ok(all)
+        };
+        let ids = |rows: &[(u64, u64)]| Vec::from_iter(rows.iter().map(|it| it.0));
+        let unused = unpinned("id IN backups")?;
+        if !unused.is_empty() {
+            remove_versions(db, &ids(&unused))?;
+            continue;
+        }
+        if db.number(USED_LEN)? <= len_max {
             break;
         }
-        remove_oldest(db, count.div_ceil(16))?;
+        let versions = match growth {
+            Growth::Versions => unpinned("id < (SELECT max(id) FROM versions)")?,
+            Growth::Snapshot => unpinned(&format!("NOT ({DRAFTS})"))?,
+        };
+        let older = expendable_snapshots(db, running, true)?;
+        let timeline_len = db
+            .number(USED_LEN)?
+            .saturating_sub(len_of(db, "id NOT IN backups")?);
+        let is_crowding = timeline_len > len_max / 2 && !older.is_empty();
+        let snapshots = match growth {
+            Growth::Versions if !is_crowding => expendable_snapshots(db, running, false)?,
+            _ => older,
+        };
+        let is_older =
+            |(_, time_ms): &(u64, u64)| versions.first().is_none_or(|it| it.1 > *time_ms);
+        if is_crowding || snapshots.first().is_some_and(is_older) {
+            for (id, _) in &snapshots[..snapshots.len().div_ceil(8)] {
+                db.sql.execute("DELETE FROM snapshots WHERE id = ?", [id])?;
+            }
+        } else if !versions.is_empty() {
+            remove_versions(db, &ids(&versions[..versions.len().div_ceil(16)]))?;
+        } else {
+            break;
+        }
     }
     Ok(())
 }
 
-fn remove_oldest(db: &Database, count: u64) -> Result {
-    let oldest = "(SELECT id FROM versions ORDER BY seen_ms, id LIMIT ?1)";
-    for orphan in db.versions(&format!("base IN {oldest} AND id NOT IN {oldest}"), [count])? {
-        if let Some(bytes) = db.contents(&orphan)? {
-            let update = "UPDATE versions SET base = NULL, depth = 0, delta = ? WHERE id = ?";
-            db.sql
-                .execute(update, params![Delta::whole(&bytes).encode(), orphan.id])?;
+/// Returns how much of the store no snapshot may take.
+pub(super) fn drafts_len(db: &Database) -> Result<u64> {
+    len_of(db, DRAFTS)
+}
+
+/// Estimates the space that some versions take, with their spares and indexes.
+fn len_of(db: &Database, filter: &str) -> Result<u64> {
+    db.number(&format!(
+        "SELECT ifnull(sum(length(delta) * (1 + (id IN (SELECT id FROM spares))) + 256), 0) \
+         FROM versions WHERE {filter}"
+    ))
+}
+
+/// Returns the ids and times of the snapshots that no running operation needs, oldest first.
+fn expendable_snapshots(
+    db: &Database,
+    running: &[u64],
+    spares_last: bool,
+) -> Result<Vec<(u64, u64)>> {
+    let query = "SELECT id, time_ms FROM snapshots ORDER BY id";
+    let mut all: Vec<(u64, u64)> = db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let mut kept = running.to_vec();
+    if spares_last && let Some((newest, _)) = all.pop() {
+        let query = "SELECT before FROM operations WHERE after = ? AND before NOT NULL \
+            ORDER BY id DESC LIMIT 1";
+        kept.extend(
+            db.ids(query, [newest])?
+                .into_iter()
+                .filter(|_| running.is_empty()),
+        );
+    }
+    all.retain(|(id, _)| !kept.contains(id));
+    Ok(all)
+}
+
+/// Removes the operations that have lost a snapshot, and the snapshots and trees that nothing
+/// needs. Returns what the remaining ones need.
+pub(super) fn collect_garbage(db: &Database) -> Result<Pins> {
+    db.sql.execute_batch(
+        "DELETE FROM operations WHERE before NOT IN (SELECT id FROM snapshots) AND before NOT NULL \
+         OR after NOT IN (SELECT id FROM snapshots) AND after NOT NULL; \
+         DELETE FROM snapshots WHERE id NOT IN (SELECT max(id) FROM snapshots GROUP BY root \
+         UNION SELECT ifnull(before, 0) FROM operations \
+         UNION SELECT ifnull(after, 0) FROM operations \
+         UNION SELECT ifnull(snapshot, 0) FROM marks)",
+    )?;
+    let pins = pins(db, &db.ids("SELECT id FROM snapshots", [])?)?;
+    for id in db.ids("SELECT id FROM trees", [])? {
+        if !pins.trees.contains(&id) {
+            db.sql.execute("DELETE FROM trees WHERE id = ?", [id])?;
         }
     }
-    db.sql.execute(
-        &format!("DELETE FROM versions WHERE id IN {oldest}"),
-        [count],
-    )?;
+    Ok(pins)
+}
+
+pub(super) fn pins(db: &Database, snapshots: &[u64]) -> Result<Pins> {
+    let mut pins = Pins::default();
+    for id in snapshots {
+        if let Some(snapshot) = Snapshot::header(db, *id)? {
+            pins.add(db, snapshot.disk.id)?;
+            let unsaved = snapshot.unsaved.into_values();
+            pins.versions.extend(unsaved.map(|id| (id, 0)));
+        }
+    }
+    Ok(pins)
+}
+
+fn remove_versions(db: &Database, ids: &[u64]) -> Result {
+    let removed = BTreeSet::from_iter(ids);
+    let query = "SELECT id, base FROM versions WHERE base NOT NULL";
+    let links: Vec<(u64, u64)> = db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    for (id, base) in links {
+        if removed.contains(&base) && !removed.contains(&id) {
+            store_whole(db, id)?;
+        }
+    }
+    let mut delete = db.sql.prepare("DELETE FROM versions WHERE id = ?")?;
+    for id in removed {
+        delete.execute([id])?;
+    }
     remove_unused_files(db)
+}
+
+/// Makes a version independent of its base. Returns false if it is damaged.
+pub(super) fn store_whole(db: &Database, id: u64) -> Result<bool> {
+    let version = db.versions("id = ?", [id])?.pop();
+    let Some(bytes) = version.map_or(Ok(None), |it| db.contents(&it))? else {
+        return Ok(false);
+    };
+    let delta = Delta::whole(&bytes).encode();
+    for update in [
+        "UPDATE versions SET base = NULL, depth = 0, delta = ? WHERE id = ?",
+        "UPDATE spares SET base = NULL, delta = ? WHERE id = ?",
+    ] {
+        db.sql.execute(update, params![delta, id])?;
+    }
+    Ok(true)
 }
 
 fn remove_unused_files(db: &Database) -> Result {

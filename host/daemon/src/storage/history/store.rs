@@ -1,9 +1,10 @@
 //! The database's file and its failures. Updates wait in memory until they can be written.
 
-use std::fs;
+use std::collections::BTreeMap;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::Place;
+use apex_core::ids::{AttachmentId, Place};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::private;
 use rusqlite::Connection;
@@ -11,11 +12,13 @@ use rusqlite::Connection;
 use super::database::Database;
 use super::error::{Result, StoreError};
 use super::policy::{Policy, looks_secret};
-use super::retention;
-use super::version::{Update, now_ms};
+use super::retention::{self, Growth};
+use super::version::{NewVersion, Update, now_ms};
+use super::{salvage, tree};
 use crate::mailbox::Mailbox;
 
 pub(super) const NAME: &str = "history.sqlite";
+const SALVAGE: &str = "history.sqlite.salvage";
 const DAMAGED_PREFIX: &str = "history.sqlite.damaged-";
 /// The most bytes of versions that wait. If they cannot be written, the oldest are dropped.
 const PENDING_LEN_MAX: usize = 64 << 20;
@@ -44,6 +47,10 @@ pub(super) struct Store {
     /// The last journal item whose updates are stored or pending.
     pub(super) place: Place,
     pub(super) policy: Policy,
+    /// The requester and the first snapshot of each running operation.
+    pub(super) running: BTreeMap<u64, (AttachmentId, u64)>,
+    /// Set while the timeline works, which keeps to the limits by itself. It counts the erasures.
+    pub(super) hold: Option<u64>,
     /// Why the last write failed.
     failure: Option<String>,
     reported: Option<Vec<String>>,
@@ -64,6 +71,8 @@ impl Store {
             pending_len: 0,
             place: Place::default(),
             policy: Policy::default(),
+            running: BTreeMap::new(),
+            hold: None,
             failure: None,
             reported: None,
             reports,
@@ -114,15 +123,40 @@ impl Store {
 
     /// Applies the limits and records the progress, if there is a store.
     pub(super) fn maintain(&mut self, now_ms: u64) {
-        if self.exists() {
+        if self.exists() && self.hold.is_none() {
             let policy = self.policy.clone();
             self.write(|db| retention::expire(db, &policy, now_ms)).ok();
         }
         self.report();
     }
 
+    pub(super) fn running_snapshots(&self) -> Vec<u64> {
+        self.running.values().map(|(_, before)| *before).collect()
+    }
+
+    /// Ends the hold, and makes room for what was added during it.
+    pub(super) fn release(&mut self) {
+        let is_over = |len| len > self.policy.store_len_max();
+        let len = self.dir.join(NAME).metadata().map_or(0, |it| it.len());
+        let (is_over, has_erased) = (is_over(len), self.hold > Some(0));
+        if is_over || has_erased {
+            let (policy, running) = (self.policy.clone(), self.running_snapshots());
+            let tidy = |db: &Database| {
+                if has_erased {
+                    tree::scrub(db, retention::FORGOTTEN)?;
+                }
+                retention::shrink(db, &policy, &running, Growth::Snapshot)
+            };
+            self.write(tidy).ok();
+        }
+        self.hold = None;
+    }
+
     /// Writes the waiting updates and one more change, durably. A failure is also reported.
-    pub(super) fn write(&mut self, change: impl Fn(&Database) -> Result) -> Reply<()> {
+    pub(super) fn write<T>(&mut self, mut change: impl FnMut(&Database) -> Result<T>) -> Reply<T> {
+        if let Some(count) = &mut self.hold {
+            *count += u64::from(self.pending.iter().any(|it| matches!(it, Update::Erase(_))));
+        }
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
             let mut erased = 0;
@@ -130,25 +164,25 @@ impl Store {
             for update in &this.pending {
                 match update {
                     Update::Add(new) => {
-                        let is_new_secret =
-                            looks_secret(&new.path, &new.bytes) && !db.has_versions(&new.path)?;
-                        db.add(new)?;
-                        if is_new_secret && db.has_versions(&new.path)? {
-                            secrets.push(new.path.clone());
-                        }
+                        add(db, new, &mut secrets)?;
                     }
                     Update::Move(from, to) => db.rename(from, to)?,
                     Update::Hide(path) => db.hide(path)?,
                     Update::Erase(path) => erased += retention::erase(db, path)?,
                 }
             }
-            change(db)?;
-            retention::shrink(db, &this.policy)?;
+            let value = change(db)?;
+            if this.hold.is_none() {
+                retention::shrink(
+                    db,
+                    &this.policy,
+                    &this.running_snapshots(),
+                    Growth::Versions,
+                )?;
+            }
             db.set_place(this.place)?;
             db.sql.execute_batch("COMMIT")?;
-            if !secrets.is_empty() {
-                this.reports.post(Report::Secrets(secrets));
-            }
+            this.announce(secrets);
             if erased > 0 {
                 // `secure_delete` misses copies of rows that were moved between pages earlier.
                 if let Err(error) = db.sql.execute_batch("VACUUM") {
@@ -156,7 +190,7 @@ impl Store {
                 }
                 this.reports.post(Report::Erased);
             }
-            Ok(())
+            Ok(value)
         });
         if result.is_ok() {
             self.pending.clear();
@@ -165,6 +199,13 @@ impl Store {
         self.failure = result.as_ref().err().map(|error| error.message.clone());
         self.report();
         result
+    }
+
+    /// Tells the user of files that seem to hold secrets, and have got their first version.
+    pub(super) fn announce(&self, secrets: Vec<PathBuf>) {
+        if !secrets.is_empty() {
+            self.reports.post(Report::Secrets(secrets));
+        }
     }
 
     /// Runs a query on what has been written. It never creates the store.
@@ -177,41 +218,47 @@ impl Store {
         result.map_err(|error| self.describe(&error))
     }
 
-    /// Replaces a damaged database with an empty one, and tries again.
-    fn attempt<T>(&mut self, work: impl Fn(&Self, &Database) -> Result<T>) -> Reply<T> {
-        let mut result = self.with_database(&work);
+    /// Replaces a damaged database with the rest of its contents, and tries again.
+    fn attempt<T>(&mut self, mut work: impl FnMut(&Self, &Database) -> Result<T>) -> Reply<T> {
+        let mut result = self.with_database(&mut work);
         if result.as_ref().is_err_and(StoreError::is_damage) {
-            result = self.set_aside().and_then(|()| self.with_database(&work));
+            result = self.salvage().and_then(|()| self.with_database(&mut work));
             self.report();
         }
         result.map_err(|error| self.describe(&error))
     }
 
     /// An error closes the database, which rolls its transaction back.
-    fn with_database<T>(&mut self, work: impl Fn(&Self, &Database) -> Result<T>) -> Result<T> {
+    fn with_database<T>(&mut self, work: impl FnOnce(&Self, &Database) -> Result<T>) -> Result<T> {
         let db = match self.db.take().filter(|_| self.exists()) {
             Some(db) => db,
-            None => self.open()?,
+            None => self.open(NAME)?,
         };
         let result = work(self, &db)?;
         self.db = Some(db);
         Ok(result)
     }
 
-    fn open(&self) -> Result<Database> {
-        let path = self.dir.join(NAME);
+    fn open(&self, name: &str) -> Result<Database> {
+        let path = self.dir.join(name);
         private::create_dir(&self.dir)?;
         // SQLite would make it readable by others. Its rollback journal gets the same mode.
         private::options().create(true).append(true).open(&path)?;
         Database::new(Connection::open(path)?)
     }
 
-    fn set_aside(&self) -> Result {
+    /// The damaged file keeps its name until the new one is complete.
+    fn salvage(&self) -> Result {
+        let (old, new) = (self.dir.join(NAME), self.dir.join(SALVAGE));
+        fs::remove_file(&new).ok();
+        let copied = salvage::copy(&File::open(&old)?, &self.open(SALVAGE)?);
+        copied.inspect_err(|_| drop(fs::remove_file(&new)))?;
         let mut names = (now_ms()..).map(|at| self.dir.join(format!("{DAMAGED_PREFIX}{at}")));
         let unused = names
             .find(|path| !path.exists())
             .expect("the range is unbounded");
-        Ok(fs::rename(self.dir.join(NAME), unused)?)
+        fs::rename(&old, unused)?;
+        Ok(fs::rename(new, old)?)
     }
 
     /// Returns the databases that were set aside.
@@ -231,7 +278,7 @@ impl Store {
     fn report(&mut self) {
         let damaged = self.damaged().into_iter().map(|path| {
             let path = path.display();
-            format!("the store was damaged, so a new one was started; move or delete {path}")
+            format!("the store was damaged, so its readable part was copied; move or delete {path}")
         });
         let failure = self
             .failure
@@ -252,6 +299,18 @@ impl Drop for Store {
             self.reports.post(Report::Problems(vec![problem.into()]));
         }
     }
+}
+
+/// Like [`Database::add`], and notes the first version of a file that seems to hold secrets.
+pub(super) fn add(
+    db: &Database,
+    new: &NewVersion,
+    secrets: &mut Vec<PathBuf>,
+) -> Result<Option<u64>> {
+    let is_new_secret = looks_secret(&new.path, &new.bytes) && !db.has_versions(&new.path)?;
+    let id = db.add(new)?;
+    secrets.extend(id.filter(|_| is_new_secret).map(|_| new.path.clone()));
+    Ok(id)
 }
 
 const fn weight(update: &Update) -> usize {

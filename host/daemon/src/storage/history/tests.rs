@@ -10,10 +10,13 @@ use apex_core::model::state::State;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
+use super::History;
 use super::delta::{self, Delta};
 use super::follower::{Arrival, Follower, PAUSE_MS};
 use super::policy::DAY_MS;
 use super::store::{NAME, Report, Store};
+use super::timeline::Timeline;
+use super::tree::{Gap, Kind};
 use super::version::{NewVersion, Source, Update, hash, now_ms};
 use crate::mailbox::Mailbox;
 use crate::storage::disk::testing::{TempDir, assert_fails};
@@ -199,7 +202,7 @@ fn a_damaged_version_is_neither_returned_nor_built_upon() {
 #[test]
 fn a_newer_store_is_left_alone() {
     let dir = TempDir::new();
-    execute(&mut open(&dir), "PRAGMA user_version = 3");
+    execute(&mut open(&dir), "PRAGMA user_version = 4");
     let before = fs::read(dir.join(NAME)).unwrap();
     let store = &mut open(&dir);
     add(store, "/a", b"1");
@@ -221,4 +224,112 @@ fn format_1_stays_readable() {
     assert_eq!(rows[3].encoding.as_deref(), Some("UTF-16LE"));
     let key = store.read(|db| db.file("/project/key".as_ref())).unwrap();
     assert!(key.unwrap().is_private);
+}
+
+#[test]
+fn a_damaged_page_costs_only_the_versions_on_it() {
+    const PAGE_LEN: usize = 4096;
+    let whole = TempDir::new();
+    let names = Vec::from_iter((0..30).map(|file| format!("/{file}{}", "x".repeat(200))));
+    let store = &mut open(&whole);
+    for step in 0..6 {
+        for (seed, name) in (0..).zip(&names) {
+            let len = if seed == 0 { 255 } else { 20 };
+            add(
+                store,
+                name,
+                &[noise(seed, len), vec![b'\n'], noise(step, 10)].concat(),
+            );
+        }
+    }
+    store.commit().unwrap();
+    let bytes = fs::read(whole.join(NAME)).unwrap();
+    let hashes = Vec::from_iter(
+        names
+            .iter()
+            .flat_map(|it| contents(store, it))
+            .map(|it| hash(&it)),
+    );
+    for (number, page) in bytes.chunks(PAGE_LEN).enumerate() {
+        let dir = TempDir::new();
+        let mut damaged = bytes.clone();
+        damaged[number * PAGE_LEN..][..PAGE_LEN].fill(0xAA);
+        dir.write(NAME, damaged);
+        let store = &mut open(&dir);
+        let readable = Vec::from_iter(
+            names
+                .iter()
+                .flat_map(|it| contents(store, it))
+                .map(|it| hash(&it)),
+        );
+        let is_on_page = |hash: &&[u8; 16]| page.windows(16).any(|it| it == *hash);
+        let lost = hashes
+            .iter()
+            .filter(|it| !readable.contains(it) && !is_on_page(it));
+        // The largest version continues on another page.
+        assert!(
+            lost.clone().all(|it| *it == hashes[0]),
+            "page {number}: {}",
+            lost.count()
+        );
+        add(store, "/new", b"1");
+        assert_eq!(contents(store, "/new"), [b"1"]);
+    }
+}
+
+fn timeline_of(dir: &TempDir, fixture: &[u8]) -> Timeline {
+    dir.write(NAME, fixture);
+    let history = History::start(dir.path(), &Mailbox::new(|_| true));
+    Timeline::open(&history, "/project".into(), SERVER)
+}
+
+#[test]
+fn the_snapshots_of_format_2_stay_readable() {
+    let dir = TempDir::new();
+    let timeline = timeline_of(
+        &dir,
+        include_bytes!("../../../../../tests/data/history-2.sqlite"),
+    );
+    assert_eq!(timeline.names().unwrap(), ["agent-1-end", "agent-1"]);
+    let snapshot = timeline.mark("agent-1").unwrap().unwrap().snapshot.unwrap();
+    let entry = |name| snapshot.entry(name).unwrap();
+    assert!(entry("dir").is_directory() && entry(".git").kind == Kind::Unknown);
+    assert_eq!(
+        entry("link").gap().unwrap().to_string(),
+        "it is a symbolic link"
+    );
+    assert_eq!(entry("a").mode, Some(0o755));
+    assert_eq!(
+        timeline
+            .contents(entry("a").version().unwrap())
+            .unwrap()
+            .text(),
+        "old\n"
+    );
+}
+
+#[test]
+fn the_timeline_of_format_3_stays_readable() {
+    let dir = TempDir::new();
+    let fixture = include_bytes!("../../../../../tests/data/history-3.sqlite");
+    let timeline = timeline_of(&dir, fixture);
+    let records = timeline.records().unwrap();
+    let summaries = Vec::from_iter(records.iter().map(|it| it.about.summary.as_str()));
+    let gap = "edits and other changes";
+    let undo = format!("took back \"{gap}\"");
+    let commit = "committed [main d6a235b] two";
+    let expected = [commit, gap, &undo, "mark second", gap, "mark first"];
+    assert_eq!(summaries, expected);
+    assert_eq!(records[2].about.undoes, [2]);
+    let commit = timeline.record(6).unwrap();
+    assert!(commit.about.command == "Git undo" && commit.note.starts_with("[{\"States\""));
+
+    let snapshot = timeline.mark("first").unwrap().unwrap().snapshot.unwrap();
+    let entry = |name| snapshot.entry(name).unwrap();
+    let text = |id| timeline.contents(id).unwrap().text();
+    assert_eq!(text(entry("dir/b").version().unwrap()), "inner\n");
+    assert_eq!(text(snapshot.unsaved["dir/b"]), "typed inner\n");
+    assert_eq!(entry("run").mode, Some(0o755));
+    assert_eq!(entry("link").kind, Kind::Link("a".into()));
+    assert_eq!(entry("build.log").gap(), Some(&Gap::Ignored));
 }

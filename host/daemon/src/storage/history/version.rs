@@ -10,10 +10,10 @@ use jiff::tz::TimeZone;
 use crate::clock;
 
 /// The author of contents that were found in a file.
-pub(super) const DISK: &str = "disk";
+pub(crate) const DISK: &str = "disk";
 
 /// Identifies contents, and verifies them when they are read.
-pub(super) type Hash = [u8; 16];
+pub(crate) type Hash = [u8; 16];
 
 #[derive(Debug)]
 pub(super) enum Update {
@@ -43,6 +43,8 @@ pub(super) enum Source {
     Buffer,
     /// The same, but the file may be private.
     Scan,
+    /// The same, and only snapshots need it.
+    Snapshot,
     /// It repeats the newest saved version if their contents are equal.
     Precaution,
     /// It repeats the newest version only if their reasons are equal too.
@@ -94,12 +96,12 @@ impl NewVersion {
     }
 }
 
-pub(super) fn hash(bytes: &[u8]) -> Hash {
+pub(crate) fn hash(bytes: &[u8]) -> Hash {
     let whole = blake3::hash(bytes);
     std::array::from_fn(|index| whole.as_bytes()[index])
 }
 
-pub(super) fn now_ms() -> u64 {
+pub(crate) fn now_ms() -> u64 {
     u64::try_from(clock::unix_time().as_millis()).unwrap_or_default()
 }
 

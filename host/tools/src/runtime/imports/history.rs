@@ -1,7 +1,9 @@
 //! The `history` interface.
 
-use apex_core::protocol::request::{FileRequest, Request};
-use apex_core::protocol::v2::extension::snapshots::{Interval, SnapshotRequest};
+use std::path::Path;
+
+use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::extension::timeline::{OnConflict, Period, Reversal, TimelineRequest};
 use apex_core::protocol::v2::extension::versions::{
     CONTENTS_LEN_MAX, LABEL_LEN_MAX, VersionRequest,
 };
@@ -59,16 +61,26 @@ impl wit::history::Host for Guest {
 
     fn snapshot(&mut self, directory: String, name: String) -> Result<u64> {
         writable(self, &directory, &name)?;
-        ask_snapshots(self, &directory, SnapshotRequest::Take(name))
+        ask_snapshots(
+            self,
+            &directory,
+            HistoryAnswer::Summary,
+            TimelineRequest::Mark(name),
+        )
     }
 
     fn snapshots(&mut self, directory: String) -> Result<u64> {
-        ask_snapshots(self, &directory, SnapshotRequest::List)
+        ask_snapshots(
+            self,
+            &directory,
+            HistoryAnswer::Names,
+            TimelineRequest::Names,
+        )
     }
 
     fn changes(&mut self, during: wit::history::Interval) -> Result<u64> {
-        let request = SnapshotRequest::Changes(interval(&during)?);
-        ask_snapshots(self, &during.directory, request)
+        let request = TimelineRequest::Changes(interval(&during)?);
+        ask_snapshots(self, &during.directory, HistoryAnswer::Changes, request)
     }
 
     fn changed_texts(&mut self, during: wit::history::Interval, path: String) -> Result<u64> {
@@ -77,8 +89,8 @@ impl wit::history::Host for Guest {
             &format!("{}/{path}", during.directory),
             Cap::ReadHistory,
         )?;
-        let request = SnapshotRequest::Texts(interval(&during)?, path);
-        ask_snapshots(self, &during.directory, request)
+        let request = TimelineRequest::Texts(interval(&during)?, path);
+        ask_snapshots(self, &during.directory, HistoryAnswer::Texts, request)
     }
 
     fn revert(
@@ -89,35 +101,45 @@ impl wit::history::Host for Guest {
     ) -> Result<u64> {
         let file = resolve(self, &format!("{}/{path}", during.directory), Cap::WriteDir)?;
         self.check_buffer(Cap::Propose, &file)?;
-        let request = SnapshotRequest::Revert {
-            interval: interval(&during)?,
-            path,
-            is_forced,
-        };
-        ask_snapshots(self, &during.directory, request)
+        if Path::new(&file).is_dir() {
+            // It stands for everything in it.
+            check_buffers_under(self, &file)?;
+        }
+        let request = TimelineRequest::TakeBack(Reversal {
+            paths: vec![path],
+            on_conflict: if is_forced {
+                OnConflict::Overwrite
+            } else {
+                OnConflict::Skip
+            },
+            ..Reversal::of(interval(&during)?)
+        });
+        ask_snapshots(self, &during.directory, HistoryAnswer::Reverted, request)
     }
 }
 
-fn interval(given: &wit::history::Interval) -> Result<Interval> {
+fn interval(given: &wit::history::Interval) -> Result<Period> {
     let len = given.first.len().max(given.last.len());
     check_limit(len, LABEL_LEN_MAX, "bytes in a reason or a mark")?;
-    Ok(Interval {
-        first: given.first.clone(),
-        last: given.last.clone(),
-    })
+    Ok(Period::Marks(given.first.clone(), given.last.clone()))
 }
 
-fn ask_snapshots(guest: &mut Guest, directory: &str, request: SnapshotRequest) -> Result<u64> {
+pub(super) fn ask_snapshots(
+    guest: &mut Guest,
+    directory: &str,
+    answer: HistoryAnswer,
+    request: TimelineRequest,
+) -> Result<u64> {
     let directory = resolve(guest, directory, Cap::ReadHistory)?;
-    let answer = match request {
-        SnapshotRequest::Take(_) => HistoryAnswer::Summary,
-        SnapshotRequest::List => HistoryAnswer::Names,
-        SnapshotRequest::Changes(_) => HistoryAnswer::Changes,
-        SnapshotRequest::Texts(..) => HistoryAnswer::Texts,
-        SnapshotRequest::Revert { .. } => HistoryAnswer::Done,
-    };
-    let request = Request::File(FileRequest::Snapshot(directory, request));
-    guest.ask(Pending::Snapshot(answer), request)
+    guest.ask(
+        Pending::Snapshot(answer),
+        Request::Timeline(directory, request),
+    )
+}
+
+/// Checks that a tool may edit any file in a directory, by a name that only a wildcard can match.
+pub(super) fn check_buffers_under(guest: &mut Guest, directory: &str) -> Result {
+    guest.check_buffer(Cap::Propose, &format!("{directory}/any directory/any file"))
 }
 
 fn writable(guest: &mut Guest, path: &str, label: &str) -> Result<String> {
@@ -125,7 +147,7 @@ fn writable(guest: &mut Guest, path: &str, label: &str) -> Result<String> {
     resolve(guest, path, Cap::WriteHistory)
 }
 
-fn resolve(guest: &mut Guest, path: &str, cap: Cap) -> Result<String> {
+pub(super) fn resolve(guest: &mut Guest, path: &str, cap: Cap) -> Result<String> {
     // This error says whether the user may still grant the permission.
     guest
         .identity

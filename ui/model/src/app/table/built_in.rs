@@ -8,11 +8,21 @@ use super::row::{Row, capitalized};
 use crate::input::{Definition, Input};
 
 /// The command lines of apex's own lists, each with its label and its hint.
-const IN_LISTS: [[&str; 3]; 9] = [
+const IN_LISTS: [[&str; 3]; 15] = [
     ["History restore", "Restore this version", "restore"],
     ["History select", "Select or deselect", "select"],
     ["History restore all", "Restore all", "restore all"],
     ["History -enter", "Compare with now", "compare"],
+    ["History -operation", "List its files", "files"],
+    ["History undo", "Take back this operation", "take back"],
+    ["History back", "Go back to before it", "go back"],
+    ["History -change enter", "Enter the comparison", "compare"],
+    [
+        "History -undo file",
+        "Take back this file",
+        "take back file",
+    ],
+    ["History timeline", "Back to the timeline", "timeline"],
     ["History -moment", "List the changes since", "list changes"],
     ["Tools -row", "Install or manage", "install or manage"],
     ["Revert", "Take back this edit", "take back"],

@@ -403,7 +403,10 @@ fn log(
         let message = "the leading UI is too old to set variables; restart it";
         return Err(ErrorMessage::new(ErrorCode::BadOp, message));
     }
-    let view = ViewId::Body(submission.window);
+    let view = match submission.window.raw() {
+        0 => ViewId::Top,
+        _ => ViewId::Body(submission.window),
+    };
     let missing = |_| ErrorMessage::new(ErrorCode::NotFound, "the window has been closed");
     let buffer = node.buffer_of(view).map_err(missing)?;
     let at = node.view(view).map_err(missing)?.dot;

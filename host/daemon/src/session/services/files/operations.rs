@@ -1,29 +1,24 @@
-//! Creates, renames and deletes files for tools, one at a time. Nothing is ever overwritten.
+//! Creates, renames and deletes files for tools. Nothing is ever overwritten. It all blocks.
 
-use std::collections::VecDeque;
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{SaveCause, Saved};
-use apex_core::model::proposal::{Change, Landed, Outcome};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::extension::timeline::Plan;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::case;
 
-use super::loading::NO_CONTENT;
-use super::lookup;
-use crate::channels::daemon::DaemonHandle;
-use crate::channels::reply::Reply;
+use super::rebasing::{self, Names, buffers_under, new_names};
+use super::timeline::recording::Recorder;
+use super::worker::Session;
 use crate::channels::session::Move;
-use crate::mailbox::Mailbox;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
-use crate::session::context::{Context, Then};
-use crate::storage::files::{name_of, path_of, paths};
-use crate::storage::history::History;
+use crate::storage::files::name_of;
+use crate::storage::history::operations::{PathSet, Record};
+use crate::storage::history::timeline::Timeline;
+use crate::storage::history::{History, root_of};
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -46,30 +41,6 @@ impl Operation {
     }
 }
 
-/// The new names of buffers whose files were moved.
-type Names = Vec<(BufferId, String)>;
-
-/// A tool's operation has run.
-#[derive(Debug)]
-pub(super) struct Finished(Reply, Operation, Result<Names, ErrorMessage>);
-
-#[derive(Debug)]
-pub(super) struct Operations {
-    mailbox: Mailbox<Finished>,
-    daemon: DaemonHandle,
-    queue: VecDeque<(Reply, Operation)>,
-    stage: Stage,
-    history: History,
-}
-
-#[derive(Debug)]
-enum Stage {
-    Idle,
-    Running,
-    /// The next operation must see the buffers under their new names.
-    Renaming(ProposalId, Reply, Vec<Change>),
-}
-
 #[derive(Debug, thiserror::Error)]
 enum OperationError {
     #[error(transparent)]
@@ -84,126 +55,71 @@ enum OperationError {
     Trash(String),
 }
 
-impl Operations {
-    pub(super) const fn new(
-        mailbox: Mailbox<Finished>,
-        daemon: DaemonHandle,
-        history: History,
-    ) -> Self {
-        Self {
-            mailbox,
-            daemon,
-            queue: VecDeque::new(),
-            stage: Stage::Idle,
-            history,
-        }
-    }
-
-    pub(super) fn enqueue(&mut self, tool: Reply, operation: Operation) {
-        self.queue.push_back((tool, operation));
-    }
-
-    pub(super) fn start_next(&mut self, state: &State) {
-        if matches!(self.stage, Stage::Idle)
-            && let Some((tool, mut operation)) = self.queue.pop_front()
-        {
-            self.stage = Stage::Running;
-            let state = state.clone();
-            let history = self.history.clone();
-            self.mailbox.post_result(move || {
-                operation.respell();
-                let result = run(&state, &history, &operation);
-                if result.is_ok() {
-                    record(&history, &operation, tool.attachment);
-                }
-                Finished(tool, operation, result)
-            });
-        }
-    }
-
-    pub(super) fn finish(
-        &mut self,
-        ctx: &mut Context,
-        Finished(tool, operation, result): Finished,
-    ) {
-        if let (Operation::Rename(moved), Ok(_)) = (operation, &result) {
-            self.daemon.announce_move(ctx.authority.session(), moved);
-        }
-        self.stage = Stage::Idle;
-        match result.map(|names| renames(ctx.state(), names)) {
-            Ok(changes) if changes.is_empty() => ctx.answer(&tool, Ok(Answer::Done)),
-            Ok(changes) => {
-                self.stage = Stage::Renaming(ctx.propose(changes.clone()), tool, changes);
-            }
-            Err(error) => ctx.answer(&tool, Err(error)),
-        }
-    }
-
-    pub(super) fn decided(&mut self, ctx: &mut Context, id: ProposalId, outcome: &Outcome) {
-        if let Stage::Renaming(proposal, tool, changes) = &mut self.stage
-            && *proposal == id
-        {
-            let applied = outcome.as_deref().unwrap_or_default();
-            let changes = corrections(std::mem::take(changes), applied);
-            if !changes.is_empty() {
-                ctx.propose_then(changes, Then::Log("recording a rename"));
-            }
-            ctx.answer_outcome(tool, outcome);
-            self.stage = Stage::Idle;
-        }
-    }
-}
-
-/// Returns the changes that point buffers at their moved files.
-fn renames(state: &State, names: Names) -> Vec<Change> {
-    let mut changes = Vec::new();
-    for (id, name) in names {
-        let Some(buffer) = state.buffer(id) else {
-            continue;
-        };
-        changes.push(Change::Name {
-            buffer: id,
-            name: name.clone(),
-        });
-        if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
-            // If the user types first, the version differs and the buffer stays modified.
-            let version = buffer.version().next();
-            let content = if buffer.is_modified() {
-                NO_CONTENT
-            } else {
-                version
-            };
-            let saved = Saved {
-                version,
-                content,
-                digest: saved.digest,
-                path: name,
-                cause: SaveCause::Load,
-            };
-            changes.push(Change::Saved { buffer: id, saved });
-        }
-    }
-    changes
-}
-
-/// Corrects each `Saved` whose predicted version went to a key that was typed before the rename.
-/// Undo could otherwise make that text look saved.
-fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
-    let correct = |(change, landed): (Change, &Landed)| match change {
-        Change::Saved { buffer, mut saved } if saved.version != landed.version => {
-            saved.content = NO_CONTENT;
-            Some(Change::Saved { buffer, saved })
-        }
-        _ => None,
+/// Performs an operation and records it, unless it is part of one that the tool has begun.
+pub(super) fn perform(session: &Session, mut operation: Operation) -> Result<(), ErrorMessage> {
+    operation.respell();
+    let (verb, paths) = match &operation {
+        Operation::Create(path, _) | Operation::CreateDirectory(path) => ("create", vec![path]),
+        Operation::Rename(Move { from, to }) => ("rename", vec![from, to]),
+        Operation::Delete(path) | Operation::Trash(path) => ("delete", vec![path]),
+        Operation::Follow(_) => return apply(session, &operation),
     };
-    changes
-        .into_iter()
-        .zip(landed)
-        .filter_map(correct)
-        .collect()
+    let directory = name_of(paths[0].parent().unwrap_or(paths[0]));
+    let timeline = &Timeline::open(&session.history, root_of(&directory)?, session.requester);
+    let recorder = Recorder { timeline, session };
+    // The trash has a copy too, so a failure of the history stops nothing.
+    let record = recorder
+        .running(None)
+        .is_err()
+        .then(|| begin(recorder, verb, &paths));
+    let result = apply(session, &operation);
+    if let Some(Ok(mut record)) = record
+        && recorder.end(&mut record).is_err()
+    {
+        timeline.remove(record.id).ok();
+    }
+    result
 }
 
-/// Returns the new names of buffers. Blocks.
+fn begin(recorder: Recorder<'_>, verb: &str, paths: &[&PathBuf]) -> Result<Record, ErrorMessage> {
+    let root = &recorder.timeline.root;
+    let names = Vec::from_iter(
+        paths
+            .iter()
+            .map(|it| name_of(it.strip_prefix(root).unwrap_or(it))),
+    );
+    let mut record = recorder.draft(Plan {
+        summary: format!("{verb} {}", names.join(" to ")),
+        paths: names,
+        is_confined: true,
+        ..Plan::default()
+    })?;
+    record.paths.needs_copies = verb == "delete";
+    // A directory may hold a whole build.
+    if paths[0].is_dir() || verb != "delete" {
+        record.paths.at_risk = PathSet::default();
+    }
+    recorder.begin(&mut record).map(|_| record)
+}
+
+fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
+    let Session {
+        history, requester, ..
+    } = session;
+    let names = run(&session.state()?, history, operation)?;
+    match operation {
+        Operation::Create(path, _) => history.created(path, *requester),
+        Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
+        Operation::Delete(path) | Operation::Trash(path) => history.changed(path, *requester),
+        Operation::CreateDirectory(_) => {}
+    }
+    if let Operation::Rename(moved) = operation {
+        session.announce(moved.clone());
+    }
+    rebasing::rename(session, names)
+}
+
+/// Returns the new names of buffers.
 fn run(state: &State, history: &History, operation: &Operation) -> Result<Names, ErrorMessage> {
     let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
@@ -226,15 +142,6 @@ fn run(state: &State, history: &History, operation: &Operation) -> Result<Names,
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
     })
-}
-
-fn record(history: &History, operation: &Operation, tool: AttachmentId) {
-    match operation {
-        Operation::Create(path, _) => history.created(path, tool),
-        Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
-        Operation::Delete(path) | Operation::Trash(path) => history.changed(path, tool),
-        Operation::CreateDirectory(_) => {}
-    }
 }
 
 fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> {
@@ -263,19 +170,6 @@ fn rename(state: &State, moved: &Move) -> Result<Names, OperationError> {
     }
     crate::storage::disk::sync_dir(&moved.to);
     Ok(names)
-}
-
-fn new_names(state: &State, Move { from, to }: &Move) -> Names {
-    let names = buffers_under(state, from).map(|(id, buffer, rest)| {
-        let path: PathBuf = to.iter().chain(&rest).collect();
-        let slash = if buffer.name().ends_with('/') {
-            "/"
-        } else {
-            ""
-        };
-        (id, name_of(&path) + slash)
-    });
-    names.collect()
 }
 
 fn delete(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
@@ -335,52 +229,4 @@ fn check_unprotected(state: &State, root: &Path) -> Result<(), OperationError> {
         }
     }
     Ok(())
-}
-
-/// Returns the buffers at or under a path, each with the rest of its own path.
-fn buffers_under<'a>(
-    state: &'a State,
-    path: &Path,
-) -> impl Iterator<Item = (BufferId, &'a Buffer, PathBuf)> {
-    lookup::on_disk(state).filter_map(move |(id, buffer)| {
-        let names = [paths::canonical(buffer.name()), path_of(buffer.name())];
-        let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
-        Some((id, buffer, rest.to_owned()))
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use apex_core::ids::Version;
-
-    use super::*;
-
-    #[test]
-    fn a_rename_that_typing_overtook_leaves_no_version_clean() {
-        let version = Version::new(2);
-        let saved = |content| {
-            let saved = Saved {
-                version,
-                content,
-                digest: [0; 32],
-                path: "/b".into(),
-                cause: SaveCause::Load,
-            };
-            vec![Change::Saved {
-                buffer: BufferId::new(1),
-                saved,
-            }]
-        };
-        let at = |version| {
-            [Landed {
-                version,
-                ..Landed::default()
-            }]
-        };
-        assert_eq!(corrections(saved(version), &at(version)), []);
-        assert_eq!(
-            corrections(saved(version), &at(version.next())),
-            saved(NO_CONTENT)
-        );
-    }
 }

@@ -180,7 +180,7 @@ mod tests {
         let (imports, exports) = index.split_once("A tool exports").unwrap();
         assert!(imports.contains("\ntimers ") && exports.contains("\nalarms "));
         assert!(exports.contains("Ids are plain numbers."));
-        assert_eq!(topic_of("../wit/1.3/worlds.wit").unwrap(), INDEX);
+        assert_eq!(topic_of("../wit/1.4/worlds.wit").unwrap(), INDEX);
         assert_eq!(topic_of("../wit/1.1/files.wit").unwrap(), "api/files");
     }
 

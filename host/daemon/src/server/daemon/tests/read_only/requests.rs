@@ -16,6 +16,7 @@ use apex_core::protocol::v2::extension::feed::FeedRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::presence::{Position, PresenceRequest};
 use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_core::protocol::v2::extension::timeline::TimelineRequest;
 use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_core::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
 use apex_core::protocol::v2::{
@@ -141,6 +142,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::SettingsFile,
         R::Catalogue(CatalogueRequest::Install("jump".into())),
         R::KeepTheme("dark".into()),
+        R::Timeline(file(), TimelineRequest::Names),
         R::WatchTerminals,
         R::RestartShell(TERM),
         R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },

@@ -1,0 +1,284 @@
+//! Internal: the requests about a project's operations and their snapshots.
+//!
+//! `wit/1.4/timeline.wit` describes them for tools. Paths are relative to the project's root. The
+//! field names of the answers are also their JSON form.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::comparison::Show;
+use super::payload;
+use super::versions::ProjectChanges;
+use crate::protocol::v2::{Answer, ErrorMessage};
+use crate::text::name;
+
+/// Encoded by index: add variants at the end only.
+///
+/// The errors are those of other requests to the history, and `ChangedOnDisk` for a conflict.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TimelineRequest {
+    /// Takes the snapshot before an operation. The payload is a [`SnapshotSummary`].
+    Begin(Plan),
+    /// Takes the snapshot after it. An empty summary stays as it was.
+    End {
+        id: u64,
+        summary: String,
+        note: String,
+    },
+    /// Withdraws an operation that has changed nothing.
+    Cancel(u64),
+    /// Adds an operation that has changed no file.
+    Record(Plan),
+    /// Takes a snapshot under a name. The payload is a [`SnapshotSummary`].
+    Mark(String),
+    /// The payload is a `Vec<String>` of the marks that have a snapshot, newest first.
+    Names,
+    /// The payload is a [`Timeline`].
+    List {
+        /// Whether to look for changes since the last operation first.
+        is_fresh: bool,
+    },
+    /// The payload is the note of one of the requester's operations.
+    Note(u64),
+    /// The payload is a `Vec<ChangedFile>`.
+    Changes(Period),
+    /// The payload is a file's [`ChangedTexts`].
+    Texts(Period, String),
+    /// Shows those texts as the sides of a comparison.
+    Compare(Period, String, Box<Show>),
+    /// The payload is a [`TakenBack`].
+    TakeBack(Reversal),
+    /// The payload is the [`Since`] of a mark or a time.
+    Since(String),
+    /// Creates the file at an absolute path from a version, with its permissions, if it is missing.
+    Recreate(String, u64),
+}
+
+/// An operation that is about to start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Plan {
+    pub summary: String,
+    /// The files and directories that it may destroy. They are stored even if they are ignored.
+    pub paths: Vec<String>,
+    /// Whether it changes nothing but those.
+    pub is_confined: bool,
+    /// A name for the first snapshot. With `-end`, it names the second.
+    pub mark: String,
+    /// Whether it has been going on since the last snapshot.
+    pub has_started: bool,
+    /// The requester's command that takes it back, if it changes more than files.
+    pub command: String,
+    /// Anything that the command needs.
+    pub note: String,
+}
+
+/// The time in which changes were made.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Period {
+    /// Between two marks.
+    Marks(String, String),
+    /// During these operations, as one. A mark stands for the time since it.
+    Operations(Vec<u64>),
+    /// From the start of an operation until now.
+    Since(u64),
+    /// From a mark until now. Taking that back deletes and moves nothing.
+    SinceMark(String),
+}
+
+/// The changes to take back.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reversal {
+    pub period: Period,
+    /// Files and directories, or else everything.
+    pub paths: Vec<String>,
+    pub on_conflict: OnConflict,
+    /// Whether only to look for conflicts.
+    pub is_trial: bool,
+    /// The summary, mark, command and note of the operation that this becomes.
+    pub plan: Plan,
+}
+
+/// What becomes of a file whose later changes are in the way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OnConflict {
+    /// Nothing at all is changed.
+    Refuse,
+    Skip,
+    /// It gets its old contents.
+    Overwrite,
+}
+
+impl Reversal {
+    /// Returns one that takes back everything or nothing.
+    #[must_use]
+    pub fn of(period: Period) -> Self {
+        Self {
+            period,
+            paths: Vec::new(),
+            on_conflict: OnConflict::Refuse,
+            is_trial: false,
+            plan: Plan::default(),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TakenBack {
+    /// This operation has done it.
+    Done(Box<Operation>),
+    /// Nothing was left to do, or a trial has found no conflict.
+    Nothing,
+    /// Only a tool can do it. This is its name, and the command line to run.
+    Tool(String, String),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Timeline {
+    pub root: String,
+    /// Newest first.
+    pub operations: Vec<Operation>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Operation {
+    /// Unique in the session, and higher for a later one.
+    pub id: u64,
+    pub time_ms: u64,
+    pub time: String,
+    pub author: String,
+    pub summary: String,
+    pub kind: OperationKind,
+    /// How many files it has changed, without ignored ones.
+    pub file_count: u64,
+    pub running: bool,
+    /// Whether a later operation has taken it back.
+    pub undone: bool,
+    /// The operations that it has taken back.
+    pub undoes: Vec<u64>,
+    pub command: String,
+    /// The files that it could not bring back.
+    pub problems: Vec<Remark>,
+    /// The files that it has left in place on purpose.
+    pub kept: Vec<Remark>,
+}
+
+impl Operation {
+    /// Returns the columns of its row in a list.
+    #[must_use]
+    pub fn cells(&self) -> [String; 5] {
+        let status = match self {
+            Self { running: true, .. } => "[running] ",
+            Self { undone: true, .. } => "[taken back] ",
+            _ if !self.problems.is_empty() => "[incomplete] ",
+            _ => "",
+        };
+        let files = match self.file_count {
+            0 => String::new(),
+            1 => "1 file".into(),
+            count => format!("{count} files"),
+        };
+        let summary = format!("{status}{}", self.summary);
+        [
+            format!("{}", self.id),
+            self.time.clone(),
+            self.author.clone(),
+            summary,
+            files,
+        ]
+    }
+}
+
+/// Stored and encoded by index: add variants at the end only.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum OperationKind {
+    #[default]
+    Change,
+    Mark,
+    /// Whatever has happened between two other operations.
+    Other,
+    Undo,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Remark {
+    pub path: String,
+    pub reason: String,
+    /// Whether later changes are in the way.
+    pub conflict: bool,
+}
+
+impl Remark {
+    #[must_use]
+    pub fn new(path: impl Into<String>, reason: impl Into<String>) -> Self {
+        Self {
+            path: path.into(),
+            reason: reason.into(),
+            conflict: false,
+        }
+    }
+
+    /// Returns a line for each, such as "a.txt was not restored: it is private".
+    #[must_use]
+    pub fn lines(all: &[Self], fate: &str) -> Vec<String> {
+        let line = |it: &Self| format!("{} {fate}: {}", name::one_line(&it.path), it.reason);
+        all.iter().map(line).collect()
+    }
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct SnapshotSummary {
+    /// The operation.
+    pub id: u64,
+    pub stored_count: u64,
+    pub skipped_count: u64,
+    /// The first of those paths, each with the reason. Without a mark, only the plan's paths count.
+    pub skipped: Vec<(String, String)>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ChangedFile {
+    pub path: String,
+    /// `new`, `changed` or `deleted`.
+    pub status: String,
+    /// Whether the file no longer has the change.
+    pub reverted: bool,
+    /// Why it can be neither shown nor reverted.
+    pub problem: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ChangedTexts {
+    pub before: String,
+    pub after: String,
+}
+
+/// It starts with the answer that clients without the feature `timeline` read.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Since {
+    pub changes: ProjectChanges,
+    /// Whether the moment has a snapshot. Otherwise only the files that apex has seen are covered.
+    pub has_snapshot: bool,
+    /// The changes that no version can take back, by absolute path.
+    pub problems: Vec<Remark>,
+}
+
+impl Since {
+    /// Also reads the answer of a daemon without the feature `timeline`.
+    ///
+    /// # Errors
+    /// The answer holds something else.
+    pub fn decode(answer: &Answer) -> Result<Self, ErrorMessage> {
+        payload::decode(answer).or_else(|_| {
+            Ok(Self {
+                changes: payload::decode(answer)?,
+                has_snapshot: false,
+                problems: Vec::new(),
+            })
+        })
+    }
+}

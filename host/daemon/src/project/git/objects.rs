@@ -1,0 +1,122 @@
+//! The contents that a repository can give back, so that a snapshot need not store them.
+
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::os::unix::ffi::OsStrExt as _;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+use sha1::{Digest, Sha1};
+use sha2::Sha256;
+
+use super::{Config, INDEX_LEN_MAX, Index, Repository};
+use crate::storage::files::path_of;
+
+/// The largest object that is relied on. It has to fit in memory.
+pub(crate) const OBJECT_LEN_MAX: u64 = 128 << 20;
+
+/// The staged objects of the repository at a root. There are none if it has no readable index.
+#[derive(Debug)]
+pub(crate) struct Staged(Index);
+
+impl Staged {
+    pub(crate) fn read(root: &Path) -> Self {
+        let repository = Repository::open(root, &Config::of_user());
+        let index = repository.and_then(|it| it.read_index(&mut { INDEX_LEN_MAX }).ok());
+        Self(index.unwrap_or_default())
+    }
+
+    pub(crate) fn object(&self, name: &str) -> Option<&[u8]> {
+        self.0.object(path_of(name).as_os_str().as_bytes())
+    }
+}
+
+/// Returns whether an object has exactly these bytes, whatever git's filters would do to them.
+pub(crate) fn has_contents(object: &[u8], bytes: &[u8]) -> bool {
+    fn is_named<D: Digest>(object: &[u8], bytes: &[u8]) -> bool {
+        let header = D::new_with_prefix(format!("blob {}\0", bytes.len()));
+        *header.chain_update(bytes).finalize() == *object
+    }
+    match object.len() == Sha1::output_size() {
+        true => is_named::<Sha1>(object, bytes),
+        false => is_named::<Sha256>(object, bytes),
+    }
+}
+
+/// Reads objects through `git cat-file`, which starts with the first one.
+///
+/// This is safe in a project that is not trusted: the command applies no filter, reads no index and
+/// may not fetch, so it runs no program that the configuration names.
+#[derive(Debug)]
+pub(crate) struct Objects {
+    root: PathBuf,
+    git: Option<Child>,
+}
+
+impl Objects {
+    pub(crate) const fn new(root: PathBuf) -> Self {
+        Self { root, git: None }
+    }
+
+    pub(crate) fn read(&mut self, object: &[u8]) -> io::Result<Vec<u8>> {
+        let result = self.request(object);
+        result.inspect_err(|_| self.stop())
+    }
+
+    fn request(&mut self, object: &[u8]) -> io::Result<Vec<u8>> {
+        let git = match &mut self.git {
+            Some(git) => git,
+            none => none.insert(start(&self.root)?),
+        };
+        let pipes = git.stdin.as_mut().zip(git.stdout.as_mut());
+        let (input, output) = pipes.expect("both are piped");
+        let hex: String = object.iter().map(|byte| format!("{byte:02x}")).collect();
+        input.write_all(format!("{hex}\n").as_bytes())?;
+        // Git sends nothing beyond this answer, so the buffer ends up empty.
+        let mut output = BufReader::new(output);
+        let mut len = String::new();
+        output.read_line(&mut len)?;
+        let len = len
+            .trim_end()
+            .parse()
+            .ok()
+            .filter(|it| *it <= OBJECT_LEN_MAX);
+        let len: u64 = len.ok_or_else(|| io::Error::other("the object is missing"))?;
+        let mut bytes = Vec::new();
+        output.take(len + 1).read_to_end(&mut bytes)?;
+        bytes.pop();
+        Ok(bytes)
+    }
+
+    fn stop(&mut self) {
+        if let Some(mut git) = self.git.take() {
+            git.kill().and_then(|()| git.wait()).ok();
+        }
+    }
+}
+
+impl Drop for Objects {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+fn start(root: &Path) -> io::Result<Child> {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "it is part of the store, not a user's command"
+    )]
+    let mut command = Command::new("git");
+    let directories = std::env::var_os("PATH").unwrap_or_default();
+    let absolute = std::env::split_paths(&directories).filter(|it| it.is_absolute());
+    command
+        .env_clear()
+        .env("PATH", std::env::join_paths(absolute).unwrap_or_default())
+        .env("GIT_ALLOW_PROTOCOL", "none")
+        .env("GIT_DIR", root.join(".git"))
+        .args(["--no-replace-objects", "cat-file", "--batch=%(objectsize)"])
+        .current_dir("/")
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null())
+        .spawn()
+}

@@ -1,0 +1,143 @@
+//! Tells buffers that the daemon has moved or rewritten their files. Everything here blocks.
+
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::{BufferId, Version};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{SaveCause, Saved};
+use apex_core::model::proposal::{Change, Landed};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::ErrorMessage;
+
+use super::loading::NO_CONTENT;
+use super::lookup;
+use super::worker::Session;
+use crate::channels::session::Move;
+use crate::storage::files::{name_of, path_of, paths};
+
+/// The new names of buffers whose files were moved.
+pub(super) type Names = Vec<(BufferId, String)>;
+
+pub(super) fn new_names(state: &State, Move { from, to }: &Move) -> Names {
+    let names = buffers_under(state, from).map(|(id, buffer, rest)| {
+        let path: PathBuf = to.iter().chain(&rest).collect();
+        let slash = if buffer.name().ends_with('/') {
+            "/"
+        } else {
+            ""
+        };
+        (id, name_of(&path) + slash)
+    });
+    names.collect()
+}
+
+/// Points buffers at their moved files.
+pub(super) fn rename(session: &Session, names: Names) -> Result<(), ErrorMessage> {
+    let state = session.state()?;
+    let mut changes = Vec::new();
+    for (id, name) in names {
+        let Some(buffer) = state.buffer(id) else {
+            continue;
+        };
+        changes.push(Change::Name {
+            buffer: id,
+            name: name.clone(),
+        });
+        if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
+            let version = buffer.version().next();
+            changes.push(onto(
+                id,
+                version,
+                !buffer.is_modified(),
+                (name, saved.digest),
+            ));
+        }
+    }
+    propose(session, changes)
+}
+
+/// Returns the change that bases a buffer on a file, which is given by its name and digest. If the
+/// user types first, the version differs and the buffer stays modified.
+pub(super) fn onto(
+    buffer: BufferId,
+    version: Version,
+    is_clean: bool,
+    (path, digest): (String, [u8; 32]),
+) -> Change {
+    let saved = Saved {
+        version,
+        content: if is_clean { version } else { NO_CONTENT },
+        digest,
+        path,
+        cause: SaveCause::Load,
+    };
+    Change::Saved { buffer, saved }
+}
+
+pub(super) fn propose(session: &Session, changes: Vec<Change>) -> Result<(), ErrorMessage> {
+    let landed = session.propose(changes.clone())?;
+    session.propose(corrections(changes, &landed)).map(drop)
+}
+
+/// Corrects each `Saved` whose predicted version went to a key that was typed before the rename.
+/// Undo could otherwise make that text look saved.
+fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
+    let correct = |(change, landed): (Change, &Landed)| match change {
+        Change::Saved { buffer, mut saved } if saved.version != landed.version => {
+            saved.content = NO_CONTENT;
+            Some(Change::Saved { buffer, saved })
+        }
+        _ => None,
+    };
+    changes
+        .into_iter()
+        .zip(landed)
+        .filter_map(correct)
+        .collect()
+}
+
+/// Returns the buffers at or under a path, each with the rest of its own path.
+pub(super) fn buffers_under<'a>(
+    state: &'a State,
+    path: &Path,
+) -> impl Iterator<Item = (BufferId, &'a Buffer, PathBuf)> {
+    lookup::on_disk(state).filter_map(move |(id, buffer)| {
+        let names = [paths::canonical(buffer.name()), path_of(buffer.name())];
+        let rest = names.iter().find_map(|name| name.strip_prefix(path).ok())?;
+        Some((id, buffer, rest.to_owned()))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rename_that_typing_overtook_leaves_no_version_clean() {
+        let version = Version::new(2);
+        let saved = |content| {
+            let saved = Saved {
+                version,
+                content,
+                digest: [0; 32],
+                path: "/b".into(),
+                cause: SaveCause::Load,
+            };
+            vec![Change::Saved {
+                buffer: BufferId::new(1),
+                saved,
+            }]
+        };
+        let at = |version| {
+            [Landed {
+                version,
+                ..Landed::default()
+            }]
+        };
+        assert_eq!(corrections(saved(version), &at(version)), []);
+        assert_eq!(
+            corrections(saved(version), &at(version.next())),
+            saved(NO_CONTENT)
+        );
+    }
+}
