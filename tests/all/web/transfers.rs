@@ -68,4 +68,19 @@ fn a_replacement_keeps_the_link_and_the_mode() {
     assert_eq!(fs::read(&file).unwrap(), b"new");
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o750);
     assert!(link.is_symlink());
+    let directory = file.parent().unwrap().to_str().unwrap();
+    let listed = user
+        .0
+        .json(&["history", "timeline", "-C", directory, "--json"]);
+    assert_eq!(listed[0]["summary"], "upload a");
+    user.0.ok(&[
+        "history",
+        "undo",
+        "-C",
+        directory,
+        &listed[0]["id"].to_string(),
+    ]);
+    assert_eq!(fs::read(&file).unwrap(), b"old");
+    user.0.ok(&["set", "history.exclude", "*/uploads/a"]);
+    socket.transfer(&json!({ "create": file }), "", "history.exclude");
 }

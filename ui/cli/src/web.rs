@@ -2,6 +2,7 @@
 
 mod control;
 mod describe;
+mod recording;
 mod start;
 mod transfer;
 mod upload;
@@ -70,7 +71,7 @@ impl Arguments {
         matches!(self.action, Action::Start(_))
     }
 
-    /// Returns whether the command concerns no session.
+    /// Returns whether the command leaves the choice of a session as it is.
     pub(super) const fn is_sessionless(&self) -> bool {
         matches!(self.action, Action::Preferences | Action::Transfer)
     }
@@ -91,9 +92,9 @@ pub(super) async fn run(
     match arguments.action {
         Action::Start(arguments) => start::run(context, &arguments, output).await,
         Action::Preferences => preferences(output),
-        Action::Transfer => {
-            transfer::serve(io::stdin().lock(), io::stdout()).map_err(CliError::Output)
-        }
+        Action::Transfer => Box::pin(transfer::serve(context, io::stdin().lock(), io::stdout()))
+            .await
+            .map_err(CliError::Output),
         Action::Status { json } => status(json, output).await,
         Action::Stop { all, json } => stop(&select(all)?, json, output).await,
         Action::Revoke { id, all, json } => {

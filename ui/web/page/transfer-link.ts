@@ -41,9 +41,9 @@ export class TransferLink {
     return this.ask({ find: place });
   }
 
-  /** Starts an upload, unless the file exists. Returns whether it did. */
-  async create(path: string): Promise<boolean> {
-    return (await this.ask<{ type: string }>({ create: path })).type === "done";
+  /** Starts an upload, unless the file exists. `unkept` says why the history could not keep it. */
+  create(path: string): Promise<{ type: "done" | "exists"; unkept?: string }> {
+    return this.ask({ create: path });
   }
 
   replace(path: string): Promise<unknown> {

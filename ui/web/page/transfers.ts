@@ -26,13 +26,18 @@ export function upload(place: FilePlace, sources: Sources): void {
     for await (const [name, file] of sources) {
       const path = directory + name;
       card.begin(`Uploading ${name}`, name);
-      const isNew = await link.create(path);
-      if (!isNew) {
-        if (!answer.endsWith(" all")) {
-          const question = `${name} already exists in ${directory}. Replace it?`;
-          answer = await card.ask(question, "Skip", "Skip all", "Replace", "Replace all");
+      const { type, unkept } = await link.create(path);
+      if (type === "exists") {
+        const question = `${name} already exists in ${directory}. Replace it?`;
+        if (unkept !== undefined && answer !== "Skip all") {
+          const warning = `${question} No copy can be kept: ${unkept}.`;
+          if ((await card.ask(warning, "Skip", "Replace")) === "Skip") continue;
+        } else {
+          if (!answer.endsWith(" all")) {
+            answer = await card.ask(question, "Skip", "Skip all", "Replace", "Replace all");
+          }
+          if (answer.startsWith("Skip")) continue;
         }
-        if (answer.startsWith("Skip")) continue;
         card.begin(`Replacing ${name}`, name);
         await link.replace(path);
       }

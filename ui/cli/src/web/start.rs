@@ -178,7 +178,8 @@ async fn ensure_gateway(
             })?;
     }
     let apex = apex_sys::program::path().map_err(CliError::System)?;
-    let transfer = beside_daemon(context, &apex, &[super::NAME, "transfer"]);
+    let session = format!("--session={}", context.session);
+    let transfer = beside_daemon(context, &apex, &[&session, super::NAME, "transfer"]);
     let config = Config {
         directory: directory.clone(),
         target: control::target(context),

@@ -10,7 +10,9 @@ use std::path::{Path, PathBuf};
 use apex_client::path::{name_of, path_of};
 use serde::{Deserialize, Serialize};
 
+use super::recording::Recording;
 use super::upload::Upload;
+use crate::ask::Context;
 
 /// Separates the replies from whatever a login shell has printed.
 const GREETING: &[u8] = b"\napex-transfer 1\n";
@@ -47,41 +49,55 @@ enum Reply {
     Contents {
         len: u64,
     },
-    Exists,
+    Exists {
+        /// Why the history could not keep the file.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        unkept: Option<String>,
+    },
     Failed {
         reason: String,
     },
 }
 
-pub(super) fn serve(input: impl BufRead, mut output: impl Write) -> io::Result<()> {
+pub(super) async fn serve(
+    context: &Context,
+    input: impl BufRead,
+    mut output: impl Write,
+) -> io::Result<()> {
     output.write_all(GREETING)?;
     let mut requests = Requests {
         input,
         upload: None,
+        recording: Recording::new(context),
     };
     loop {
         output.flush()?;
-        let (reply, contents) = requests.answer_next().unwrap_or_else(|error| {
+        let (reply, contents) = requests.answer_next().await.unwrap_or_else(|error| {
             let reason = error.to_string();
             (Reply::Failed { reason }, None)
         });
         writeln!(output, "{}", serde_json::to_string(&reply)?)?;
         match (reply, contents) {
-            (Reply::Failed { .. }, _) => return output.flush(),
+            (Reply::Failed { .. }, _) => {
+                requests.upload = None;
+                requests.recording.end().await;
+                return output.flush();
+            }
             (Reply::Contents { len }, Some(file)) => copy_exactly(file, &mut output, len)?,
             _ => {}
         }
     }
 }
 
-struct Requests<R> {
+struct Requests<'a, R> {
     input: R,
     upload: Option<Upload>,
+    recording: Recording<'a>,
 }
 
-impl<R: BufRead> Requests<R> {
+impl<R: BufRead> Requests<'_, R> {
     /// Returns the reply, and the file that follows it.
-    fn answer_next(&mut self) -> io::Result<(Reply, Option<File>)> {
+    async fn answer_next(&mut self) -> io::Result<(Reply, Option<File>)> {
         let mut line = String::new();
         (&mut self.input)
             .take(REQUEST_LEN_MAX)
@@ -96,17 +112,25 @@ impl<R: BufRead> Requests<R> {
             }
             Request::Create(path) => {
                 let path = path_of(&path);
+                let unkept = self.recording.begin(&path).await;
                 if path.symlink_metadata().is_ok() {
-                    return Ok((Reply::Exists, None));
+                    self.recording.end().await;
+                    return Ok((Reply::Exists { unkept }, None));
                 }
                 self.upload = Some(Upload::new(path)?);
             }
-            Request::Replace(path) => self.upload = Some(Upload::replacing(&path_of(&path))?),
+            Request::Replace(path) => {
+                self.recording.begin(&path_of(&path)).await;
+                self.upload = Some(Upload::replacing(&path_of(&path))?);
+            }
             Request::Write(len) => {
                 let upload = self.upload.as_ref().ok_or_else(no_upload)?;
                 copy_exactly(&mut self.input, &upload.file, len)?;
             }
-            Request::Commit => self.upload.take().ok_or_else(no_upload)?.commit()?,
+            Request::Commit => {
+                self.upload.take().ok_or_else(no_upload)?.commit()?;
+                self.recording.end().await;
+            }
         }
         Ok((Reply::Done, None))
     }
