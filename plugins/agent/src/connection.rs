@@ -33,6 +33,8 @@ pub struct Connection {
     updates: Updates,
     permissions: Vec<Permission>,
     is_cancelled: bool,
+    /// Whether it has finished a tool call outside of a turn.
+    pub has_worked_alone: bool,
     life: Life,
 }
 
@@ -91,6 +93,7 @@ impl Connection {
             updates: Updates::default(),
             permissions: Vec::new(),
             is_cancelled: false,
+            has_worked_alone: false,
             life: Life::Running,
         })
     }
@@ -189,6 +192,8 @@ impl Connection {
             }
             // Loading repeats the conversation, which the console still has.
             (Some("session/update"), _) if self.request.1 != "session/load" => {
+                let has_ended = matches!(text(&params["update"]["status"]), "completed" | "failed");
+                self.has_worked_alone |= has_ended && self.request.1.is_empty();
                 if let Some((voice, text)) = self.updates.render(&params["update"]) {
                     self.transcript.stream(voice, &text);
                 }

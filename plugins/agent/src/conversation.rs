@@ -20,6 +20,7 @@ enum Job {
     Send(Message),
     Revert(Call, Reversal),
     Recover,
+    Background,
 }
 
 pub struct Conversation {
@@ -147,6 +148,14 @@ impl Conversation {
             self.transcript().line(Voice::Problem, &exit.message);
             self.dialogue.disconnect();
         }
+        if !self.task.is_running()
+            && self
+                .dialogue
+                .agent()
+                .is_some_and(|it| std::mem::take(&mut it.borrow_mut().has_worked_alone))
+        {
+            self.queue.push_front(Job::Background);
+        }
         while !self.task.is_running()
             && let Some(job) = self.queue.pop_front()
         {
@@ -228,6 +237,7 @@ async fn run(dialogue: Rc<Dialogue>, job: Job) -> Result {
             call.finish(result.clone());
             result
         }
+        Job::Background => dialogue.record_background().await,
         // A project in which no agent has run may not be trusted, and is not worth the question.
         Job::Recover if AGENT.get(&dialogue.root).is_none() => Ok(()),
         Job::Recover => {

@@ -81,7 +81,7 @@ impl Dialogue {
         self.phase.set(Phase::Starting);
         let (agent, session) = self.connect().await.inspect_err(|_| self.disconnect())?;
         self.phase.set(Phase::Storing);
-        let turn = match self.begin_turn().await {
+        let turn = match self.begin_turn(&message.text).await {
             Ok(turn) => Some(turn),
             Err(error) => self.confirm_without_snapshot(error).await.map(|()| None)?,
         };
@@ -90,8 +90,8 @@ impl Dialogue {
             _ => self.prompt(&agent, &session, &message).await,
         };
         self.phase.set(Phase::Storing);
-        if let Some(turn) = turn
-            && let Err(Error { message, .. }) = self.end_turn(&turn).await
+        if let Some((turn, begun)) = turn
+            && let Err(Error { message, .. }) = self.end_turn(&turn, Some(begun)).await
         {
             let problem = format!("Cannot list the changes of turn {}: {message}", turn.number);
             self.transcript.line(Voice::Problem, &problem);
@@ -108,9 +108,15 @@ impl Dialogue {
             let number = turn.number;
             let note = format!("\nTurn {number} was interrupted. It includes all changes so far.");
             self.transcript.line(Voice::Problem, &note);
-            self.end_turn(turn).await?;
+            self.end_turn(turn, None).await?;
         }
         Ok(())
+    }
+
+    /// Makes a turn of the work that the agent has reported outside of one.
+    pub async fn record_background(&self) -> Result {
+        let (turn, begun, _) = Turn::begin(&self.root, None).await?;
+        self.end_turn(&turn, Some(begun)).await
     }
 
     async fn connect(&self) -> Result<(Agent, Session)> {
@@ -147,9 +153,9 @@ impl Dialogue {
         Ok((agent, session))
     }
 
-    async fn begin_turn(&self) -> Result<Turn> {
+    async fn begin_turn(&self, message: &str) -> Result<(Turn, u64)> {
         self.recover().await?;
-        let (turn, skipped) = Turn::begin(&self.root).await?;
+        let (turn, begun, skipped) = Turn::begin(&self.root, Some(message)).await?;
         let known = self.skipped.take();
         let note = |text: String| self.transcript.line(Voice::Note, &text);
         let mut by_reason = BTreeMap::<&str, Vec<String>>::new();
@@ -166,7 +172,7 @@ impl Dialogue {
             ));
         }
         self.skipped.replace(skipped);
-        Ok(turn)
+        Ok((turn, begun))
     }
 
     async fn confirm_without_snapshot(&self, error: Error) -> Result {
@@ -205,8 +211,8 @@ impl Dialogue {
         Ok(())
     }
 
-    async fn end_turn(&self, turn: &Turn) -> Result {
-        turn.end().await?;
+    async fn end_turn(&self, turn: &Turn, begun: Option<u64>) -> Result {
+        turn.end(begun).await?;
         let files = turn.changes().await?;
         let mut note = format!(
             "Turn {} changed {}.\n",

@@ -5,15 +5,14 @@
 use apex_sdk::comparisons::{self, Comparison, Content, Side};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
-use apex_sdk::{Call, Error, ErrorKind, Result, files, history, session, tasks};
+use apex_sdk::{Call, Error, Result, files, session, tasks};
 
 use crate::transcript::{Transcript, Voice, file_count, one_line};
-use crate::turns::{ChangedFile, Texts, Turn};
+use crate::turns::{ChangedFile, Remark, Texts, Turn, UNDO_MARK};
 
 pub const LIST_SUFFIX: &str = "/+Turn";
 pub const DIFF_SUFFIX: &str = "/+TurnDiff";
 const BOTTOM: u32 = 2;
-const UNDO_MARK: &str = "agent-revert";
 
 /// The changes to take back.
 pub struct Reversal {
@@ -152,27 +151,26 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
         let message = format!("{subject} has no change of turn {number}; see `Agent review`");
         return Err(Error::failed(message));
     }
-    // A new file can be in the way of an old directory, or the reverse.
-    files.sort_by_key(|it| it.status != "new");
-    tasks::finished(history::mark(root, UNDO_MARK)?).await?;
-    let mut problems = Vec::new();
-    for ChangedFile { path, .. } in &files {
-        if let Err(error) = turn.revert(path, what.is_forced).await {
-            let path = one_line(path);
-            let mut problem = format!("{path} was not taken back: {}", error.message);
-            if error.kind() == ErrorKind::Conflict {
-                problem += &format!("; `Agent revert! {number} {path}` drops them too");
-            }
-            problems.push(problem);
+    let done = turn.revert(what.path.as_deref(), what.is_forced).await?;
+    let describe = |it: &Remark| {
+        let path = one_line(&it.path);
+        let mut problem = format!("{path} was not taken back: {}", it.reason);
+        if it.conflict && !what.is_forced {
+            problem += &format!("; `Agent revert! {number} {path}` drops them too");
         }
-    }
-    if problems.len() < files.len() {
-        let count = file_count(files.len() - problems.len());
+        problem
+    };
+    let problems = Vec::from_iter(done.problems.iter().map(describe));
+    if done.file_count > 0 {
+        let count = file_count(done.file_count);
         let undo = format!("`History since {UNDO_MARK}` has what that replaced");
         out.line(
             Voice::Note,
             &format!("Took back turn {number} in {count}. {undo}."),
         );
+    }
+    for Remark { path, reason, .. } in &done.kept {
+        out.line(Voice::Note, &format!("Kept {}: {reason}", one_line(path)));
     }
     refresh(root).await?;
     match problems.is_empty() {

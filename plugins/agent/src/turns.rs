@@ -1,8 +1,9 @@
-//! Turns as the history has them: the snapshots `agent-N` and `agent-N-end`.
+//! Turns as the timeline has them: operations between the marks `agent-N` and `agent-N-end`.
 //!
 //! The tool keeps nothing else about a turn, so a restart loses none.
 
 use apex_sdk::history::{self, Interval};
+use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result, tasks};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -10,11 +11,30 @@ use serde::de::DeserializeOwned;
 use crate::transcript::one_line;
 
 const PREFIX: &str = "agent-";
+pub const UNDO_MARK: &str = "agent-revert";
+/// Values of `on_conflict`.
+const SKIP: u32 = 1;
+const OVERWRITE: u32 = 2;
 
 #[derive(Clone)]
 pub struct Turn {
     pub root: String,
     pub number: u64,
+}
+
+/// The result of taking a turn back.
+#[derive(Default, Deserialize)]
+pub struct TakenBack {
+    pub file_count: usize,
+    pub problems: Vec<Remark>,
+    pub kept: Vec<Remark>,
+}
+
+#[derive(Deserialize)]
+pub struct Remark {
+    pub path: String,
+    pub reason: String,
+    pub conflict: bool,
 }
 
 #[derive(Default, Deserialize, PartialEq)]
@@ -68,18 +88,29 @@ impl Turn {
         Err(Error::failed(why))
     }
 
-    pub async fn begin(root: &str) -> Result<(Self, Skipped)> {
+    /// Also returns the request that has begun it. Without a message, it is the agent's own work
+    /// since the last snapshot.
+    pub async fn begin(root: &str, message: Option<&str>) -> Result<(Self, u64, Skipped)> {
         let last = Self::all(root).await?.iter().map(|it| it.0.number).max();
         let turn = Self {
             root: root.into(),
             number: last.unwrap_or_default() + 1,
         };
-        let skipped = json(history::snapshot(root, &turn.interval().first)?).await?;
-        Ok((turn, skipped))
+        let title = message.unwrap_or("work in the background");
+        let begun = timeline::begin(&Plan {
+            mark: turn.interval().first,
+            started: message.is_none(),
+            ..Plan::new(root, &format!("turn {}: {title:.150}", turn.number))
+        })?;
+        Ok((turn, begun, json(begun).await?))
     }
 
-    pub async fn end(&self) -> Result {
-        let request = history::snapshot(&self.root, &self.interval().last)?;
+    /// Only its mark is set if an earlier instance has begun it.
+    pub async fn end(&self, begun: Option<u64>) -> Result {
+        let request = match begun {
+            Some(begun) => timeline::end(begun, "", "")?,
+            None => history::snapshot(&self.root, &self.interval().last)?,
+        };
         tasks::finished(request).await.map(drop)
     }
 
@@ -91,9 +122,20 @@ impl Turn {
         json(history::changed_texts(&self.interval(), path)?).await
     }
 
-    pub async fn revert(&self, path: &str, is_forced: bool) -> Result {
-        let request = history::revert(&self.interval(), path, is_forced)?;
-        tasks::finished(request).await.map(drop)
+    /// Takes it back in one file, or else in all.
+    pub async fn revert(&self, path: Option<&str>, is_forced: bool) -> Result<TakenBack> {
+        let Interval { first, last, .. } = self.interval();
+        let request = timeline::take_back(&Reversal {
+            period: Period::Marks((first, last)),
+            paths: Vec::from_iter(path.map(String::from)),
+            on_conflict: if is_forced { OVERWRITE } else { SKIP },
+            trial: false,
+            plan: Plan {
+                mark: UNDO_MARK.into(),
+                ..Plan::new(&self.root, "")
+            },
+        })?;
+        Ok(json::<Option<_>>(request).await?.unwrap_or_default())
     }
 
     fn interval(&self) -> Interval {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use apex_sdk::positions::{self, LineColumn};
 use apex_sdk::proposals::{self, Change};
+use apex_sdk::timeline::{self, Plan};
 use apex_sdk::{BufferId, Call, Error, Event, RequestEvent, Result, Span, Splice, files, session};
 
 use crate::lines::{content, with_endings};
@@ -43,6 +44,9 @@ impl Request {
 
 enum Stage {
     Loading,
+    /// The timeline is taking its first snapshot.
+    Beginning(u64),
+    Ready,
     Proposed(u64),
     Decided(Result),
 }
@@ -51,6 +55,9 @@ pub struct Apply {
     call: Call,
     pub source: Source,
     stage: Stage,
+    plan: Plan,
+    /// The request that has begun the timeline's operation.
+    begun: Option<u64>,
     /// The edits of each file, by request.
     loading: BTreeMap<u64, Vec<Edit>>,
     loaded: BTreeMap<BufferId, Vec<Edit>>,
@@ -84,6 +91,8 @@ impl Apply {
             call,
             source: request.source,
             stage: Stage::Loading,
+            plan: Plan::new(&request.root, "replace").only(by_file.keys().map(String::as_str)),
+            begun: None,
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
             proposed: Vec::new(),
@@ -104,6 +113,13 @@ impl Apply {
 
     pub fn handle(&mut self, event: &Event) {
         match (event, &self.stage) {
+            // Without the history, Undo can still take the edits back.
+            (Event::Request(id, RequestEvent::Finished(result)), Stage::Beginning(begun))
+                if id == begun =>
+            {
+                self.begun = result.is_ok().then_some(*id);
+                self.stage = Stage::Ready;
+            }
             (Event::Request(id, RequestEvent::Finished(result)), _) => {
                 let Some(edits) = self.loading.remove(id) else {
                     return;
@@ -129,6 +145,9 @@ impl Apply {
     /// Returns the decision once there is one.
     pub fn advance(&mut self) -> Option<Result> {
         if matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
+            self.stage = timeline::begin(&self.plan).map_or(Stage::Ready, Stage::Beginning);
+        }
+        if matches!(self.stage, Stage::Ready) {
             self.stage = self
                 .propose()
                 .unwrap_or_else(|error| Stage::Decided(Err(error)));
@@ -140,6 +159,10 @@ impl Apply {
     }
 
     pub fn finish(mut self, decision: Result, windows: &mut Windows) {
+        if let Some(begun) = self.begun {
+            let summary = format!("replace {}", count(self.proposed.len(), "line"));
+            timeline::end(begun, &summary, "").ok();
+        }
         let result = match decision {
             Ok(()) => self.conclude(windows),
             Err(error) => Err(Error::failed(format!("Apply failed: {}", error.message))),

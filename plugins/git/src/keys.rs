@@ -12,6 +12,7 @@ pub const STATUS: &[Key] = &[
     ("d", "Diff"),
     ("x", "Git discard"),
     ("c", "Commit"),
+    ("Shift-Z", "Git undo"),
     ("Shift-C", "Git commits"),
     ("v", "Git review"),
     ("b", "Git branches"),
@@ -42,6 +43,7 @@ pub const LOG: &[Key] = &[
     ("Enter", "Diff"),
     ("v", "Git review"),
     ("m", "Git commits"),
+    ("Shift-Z", "Git undo"),
     ("q", "Git back"),
 ];
 
@@ -54,6 +56,7 @@ pub const DIFF: &[Key] = &[
     ("n", "NextHunk"),
     ("p", "PrevHunk"),
     ("c", "Commit"),
+    ("Shift-Z", "Git undo"),
     ("m", "Git seen"),
     ("b", "Git show"),
     ("Shift-B", "Git before"),

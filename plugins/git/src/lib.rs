@@ -24,9 +24,13 @@ mod attributes;
 
 mod flags;
 
+mod state;
+
+mod recording;
+
 mod repository;
 
-mod backup;
+mod risk;
 
 mod file;
 

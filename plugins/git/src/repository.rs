@@ -1,10 +1,14 @@
 //! Reads and changes the index of one work tree.
 
-use apex_sdk::{Error, ExitStatus, Result};
+use std::collections::BTreeMap;
+
+use apex_sdk::{Error, ExitStatus, Result, history};
 
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::program::Program;
+use crate::recording::{self, Record, SAME_MODE};
+use crate::state::{self, Entries, Entry, INTENDED};
 use crate::status::{Item, LIST_STATUS, Section, Status};
 use crate::{flags, tasks};
 
@@ -107,14 +111,91 @@ impl Repository {
         for Path(path) in items.iter().flat_map(Item::paths) {
             paths.extend(path.iter().chain(&[0]));
         }
-        match direction {
+        let named = Vec::from_iter(items.iter().flat_map(Item::paths));
+        let before = state::read_index(&self.root, &named).await;
+        let result = match direction {
             // The status never lists a file with a flag as changed.
             Direction::Stage => self.add(items, &paths).await,
             Direction::Unstage => {
+                // Git keeps the object for some time, so this is not worth a question.
+                self.store_staged(&self.status().await?, Some(items), "before unstaging")
+                    .await
+                    .ok();
                 let names: Vec<_> = items.iter().filter_map(|it| it.path.as_str()).collect();
                 flags::keep(&self.root, &names, change(self.git(RESET).input(&paths))).await
             }
+        };
+        if let (Ok(before), Ok(after)) = (before, state::read_index(&self.root, &named).await) {
+            self.record_move(direction, items, [before, after]);
         }
+        result
+    }
+
+    fn record_move(
+        &self,
+        direction: Direction,
+        items: &[Item],
+        mut ends: [BTreeMap<String, Entry>; 2],
+    ) {
+        for announced in items
+            .iter()
+            .filter(|it| it.section == Section::Changed && it.letter == 'A')
+        {
+            ends[0].insert(announced.path.to_string(), vec![INTENDED.into()]);
+        }
+        let pair = |path: &String| {
+            (
+                path.clone(),
+                ends.each_ref()
+                    .map(|it| it.get(path).cloned().unwrap_or_default()),
+            )
+        };
+        let mut entries = Entries::from_iter(ends.iter().flat_map(BTreeMap::keys).map(pair));
+        entries.retain(|_, [old, new]| old != new);
+        let verb = if direction == Direction::Stage {
+            "stage"
+        } else {
+            "unstage"
+        };
+        let summary = match items {
+            [only] => format!("{verb} {}", only.path),
+            _ => format!("{verb} {} files", items.len()),
+        };
+        if !entries.is_empty() {
+            recording::add(&self.root, &summary, &[Record::Index(entries)]).ok();
+        }
+    }
+
+    /// Puts the staged versions that differ from their files in the history: all, or those of some.
+    pub async fn store_staged(
+        &self,
+        status: &Status,
+        only: Option<&[Item]>,
+        reason: &str,
+    ) -> Result {
+        let mut result = Ok(());
+        for item in only.unwrap_or(status.section(Section::Staged)) {
+            let Item { path, objects, .. } = item;
+            if item.section == Section::Staged && status.find(Section::Changed, path).is_some() {
+                let store = async {
+                    let bytes = self.blob(&objects[1]).await?;
+                    tasks::finished(history::store_contents(
+                        &self.absolute(path)?,
+                        reason,
+                        &bytes,
+                    )?)
+                    .await
+                };
+                let describe = |it: Error| {
+                    Error::failed(format!(
+                        "the history cannot keep the staged {path} ({})",
+                        it.message
+                    ))
+                };
+                result = result.and(store.await.map(drop).map_err(describe));
+            }
+        }
+        result
     }
 
     async fn add(&self, items: &[Item], paths: &[u8]) -> Result {
@@ -146,7 +227,14 @@ impl Repository {
         let [a, b] = ["a/", "b/"].map(|prefix| path.quoted(prefix));
         let patch = format!("diff --git {a} {b}\nindex {old}..{new}\nBinary files differ\n");
         let apply = self.git("apply --cached").input(patch.as_bytes());
-        flags::keep(&self.root, path.as_str().as_slice(), change(apply)).await
+        flags::keep(&self.root, path.as_str().as_slice(), change(apply)).await?;
+        let entries = [(
+            path.to_string(),
+            [old, &new].map(|it| state::entry(SAME_MODE, it, 0)),
+        )];
+        let summary = format!("stage or unstage lines of {path}");
+        recording::add(&self.root, &summary, &[Record::Index(entries.into())]).ok();
+        Ok(())
     }
 }
 

@@ -147,9 +147,13 @@ impl State {
     }
 
     async fn run_subcommand(&self, call: &Call) -> Result {
+        let line = call.arguments();
+        if let Some(at) = workflow::repository_in(line) {
+            let ctx = self.context(call, &at);
+            return self.conclude(ctx, workflow::run(ctx, line).await).await;
+        }
         let (at, _) = locate(call)?;
         let visit = self.browser.visit(call, &at);
-        let line = call.arguments();
         match line.split_once(' ').unwrap_or((line, "")) {
             ("row" | "back" | "seen" | "show" | "before", "") => self.route(call, line).await,
             ("discard", "") => {
@@ -208,6 +212,7 @@ impl State {
             }
             let ctx = self.context(call, &at);
             let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
+            ctx.end(&outcome).await;
             self.browser
                 .panel
                 .update(&at, at.status().await?, Some(&row))?;
@@ -226,11 +231,9 @@ impl State {
     }
 
     /// Shows how a command of [`workflow`] has ended.
-    async fn conclude(
-        &self,
-        Context { call, at, shared }: Context<'_>,
-        outcome: Outcome,
-    ) -> Result {
+    async fn conclude(&self, ctx: Context<'_>, outcome: Outcome) -> Result {
+        ctx.end(&outcome).await;
+        let Context { call, at, shared } = ctx;
         self.browser.panel.invalidate(at);
         shared.top_row.borrow_mut().refresh();
         let conflicts = "git stopped at conflicts; resolve and stage them";

@@ -26,6 +26,10 @@ mod transfer;
 
 mod remotes;
 
+mod step;
+
+mod undo;
+
 mod subcommands;
 
 pub use commit::command as commit;
@@ -33,4 +37,5 @@ pub use context::{Context, Outcome, Stop, Workflow};
 pub use drafts::MessageWindow;
 pub use sides::take_side;
 pub use subcommands::run;
+pub use undo::repository_in;
 pub use work_tree::reload;

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use apex_sdk::proposals::{Change, Edit, Replacement};
+use apex_sdk::timeline::{self, Plan};
 use apex_sdk::{BufferId, Error, ErrorKind, Mirror, Result, Splice, files, session};
 use formatting::scope::Scope;
 use lsp_types::TextEdit;
@@ -123,16 +124,16 @@ impl Transaction {
 
     /// Returns a summary for the user.
     pub async fn apply(mut self, changes: Vec<DocumentChange>) -> Result<String> {
-        self.change_buffers(changes).await.map_err(|error| {
-            let cause = match error.kind() {
-                ErrorKind::Conflict | ErrorKind::Stale => {
-                    "the edit conflicts with newer changes; try again"
-                }
-                _ => &error.message,
-            };
-            Error::new(error.kind(), format!("nothing was changed: {cause}"))
-        })?;
-        let mut summary = self.operations.run().await?;
+        self.add_changes(changes).await.map_err(unchanged)?;
+        let begun = self.begin_operation().await;
+        let result = match self.change_buffers().await {
+            Ok(()) => self.operations.run().await,
+            Err(error) => Err(unchanged(error)),
+        };
+        if let Some(Ok(request)) = begun.map(|it| timeline::end(it, "", "")) {
+            tasks::finished(request).await.ok();
+        }
+        let mut summary = result?;
         match self.edits.len() {
             0 if summary.is_empty() => summary.push("nothing to change".into()),
             0 => {}
@@ -172,8 +173,23 @@ impl Transaction {
         self.check_old_names()
     }
 
-    async fn change_buffers(&mut self, changes: Vec<DocumentChange>) -> Result {
-        self.add_changes(changes).await?;
+    /// Lets the timeline record an edit of several files. The edit does not depend on that.
+    async fn begin_operation(&self) -> Option<u64> {
+        let moved = self.operations.paths();
+        if self.edits.len() < 2 && moved.is_empty() {
+            return None;
+        }
+        let summary = self
+            .new_name
+            .as_ref()
+            .map_or("refactor".into(), |it| format!("rename to {it}"));
+        let paths = self.edits.keys().map(String::as_str).chain(moved);
+        let begun =
+            timeline::begin(&Plan::new(&self.snapshot.project, &summary).only(paths)).ok()?;
+        tasks::finished(begun).await.ok().map(|_| begun)
+    }
+
+    async fn change_buffers(&mut self) -> Result {
         let mut changes = Vec::new();
         for path in self.operations.deleted_files() {
             let buffer = self.load(&path).await?;
@@ -331,6 +347,16 @@ impl Drop for Transaction {
     fn drop(&mut self) {
         self.loaded.drain(..).for_each(files::unload);
     }
+}
+
+fn unchanged(error: Error) -> Error {
+    let cause = match error.kind() {
+        ErrorKind::Conflict | ErrorKind::Stale => {
+            "the edit conflicts with newer changes; try again"
+        }
+        _ => &error.message,
+    };
+    Error::new(error.kind(), format!("nothing was changed: {cause}"))
 }
 
 fn millis(time: SystemTime) -> u64 {

@@ -26,12 +26,7 @@ impl Project {
 
     fn untrusted(flag: &str) -> Self {
         let home = Home::new();
-        let python = target().join("toolchains/mcp/bin/python");
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/scripted.py");
-        let config = home.path().join("config/apex/tools");
-        fs::create_dir_all(&config).unwrap();
-        let table = format!("agent.bot.command = [{python:?}, {script:?}, {flag:?}]");
-        fs::write(config.join("agent.toml"), table).unwrap();
+        configure(&home, flag);
         let path = home.file("a.txt", TEXT.as_bytes());
         home.commit_files();
         Self(Editor::open(home, "agent", &path))
@@ -80,4 +75,14 @@ impl Project {
         assert!(output.status.success(), "{output:?}");
         String::from_utf8(output.stdout).unwrap()
     }
+}
+
+/// Makes the scripted agent the default one.
+pub(super) fn configure(home: &Home, flag: &str) {
+    let python = target().join("toolchains/mcp/bin/python");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/scripted.py");
+    let config = home.path().join("config/apex/tools");
+    fs::create_dir_all(&config).unwrap();
+    let table = format!("agent.bot.command = [{python:?}, {script:?}, {flag:?}]");
+    fs::write(config.join("agent.toml"), table).unwrap();
 }

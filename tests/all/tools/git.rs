@@ -8,6 +8,7 @@ mod random;
 mod review;
 mod staging;
 mod twin;
+mod undo;
 mod workflow;
 
 use std::fs;

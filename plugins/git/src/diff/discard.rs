@@ -1,21 +1,21 @@
-//! Discards changes on disk. The files are stored in apex's history before the user is asked, so
-//! that the question can say whether they can be brought back.
+//! Discards changes on disk. The timeline stores the files before the user is asked, so that the
+//! question can say whether they can be brought back.
 
 use apex_sdk::{Call, Error, Result, files};
 
 use crate::diff::change::Change;
-
+use crate::recording::Recording;
 use crate::repository::{self, Direction, Repository, file_changed};
 use crate::status::{Item, Section};
 use crate::text::patch;
-use crate::{ask, backup, index, staging};
+use crate::{ask, index, risk, staging};
 
 const APPLY: &str = "apply --whitespace=nowarn --no-ignore-whitespace";
 const OVERWRITE: &str = "checkout-index --force --index -z --stdin";
 /// Without `--force`, git keeps whatever has taken the place of the file or of its directory.
 const RECREATE: &str = "checkout-index --index -z --stdin";
 const DELETE: &str = "--literal-pathspecs clean --force --quiet --";
-const REASON: &str = "before discard";
+const ACTIVITY: &str = "discarding";
 /// A result of [`files::kind`].
 const DIRECTORY: u32 = 2;
 /// The most paths in one command line.
@@ -31,7 +31,6 @@ pub async fn whole_files(call: &Call, at: &Repository, rows: &[Item]) -> Result 
             items.push(row.clone());
         }
     }
-    let is_new = |item: &&Item| matches!(item.letter, '?' | 'A');
     let (new, old): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
     let question = match (&old[..], &new[..]) {
         ([], []) => return Err(file_changed()),
@@ -43,9 +42,22 @@ pub async fn whole_files(call: &Call, at: &Repository, rows: &[Item]) -> Result 
             describe(&new)
         ),
     };
-    if !confirm(call, at, &items, &question).await? {
+    let Some(recording) = confirm(call, at, &items, &question).await? else {
         return Ok(());
-    }
+    };
+    let result = restore_and_delete(at, &items).await;
+    recording
+        .end(&format!("discarded {}", describe(&Vec::from_iter(&items))))
+        .await;
+    result
+}
+
+const fn is_new(item: &&Item) -> bool {
+    matches!(item.letter, '?' | 'A')
+}
+
+async fn restore_and_delete(at: &Repository, items: &[Item]) -> Result {
+    let (new, old): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
     let (deleted, changed): (Vec<_>, Vec<_>) = old.into_iter().partition(|it| it.letter == 'D');
     for (command, items) in [(RECREATE, deleted), (OVERWRITE, changed)] {
         let paths = Vec::from_iter(items.iter().flat_map(|it| [&it.path.0[..], b"\0"])).concat();
@@ -79,7 +91,7 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
         )));
     }
     let question = format!("Discard this change to {path}?");
-    if confirm(call, at, std::slice::from_ref(item), &question).await? {
+    if let Some(recording) = confirm(call, at, std::slice::from_ref(item), &question).await? {
         // Git writes the whole file, which should keep the line endings that it has on disk.
         let has_crlf = files::read(&at.absolute(path)?)?.contains("\r\n");
         let conversion = match (has_crlf, old.contains(&b'\r')) {
@@ -88,47 +100,62 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
             (false, _) => "input",
         };
         let options = format!("-c core.autocrlf={conversion} {APPLY}");
-        repository::change(at.git(&options).input(&patch::replacement(path, old, new))).await?;
+        let result =
+            repository::change(at.git(&options).input(&patch::replacement(path, old, new))).await;
+        recording
+            .end(&format!("discarded a change to {path}"))
+            .await;
+        return result;
     }
     Ok(())
 }
 
-/// Returns whether the user agrees, and fails if a file has changed by then.
-async fn confirm(call: &Call, at: &Repository, items: &[Item], question: &str) -> Result<bool> {
+/// Begins the operation if the user agrees, and fails if a file has changed by then.
+async fn confirm(
+    call: &Call,
+    at: &Repository,
+    items: &[Item],
+    question: &str,
+) -> Result<Option<Recording>> {
     let inspect_all = || Result::<Vec<_>>::from_iter(items.iter().map(|it| inspect(at, it)));
     let before = inspect_all()?;
-    let paths = Vec::from_iter(items.iter().map(|it| &it.path));
-    let stored = backup::files(at, &paths, REASON).await;
-    let is_agreed = match &stored {
-        Ok(()) => ask::confirm(call, question, "Discard, and keep the text in History").await?,
-        Err(error) if call.is_interactive() => {
+    let risk = risk::of_files(items.iter().map(|it| &it.path));
+    let trial = Recording::begin(&at.root, ACTIVITY, &risk).await;
+    let (shortfall, unkept_count) = (trial.shortfall(), trial.unkept.len());
+    trial.cancel();
+    let is_agreed = match &shortfall {
+        None => ask::confirm(call, question, "Discard, and keep the text in History").await?,
+        Some(why) if call.is_interactive() => {
             let warning = format!("No copy can be kept. {question}");
-            ask::warn(
-                call,
-                &warning,
-                ask::item("Discard for good", &error.message),
-            )
-            .await?
+            ask::warn(call, &warning, ask::item("Discard for good", why)).await?
         }
-        Err(Error { message, .. }) => {
+        Some(why) => {
             return Err(Error::failed(format!(
-                "nothing was discarded, because {message}; use git itself"
+                "nothing was discarded, because {why}; use git itself"
             )));
         }
     };
     if !is_agreed {
-        return Ok(false);
+        return Ok(None);
     }
     let status = at.status().await?;
     // A program can change a file and keep its time.
-    if stored.is_ok() {
-        backup::files(at, &paths, REASON).await?;
-    }
+    let recording = Recording::begin(&at.root, ACTIVITY, &risk).await;
     let mut tracked = items.iter().filter(|it| it.section == Section::Changed);
-    if tracked.any(|it| status.find(it.section, &it.path) != Some(it)) || inspect_all()? != before {
-        return Err(file_changed());
-    }
-    Ok(true)
+    let problem = match recording
+        .shortfall()
+        .filter(|_| recording.unkept.len() > unkept_count)
+    {
+        Some(why) => Error::failed(format!("nothing was discarded, because {why}; try again")),
+        None if tracked.any(|it| status.find(it.section, &it.path) != Some(it))
+            || inspect_all() != Ok(before) =>
+        {
+            file_changed()
+        }
+        None => return Ok(Some(recording)),
+    };
+    recording.cancel();
+    Err(problem)
 }
 
 /// Fails unless a file can be discarded. Returns when it was last written.

@@ -3,6 +3,7 @@
 use super::context::{Context, Outcome, Stop, fail};
 use super::work_tree;
 use crate::ask;
+use crate::recording::Risk;
 use crate::refs::{Branch, Commit};
 
 /// The most commits that a picker lists.
@@ -27,7 +28,7 @@ pub async fn switch(ctx: Context<'_>, name: &str) -> Outcome {
         Some(it) => git.arguments(&["--", it.name()]),
         None => git.arguments(&["--", name]),
     };
-    work_tree::change(ctx, "switching", git).await?;
+    work_tree::change(ctx, "switching", Risk::default(), git).await?;
     Ok(format!("switched to {}", current(ctx).await?))
 }
 

@@ -133,7 +133,7 @@ async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: 
         Purpose::New => {
             let original = original(Operation::read(&ctx.at.root).await?)?;
             let author = Vec::from_iter(original.iter().flat_map(Commit::authorship));
-            ctx.change("committing", git.variables(&author)).await?
+            ctx.commit("committing", git.variables(&author)).await?
         }
         Purpose::Amend(hash) => {
             if !is_last(ctx, hash).await? {
@@ -141,12 +141,12 @@ async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: 
                     "{hash:.7} is not the last commit; `Git reword {hash:.7}` has your message"
                 ));
             }
-            ctx.change("amending", git.arguments(&["--amend"])).await?
+            ctx.commit("amending", git.arguments(&["--amend"])).await?
         }
         Purpose::Reword(hash) => {
             if is_last(ctx, hash).await? {
                 let git = git.arguments(&["--amend", "--only", "--allow-empty"]);
-                ctx.change("rewording", git).await?
+                ctx.commit("rewording", git).await?
             } else {
                 rewrite::reword(ctx, settings, hash, text).await?
             }

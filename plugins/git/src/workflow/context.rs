@@ -1,7 +1,7 @@
 //! A running command, and the ways in which it can end.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::overlays::Item;
@@ -9,7 +9,9 @@ use apex_sdk::{Call, Error, Event, ExitStatus, Output, session};
 
 use super::drafts::Drafts;
 use crate::ask;
+use crate::path::Path;
 use crate::program::Program;
+use crate::recording::{Reach, Recording, Risk};
 use crate::repository::Repository;
 use crate::top_row::TopRow;
 
@@ -43,7 +45,8 @@ pub struct Workflow {
     pub(super) drafts: RefCell<Drafts>,
     /// The process of each fetch or push, or none once the user has cancelled it.
     pub(super) transfers: RefCell<BTreeMap<Repository, Option<u64>>>,
-    changing: RefCell<BTreeSet<Repository>>,
+    /// The call that is changing each repository, and its operation once that has begun.
+    changing: RefCell<BTreeMap<Repository, (u64, Option<Recording>)>>,
 }
 
 impl Workflow {
@@ -68,17 +71,101 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Runs a git command that changes the repository, and returns what it printed.
-    pub async fn change(self, activity: &str, git: Program<'_>) -> Outcome {
-        if !self.shared.changing.borrow_mut().insert(self.at.clone()) {
-            return fail("another git command is still running; wait for it");
+    /// Keeps other commands from changing the repository until [`Self::end`]. Returns whether this
+    /// one has begun its operation.
+    pub fn lock(self) -> Outcome<bool> {
+        let mut changing = self.shared.changing.borrow_mut();
+        match changing
+            .entry(self.at.clone())
+            .or_insert((self.call.call, None))
+        {
+            (call, recording) if *call == self.call.call => Ok(recording.is_some()),
+            _ => fail("another git command is still running; wait for it"),
         }
+    }
+
+    /// Begins the command's operation, and asks if the timeline cannot keep the files at risk.
+    pub async fn begin(self, activity: &str, risk: &Risk) -> Outcome<()> {
+        self.begin_with(activity, risk, async |_: &Path| false)
+            .await
+    }
+
+    /// The same, with a test for files that need no copy.
+    pub async fn begin_with(
+        self,
+        activity: &str,
+        risk: &Risk,
+        is_safe: impl AsyncFn(&Path) -> bool,
+    ) -> Outcome<()> {
+        if self.lock()? {
+            return Ok(());
+        }
+        let mut recording = Recording::begin(&self.at.root, activity, risk).await;
+        for (path, why) in std::mem::take(&mut recording.unkept) {
+            if !is_safe(&path).await {
+                recording.unkept.push((path, why));
+            }
+        }
+        if let Some(shortfall) = recording.shortfall() {
+            // Files may change during the question.
+            recording.cancel();
+            self.warn(
+                &shortfall,
+                ask::item("Discard it anyway", "cannot be undone"),
+            )
+            .await?;
+            recording = Recording::begin(&self.at.root, activity, risk).await;
+        }
+        let entry = (self.call.call, Some(recording));
+        self.shared
+            .changing
+            .borrow_mut()
+            .insert(self.at.clone(), entry);
+        Ok(())
+    }
+
+    /// Ends the command's operation, if it has begun one.
+    pub async fn end(self, outcome: &Outcome) {
+        let changing = &self.shared.changing;
+        let own = changing
+            .borrow_mut()
+            .get_mut(self.at)
+            .filter(|it| it.0 == self.call.call)
+            .map(|it| it.1.take());
+        if let Some(recording) = own {
+            if let Some(recording) = recording {
+                let summary = match outcome {
+                    Ok(summary) => summary.clone(),
+                    Err(Stop::Conflicts) => {
+                        format!("{}, stopped at conflicts", recording.activity())
+                    }
+                    Err(_) => format!("{}, which failed", recording.activity()),
+                };
+                recording.end(&summary).await;
+            }
+            changing.borrow_mut().remove(self.at);
+        }
+    }
+
+    /// Runs a git command that changes the repository, and returns what it printed. Unless the
+    /// operation has begun, it must change no file.
+    pub async fn change(self, activity: &str, git: Program<'_>) -> Outcome {
+        self.begin(activity, &Risk::default()).await?;
         let notice = Some(activity).filter(|_| self.call.is_interactive());
         self.shared.top_row.borrow_mut().notify(notice);
         let output = git.change().await;
-        self.shared.changing.borrow_mut().remove(self.at);
         self.shared.top_row.borrow_mut().notify(None);
         printed(&output?)
+    }
+
+    /// The same for a commit, whose hooks may change files.
+    pub async fn commit(self, activity: &str, git: Program<'_>) -> Outcome {
+        let risk = Risk {
+            reach: Reach::Hooks,
+            ..Risk::default()
+        };
+        self.begin(activity, &risk).await?;
+        self.change(activity, git).await
     }
 
     /// Has the user pick one of some values. `missing` is the error if there are none.

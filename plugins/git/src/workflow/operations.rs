@@ -1,25 +1,20 @@
 //! Starts, continues and aborts a merge, rebase, cherry-pick or revert.
 
-use std::collections::BTreeSet;
-
-use apex_sdk::Result;
-
 use super::context::{Context, Outcome, fail};
 use super::{branches, commit, rewrite, work_tree};
-use crate::backup;
 use crate::operation::{Operation, OperationKind};
-use crate::path::Path;
+use crate::recording::Risk;
 use crate::refs::Commit;
-use crate::repository::Repository;
-use crate::status::{Item, Section, Status};
+use crate::risk;
 
 /// The most commits that are searched for the first one that a rebase rewrites.
 const REBASED_COUNT_MAX: usize = 1000;
 
 pub async fn merge(ctx: Context<'_>, argument: &str) -> Outcome {
-    let (name, _) = other_side(ctx, argument, "Merge").await?;
+    let (name, hash) = other_side(ctx, argument, "Merge").await?;
     let git = ctx.at.git("merge --no-edit --").arguments(&[&name]);
-    work_tree::change(ctx, "merging", git).await?;
+    let risk = risk::of_commits(ctx.at, &[&hash]).await?;
+    work_tree::change(ctx, "merging", risk, git).await?;
     Ok(format!("merged {name}"))
 }
 
@@ -30,7 +25,14 @@ pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
     if let Some(first) = own.last().filter(|it| !it.parents.contains(&hash)) {
         rewrite::warn_if_pushed(ctx, first).await?;
     }
-    work_tree::change(ctx, "rebasing", ctx.at.git("rebase").arguments(&[&hash])).await?;
+    let risk = risk::of_replay(ctx.at, &hash, &format!("{hash}..HEAD")).await?;
+    work_tree::change(
+        ctx,
+        "rebasing",
+        risk,
+        ctx.at.git("rebase").arguments(&[&hash]),
+    )
+    .await?;
     Ok(format!("rebased onto {name}"))
 }
 
@@ -38,7 +40,8 @@ pub async fn cherry_pick(ctx: Context<'_>, argument: &str) -> Outcome {
     let (_, hash) = other_side(ctx, argument, "Cherry-pick from").await?;
     let commit = branches::commit(ctx, argument, "Cherry-pick", &format!("HEAD..{hash}")).await?;
     let git = ctx.at.git("cherry-pick --no-edit");
-    work_tree::change(ctx, "cherry-picking", git.arguments(&[&commit.hash])).await?;
+    let risk = risk::of_commits(ctx.at, &[&commit.hash]).await?;
+    work_tree::change(ctx, "cherry-picking", risk, git.arguments(&[&commit.hash])).await?;
     Ok(format!("picked {commit}"))
 }
 
@@ -46,7 +49,9 @@ pub async fn revert(ctx: Context<'_>, argument: &str) -> Outcome {
     work_tree::check_no_operation(ctx.at).await?;
     let commit = branches::commit(ctx, argument, "Revert", "HEAD").await?;
     let git = ctx.at.git("revert --no-edit").arguments(&[&commit.hash]);
-    work_tree::change(ctx, "reverting", git).await?;
+    let parents = Vec::from_iter(commit.parents.iter().map(String::as_str));
+    let risk = risk::of_commits(ctx.at, &parents).await?;
+    work_tree::change(ctx, "reverting", risk, git).await?;
     Ok(format!("reverted {commit}"))
 }
 
@@ -55,7 +60,13 @@ pub async fn proceed(ctx: Context<'_>) -> Outcome {
     work_tree::check_resolved(&ctx.at.status().await?)?;
     commit::check_no_message(ctx)?;
     work_tree::save(ctx, None).await?;
-    step(ctx, &operation, "--continue").await
+    step(
+        ctx,
+        &operation,
+        "--continue",
+        risk_of_rest(ctx, &operation).await?,
+    )
+    .await
 }
 
 pub async fn skip(ctx: Context<'_>) -> Outcome {
@@ -66,16 +77,18 @@ pub async fn skip(ctx: Context<'_>) -> Outcome {
     let commit = operation.commit.as_ref();
     let commit = commit.map_or("this step".into(), Commit::to_string);
     ctx.confirm(&format!("Skip {commit}?"), "Skip").await?;
-    prepare_discard(ctx, &operation, "before skip").await?;
-    step(ctx, &operation, "--skip").await
+    let risk = risk_of_rest(ctx, &operation).await?;
+    let risk = work_tree::prepare_discard(ctx, risk, "before skip").await?;
+    step(ctx, &operation, "--skip", risk).await
 }
 
 pub async fn abort(ctx: Context<'_>) -> Outcome {
     let operation = in_progress(ctx).await?;
     let name = operation.kind.command();
     ctx.confirm(&format!("Abort the {name}?"), "Abort").await?;
-    prepare_discard(ctx, &operation, "before abort").await?;
-    step(ctx, &operation, "--abort").await?;
+    let risk = risk::of_commits(ctx.at, operation.start.as_deref().as_slice()).await?;
+    let risk = work_tree::prepare_discard(ctx, risk, "before abort").await?;
+    step(ctx, &operation, "--abort", risk).await?;
     Ok(format!("aborted the {name}"))
 }
 
@@ -97,7 +110,7 @@ async fn in_progress(ctx: Context<'_>) -> Outcome<Operation> {
     }
 }
 
-async fn step(ctx: Context<'_>, operation: &Operation, option: &str) -> Outcome {
+async fn step(ctx: Context<'_>, operation: &Operation, option: &str, risk: Risk) -> Outcome {
     let name = operation.kind.command();
     if in_progress(ctx).await? != *operation {
         return fail(format!(
@@ -105,52 +118,42 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str) -> Outcome 
         ));
     }
     let git = ctx.at.git("-c core.editor=:").arguments(&[name, option]);
-    work_tree::change_saved(ctx, &format!("{name} {option}"), git).await?;
+    work_tree::change_saved(ctx, &format!("{name} {option}"), risk, git).await?;
     Ok(match Operation::read(&ctx.at.root).await? {
         Some(next) => format!("paused at {}", next.title()),
         None => format!("finished the {name}"),
     })
 }
 
-async fn prepare_discard(ctx: Context<'_>, operation: &Operation, reason: &str) -> Outcome<()> {
-    work_tree::save(ctx, None).await?;
-    let store = async || {
-        let status = ctx.at.status().await?;
-        let staged = store_staged(ctx.at, &status, reason).await;
-        let files = store_files(ctx.at, &status, operation, reason).await;
-        files.and(staged)
+/// Runs `Git reset`, which keeps the files, unless it is `hard`. A `soft` one keeps the index too.
+pub async fn reset(ctx: Context<'_>, argument: &str) -> Outcome {
+    work_tree::check_no_operation(ctx.at).await?;
+    let (mode, revision) = match argument.split_once(' ').unwrap_or((argument, "")) {
+        (mode @ ("soft" | "hard"), revision) => (mode, revision.trim()),
+        _ => ("mixed", argument),
     };
-    work_tree::back_up(ctx, store).await
+    let commit = branches::commit(ctx, revision, "Reset to", "HEAD").await?;
+    let option = format!("--{mode}");
+    let git = ctx
+        .at
+        .git("reset --quiet")
+        .arguments(&[&option, &commit.hash, "--"]);
+    if mode == "hard" {
+        ctx.confirm("Discard all changes to tracked files?", "Discard and reset")
+            .await?;
+        let risk = risk::of_commits(ctx.at, &[&commit.hash]).await?;
+        let risk = work_tree::prepare_discard(ctx, risk, "before reset").await?;
+        work_tree::change_saved(ctx, "resetting", risk, git).await?;
+    } else {
+        ctx.change("resetting", git).await?;
+    }
+    Ok(format!("reset to {commit}"))
 }
 
-/// Stores the changed files, and the untracked ones that are in the way of an aborted rebase.
-async fn store_files(at: &Repository, status: &Status, of: &Operation, reason: &str) -> Result {
-    let tracked = status
-        .items
-        .iter()
-        .filter(|it| it.section != Section::Untracked);
-    let mut paths = BTreeSet::from_iter(tracked.flat_map(Item::paths).cloned());
-    if let Some(start) = &of.start {
-        let git = at.git("diff-tree -r -z --name-only --diff-filter=A HEAD");
-        let returning = git.arguments(&[start, "--"]).read().await?;
-        let names = returning
-            .split(|byte| *byte == 0)
-            .filter(|it| !it.is_empty());
-        paths.extend(names.map(|name| Path(name.into())));
-    }
-    backup::files(at, &Vec::from_iter(&paths), reason).await
-}
-
-/// Stores the staged versions that differ from their files.
-async fn store_staged(at: &Repository, status: &Status, reason: &str) -> Result {
-    let mut result = Ok(());
-    for Item { path, objects, .. } in status.section(Section::Staged) {
-        if status.find(Section::Changed, path).is_some() {
-            result = result.and(match at.blob(&objects[1]).await {
-                Ok(bytes) => backup::contents(at, path, reason, &bytes).await,
-                Err(error) => Err(error),
-            });
-        }
-    }
-    result
+/// Returns the risk of the commits that a rebase has yet to apply, or of returning to its start.
+async fn risk_of_rest(ctx: Context<'_>, operation: &Operation) -> Outcome<Risk> {
+    Ok(match &operation.start {
+        Some(start) => risk::of_replay(ctx.at, start, &format!("HEAD..{start}")).await?,
+        None => Risk::default(),
+    })
 }

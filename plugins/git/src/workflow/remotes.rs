@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::context::{Context, Outcome, Stop, fail};
 use super::settings::{self, Settings};
 use super::{branches, transfer, work_tree};
-use crate::ask;
 use crate::refs::{self, Branch, Commit};
+use crate::{ask, risk};
 
 /// The most commits that the question before a forced push counts.
 const DROPPED_COUNT_MAX: usize = 1000;
@@ -168,7 +168,11 @@ async fn integrate(
             "{branch} is no longer checked out, so it was only fetched"
         ));
     }
-    work_tree::change(ctx, "pulling", ctx.at.git(command)).await?;
+    let risk = match command.starts_with("rebase") {
+        true => risk::of_replay(ctx.at, &fetched, &format!("{fetched}..HEAD")).await?,
+        false => risk::of_commits(ctx.at, &[&fetched]).await?,
+    };
+    work_tree::change(ctx, "pulling", risk, ctx.at.git(command)).await?;
     Ok(format!("pulled {branch}"))
 }
 

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use super::context::{Context, Outcome, fail, printed};
 use super::settings::{self, Settings};
 use super::{branches, message, work_tree};
-use crate::ask;
 use crate::operation::Operation;
 use crate::refs::{Branch, Commit};
 use crate::status::Section;
+use crate::{ask, risk};
 
 /// The most commits that can follow a reworded one.
 const LATER_COUNT_MAX: usize = 1000;
@@ -23,7 +23,7 @@ pub async fn fixup(ctx: Context<'_>, revision: &str) -> Outcome {
     let commit = target(ctx, revision, "Fix up").await?;
     let option = format!("--fixup={}", commit.hash);
     let git = ctx.at.git("commit").arguments(&[&option]);
-    ctx.change("committing", git).await?;
+    ctx.commit("committing", git).await?;
     Ok(format!("committed a fixup for {commit}"))
 }
 
@@ -31,7 +31,15 @@ pub async fn autosquash(ctx: Context<'_>, revision: &str) -> Outcome {
     work_tree::check_no_operation(ctx.at).await?;
     let commit = target(ctx, revision, "Squash the fixups from").await?;
     let base = commit.parents.first().map_or("--root", String::as_str);
-    work_tree::change(ctx, "rebasing", ctx.at.git(AUTOSQUASH).arguments(&[base])).await?;
+    let onto = commit.parents.first().unwrap_or(&commit.hash);
+    let risk = risk::of_replay(ctx.at, onto, &format!("{onto}..HEAD")).await?;
+    work_tree::change(
+        ctx,
+        "rebasing",
+        risk,
+        ctx.at.git(AUTOSQUASH).arguments(&[base]),
+    )
+    .await?;
     Ok("squashed the fixups".into())
 }
 

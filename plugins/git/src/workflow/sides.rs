@@ -1,13 +1,11 @@
 //! Resolves a conflict by taking one side's whole file, or its deletion.
 
-use apex_sdk::Result;
-
 use super::context::{Context, Outcome, fail};
 use super::work_tree;
-use crate::backup;
 use crate::conflict::Choice;
 use crate::path::Path;
 use crate::repository::{self, index_changed};
+use crate::risk;
 use crate::status::{Item, NO_FILE, Section};
 
 /// Takes and stages a side of one file, or else of every conflict.
@@ -33,8 +31,12 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
         ctx.confirm(&question, "Replace").await?;
     }
     work_tree::save(ctx, Some(&paths)).await?;
-    let reason = format!("before taking {name}");
-    work_tree::back_up(ctx, async || store(ctx, &items, &reason).await).await?;
+    let is_safe = async |path: &Path| match items.iter().find(|it| it.path == *path) {
+        Some(item) => is_a_side(ctx, item).await,
+        None => false,
+    };
+    ctx.begin_with("resolving", &risk::of_files(paths), is_safe)
+        .await?;
     if ctx.at.status().await?.section(Section::Conflicts) != conflicts {
         return Err(index_changed().into());
     }
@@ -44,17 +46,6 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
     }
     work_tree::reload(ctx.at).await;
     Ok(format!("took {name} for {files}"))
-}
-
-async fn store(ctx: Context<'_>, items: &[&Item], reason: &str) -> Result {
-    let mut result = Ok(());
-    for item in items {
-        let stored = backup::files(ctx.at, &[&item.path], reason).await;
-        if stored.is_err() && !is_a_side(ctx, item).await {
-            result = result.and(stored);
-        }
-    }
-    result
 }
 
 /// Returns whether the file on disk is one of the two versions that git has.

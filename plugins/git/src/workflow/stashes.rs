@@ -2,12 +2,9 @@
 
 use super::context::{Context, Outcome, Stop, fail};
 use super::{rewrite, work_tree};
-use crate::ask;
-
-struct Stash {
-    hash: String,
-    subject: String,
-}
+use crate::recording::Risk;
+use crate::state::Stash;
+use crate::{ask, risk};
 
 pub async fn push(ctx: Context<'_>, message: &str, with_untracked: bool) -> Outcome {
     // A stash would make git forget a merge in progress.
@@ -23,7 +20,10 @@ pub async fn push(ctx: Context<'_>, message: &str, with_untracked: bool) -> Outc
         false => "--no-include-untracked",
     };
     let git = ctx.at.git("stash push").arguments(&[untracked, &message]);
-    Ok(work_tree::change(ctx, "stashing", git).await?.trim().into())
+    Ok(work_tree::change(ctx, "stashing", Risk::default(), git)
+        .await?
+        .trim()
+        .into())
 }
 
 pub async fn apply(ctx: Context<'_>, number: &str) -> Outcome {
@@ -50,13 +50,18 @@ pub async fn discard(ctx: Context<'_>, number: &str) -> Outcome {
 
 async fn restore(ctx: Context<'_>, stash: &Stash) -> Outcome {
     let git = ctx.at.git("stash apply").arguments(&[&stash.hash]);
-    work_tree::change(ctx, "applying the stash", git).await?;
+    let risk = risk::of_commits(ctx.at, &[&stash.hash]).await?;
+    work_tree::change(ctx, "applying the stash", risk, git).await?;
     Ok(format!("applied {}", stash.subject))
 }
 
 /// Looks the stash up again, because its number changes with every new one.
 async fn remove(ctx: Context<'_>, stash: &Stash) -> Outcome {
-    let Some(index) = list(ctx).await?.iter().position(|it| it.hash == stash.hash) else {
+    let Some(index) = Stash::list(&ctx.at.root)
+        .await?
+        .iter()
+        .position(|it| it.hash == stash.hash)
+    else {
         return fail("the stash was dropped meanwhile");
     };
     let name = format!("refs/stash@{{{index}}}");
@@ -65,7 +70,7 @@ async fn remove(ctx: Context<'_>, stash: &Stash) -> Outcome {
 }
 
 async fn choose(ctx: Context<'_>, number: &str, title: &str) -> Outcome<Stash> {
-    let stashes = list(ctx).await?;
+    let stashes = Stash::list(&ctx.at.root).await?;
     if number.is_empty() && ctx.call.is_interactive() {
         let item = |it: &Stash| ask::item(&it.subject, "");
         return ctx.pick(title, "there is no stash", stashes, item).await;
@@ -80,14 +85,4 @@ async fn choose(ctx: Context<'_>, number: &str, title: &str) -> Outcome<Stash> {
         Some(stash) => Ok(stash),
         None => fail(format!("there is no stash {number}; the newest is 0")),
     }
-}
-
-async fn list(ctx: Context<'_>) -> Outcome<Vec<Stash>> {
-    let output = ctx.at.git("stash list --format=%H%x00%gs").text().await?;
-    let stash = |(hash, subject): (&str, &str)| Stash {
-        hash: hash.into(),
-        subject: subject.into(),
-    };
-    let records = output.lines().filter_map(|line| line.split_once('\0'));
-    Ok(records.map(stash).collect())
 }

@@ -1,7 +1,7 @@
 //! The subcommands of `Git`, and the lists that offer them.
 
 use super::context::{Context, Outcome, fail};
-use super::{branches, commit, operations, remotes, rewrite, stashes, transfer};
+use super::{branches, commit, operations, remotes, rewrite, stashes, transfer, undo};
 use crate::ask;
 use crate::operation::{Operation, OperationKind};
 use crate::refs::Commit;
@@ -9,13 +9,16 @@ use crate::refs::Commit;
 /// A subcommand and its description.
 type Entry = (&'static str, &'static str);
 
-const COMMITS: [Entry; 6] = [
+const COMMITS: [Entry; 9] = [
     ("amend", "add the staged changes to the last commit"),
     ("reword", "change a commit's message"),
     ("fixup", "commit the staged changes as a fixup"),
     ("autosquash", "squash fixups into their commits"),
     ("cherry-pick", "copy a commit to this branch"),
     ("revert", "undo a commit with a new one"),
+    ("reset", "move this branch to a commit, and keep the files"),
+    ("reset soft", "the same, and keep the index too"),
+    ("reset hard", "the same, and discard all changes"),
 ];
 const BRANCHES: [Entry; 3] = [
     ("switch", "go to another branch"),
@@ -61,7 +64,7 @@ pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
         ("operation", "") => match Operation::read(&ctx.at.root).await? {
             Some(it) if it.kind == OperationKind::Merge => (it.title(), STEPS[..2].to_vec()),
             Some(it) => (it.title(), STEPS.to_vec()),
-            None => ("Start".into(), [&STARTS, &COMMITS[4..]].concat()),
+            None => ("Start".into(), [&STARTS, &COMMITS[4..6]].concat()),
         },
         _ => return dispatch(ctx, line).await,
     };
@@ -78,6 +81,8 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("autosquash", revision) => rewrite::autosquash(ctx, revision).await,
         ("cherry-pick", revision) => operations::cherry_pick(ctx, revision).await,
         ("revert", revision) => operations::revert(ctx, revision).await,
+        ("reset", rest) => operations::reset(ctx, rest).await,
+        ("undo", rest) => undo::run(ctx, rest).await,
         ("merge", revision) => operations::merge(ctx, revision).await,
         ("rebase", revision) => operations::rebase(ctx, revision).await,
         ("continue", "") => operations::proceed(ctx).await,

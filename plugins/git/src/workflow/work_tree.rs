@@ -10,21 +10,29 @@ use crate::file::File;
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::program::Program;
+use crate::recording::{Reach, Risk};
 use crate::repository::Repository;
 use crate::status::{Section, Status};
-use crate::{ask, tasks};
+use crate::{ask, risk, tasks};
 
 /// How long keys wait for a reload. One that fails has no event, and apex reports it.
 const RELOAD_MS: u64 = 3000;
 
 /// Runs a git command that changes files. Buffers are saved before it, and reloaded after it.
-pub async fn change(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome {
+pub async fn change(ctx: Context<'_>, activity: &str, risk: Risk, git: Program<'_>) -> Outcome {
     save(ctx, None).await?;
-    change_saved(ctx, activity, git).await
+    change_saved(ctx, activity, risk, git).await
 }
 
 /// Like [`change`] without saving, so that text which was typed after a backup stays in its buffer.
-pub async fn change_saved(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome {
+pub async fn change_saved(
+    ctx: Context<'_>,
+    activity: &str,
+    risk: Risk,
+    git: Program<'_>,
+) -> Outcome {
+    let reach = Reach::WorkTree;
+    ctx.begin(activity, &Risk { reach, ..risk }).await?;
     let before = ctx.at.status().await?;
     let outcome = ctx.change(activity, git).await;
     reload(ctx.at).await;
@@ -85,15 +93,15 @@ pub async fn reload(at: &Repository) {
     reloaded.await;
 }
 
-/// Makes a backup, and asks whether to go on if the history does not take all of it.
-pub async fn back_up(ctx: Context<'_>, store: impl AsyncFn() -> Result) -> Outcome<()> {
-    if let Err(error) = store().await {
+/// Prepares a command that discards all changes, staged or not. Returns its whole risk.
+pub async fn prepare_discard(ctx: Context<'_>, risk: Risk, reason: &str) -> Outcome<Risk> {
+    save(ctx, None).await?;
+    let status = ctx.at.status().await?;
+    if let Err(error) = ctx.at.store_staged(&status, None, reason).await {
         let step = ask::item("Discard it anyway", "cannot be undone");
         ctx.warn(&error.message, step).await?;
-        // The other files may have changed during the question.
-        store().await.ok();
     }
-    Ok(())
+    Ok(risk::with_changes(risk, &status))
 }
 
 pub async fn check_no_operation(at: &Repository) -> Outcome<()> {

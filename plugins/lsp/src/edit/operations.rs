@@ -143,6 +143,15 @@ impl Operations {
         Ok(())
     }
 
+    /// Returns every path that they involve.
+    pub fn paths(&self) -> Vec<&str> {
+        let paths = self.planned.iter().flat_map(|operation| match operation {
+            Operation::Create { path, .. } | Operation::Delete { path, .. } => vec![path],
+            Operation::Rename { from, to } => vec![from, to],
+        });
+        paths.map(String::as_str).collect()
+    }
+
     /// Returns the current paths of the files that will be deleted.
     pub fn deleted_files(&self) -> Vec<String> {
         let deleted = self.planned.iter().filter_map(|operation| match operation {

@@ -79,6 +79,15 @@ class Scripted:
         shell = await asyncio.create_subprocess_shell(command, stdout=sys.stderr)
         assert await shell.wait() == 0
 
+    async def later(self, command: str) -> None:
+        """Runs a command in the background, and reports only its end."""
+
+        async def work() -> None:
+            await self.sh(command)
+            await self.update("tool_call", toolCallId="2", title="Later", status="completed")
+
+        self.background = asyncio.create_task(work())
+
     async def wait(self, name: str) -> None:
         """Waits for a file beside the project, and ignores cancelling."""
         await self.say(f"waiting for {name}")

@@ -3,7 +3,8 @@
 use super::*;
 
 /// Prints every path with its permissions and contents.
-const TREE: &str = "find . -name .git -prune -o -printf '%p %m\\n' -type f -exec cksum {} + | sort";
+const TREE: &str =
+    "find . -name .git -prune -o -printf '%p %m %l\\n' -type f -exec cksum {} + | sort";
 
 #[test]
 fn every_kind_of_change_is_taken_back_and_can_be_had_again() {
@@ -17,18 +18,15 @@ fn every_kind_of_change_is_taken_back_and_can_be_had_again() {
     let before = project.sh(TREE);
     project.ask(
         "sh rm -r bin kind .gitignore; mkdir -p kind/deep; echo new > kind/deep/new; \
-         echo more >> binary; mv moved there; chmod +x mode; sed -i s/two/TWO/ a.txt",
+         echo more >> binary; mv moved there; chmod +x mode; ln -sf mode link; \
+         sed -i s/two/TWO/ a.txt",
     );
     let text = project.hear("Turn 1 changed");
-    for skipped in [
-        "file-size): large",
-        "symbolic link): link",
-        "private): secret",
-    ] {
+    for skipped in ["file-size): large", "private): secret"] {
         assert!(text.contains(skipped), "{text}");
     }
-    let expected = "D .gitignore\nM a.txt\nD bin/run\nM binary\nD kind\nA kind/deep/new\nM mode\n\
-        D moved\nA there\n";
+    let expected = "D .gitignore\nM a.txt\nD bin/run\nM binary\nD kind\nA kind/deep/new\n\
+        M link\nM mode\nD moved\nA there\n";
     assert_eq!(project.exec("Agent review").unwrap(), expected);
     project.exec("Agent revert all").unwrap();
     assert_eq!(project.sh(TREE), before);
@@ -130,4 +128,29 @@ fn a_review_takes_back_one_file_or_all_also_after_a_restart() {
     project.hear("Took back turn 1 in 2 files");
     project.0.ui.wait_gone("take back all");
     assert_eq!(project.sh("ls"), "a.txt\n");
+}
+
+#[test]
+fn ignored_files_are_moved_back_or_named() {
+    let project = Project::new();
+    project.sh("mkdir -p app/data; echo /app/data/ >.gitignore; echo 1 | tee app/main app/data/db");
+    let before = project.sh(TREE);
+    project.ask("sh mv app web");
+    project.hear("Turn 1 changed");
+    project.exec("Agent revert all").unwrap();
+    assert_eq!(project.sh(TREE), before);
+    project.ask("sh rm app/data/db");
+    project.hear("! app/data/db (cannot be taken back: it is ignored)");
+    let error = project.exec("Agent revert all").unwrap_err();
+    assert!(error.contains("app/data/db was not taken back"), "{error}");
+}
+
+#[test]
+fn work_that_is_reported_after_a_turn_is_a_turn_of_its_own() {
+    let project = Project::new();
+    project.ask("later until [ -e ../go ]; do sleep 0.02; done; echo >late");
+    project.hear("Turn 1 changed 0");
+    project.release("go");
+    project.hear("Turn 2 changed 1");
+    assert_eq!(project.exec("Agent review").unwrap(), "A late\n");
 }

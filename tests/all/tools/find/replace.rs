@@ -143,3 +143,25 @@ fn filters_choose_the_files_and_words_and_keep_the_case() {
     editor.ui.keys("\rbag\ra");
     wait_texts(&editor.home, &paths, &["bag Bag BAG carts\n", old, old]);
 }
+
+#[test]
+fn a_replacement_is_taken_back_from_the_timeline_after_it_was_saved() {
+    let home = Home::new();
+    let paths = ["a", "b"].map(|name| home.file(name, b"old\n\nend\n"));
+    let mut editor = Editor::open(home, "find", &paths[0]);
+    editor.command("GrepReplace old");
+    editor.ui.keys("new\ra");
+    wait_texts(&editor.home, &paths, &["new\n\nend\n"; 2]);
+    let patience = apex_tests::harness::home::Patience::new();
+    let newest = || editor.home.json(&["history", "timeline", "--json"])[0].take();
+    while newest()["summary"] != "replace 2 lines" {
+        patience.check(|| newest().to_string());
+    }
+    let id = newest()["id"].to_string();
+    for command in ["Edit $a/more/", "Putall"] {
+        assert_eq!(editor.window(&["exec", command]).code, Some(0));
+    }
+    editor.home.ok(&["history", "undo", &id]);
+    let texts = paths.map(|path| std::fs::read_to_string(path).unwrap());
+    assert_eq!(texts, ["old\n\nend\nmore", "old\n\nend\n"]);
+}
