@@ -35,6 +35,14 @@ fn the_edit_bench_finds_a_wrong_text() {
 }
 
 #[test]
+fn the_timeline_bench_finds_the_changes_in_its_snapshots() {
+    let table = apex_tests::bench::timeline::run(1, 100)
+        .unwrap()
+        .to_string();
+    assert!(table.contains("git status"), "{table}");
+}
+
+#[test]
 fn the_history_bench_reads_back_what_it_stored() {
     let table = history::run(1, 3, 5).unwrap().to_string();
     assert!(table.contains("MB on disk"), "{table}");
@@ -207,8 +215,8 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, static, vim, typists, selections, \
                  highlight, colours, lsp, terminals, tools, entries, beside, languages, journal, \
-                 history, followers, attach, open, files, global, reload, link, find, diff, \
-                 compare, status, tree, idle, memory, large, scripts, running, recovery";
+                 history, timeline, followers, attach, open, files, global, reload, link, find, \
+                 diff, compare, status, tree, idle, memory, large, scripts, running, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

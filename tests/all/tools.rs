@@ -47,6 +47,7 @@ mod syntax;
 mod templates;
 mod terminals;
 mod testing;
+mod timeline;
 mod todo;
 mod tree;
 mod upgrades;

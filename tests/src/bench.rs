@@ -42,6 +42,7 @@ pub mod lift;
 
 pub mod host;
 
+pub mod timeline;
 pub mod tools;
 
 pub mod entries;
@@ -96,7 +97,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 37] = [
+pub const NAMES: [&str; 38] = [
     "edit",
     "scale",
     "snapshot",
@@ -116,6 +117,7 @@ pub const NAMES: [&str; 37] = [
     "languages",
     "journal",
     "history",
+    "timeline",
     "followers",
     "attach",
     "open",
@@ -188,6 +190,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "languages" => beside::run_languages(200)?,
         "journal" => journal::run(1000)?,
         "history" => history::run(7, 200, 1000)?,
+        "timeline" => timeline::run(11, 100_000)?,
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
