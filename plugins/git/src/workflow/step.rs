@@ -200,6 +200,14 @@ impl Step {
             .map(|it| it.0)
     }
 
+    /// Returns the paths with the objects that the index had for them, apart from submodules.
+    pub fn old_objects(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.index.iter().flat_map(|(path, [old, _])| {
+            let files = old.iter().filter(|it| !it.starts_with("160000 "));
+            files.filter_map(|it| Some((path.as_str(), it.split(' ').nth(1)?)))
+        })
+    }
+
     pub fn reversed(&self) -> Self {
         let mut step = self.clone();
         step.head.iter_mut().for_each(|it| it.reverse());

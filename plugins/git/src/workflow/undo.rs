@@ -73,6 +73,7 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
     let paths = Vec::from_iter(step.index.keys().map(|it| Path::parse(it)));
     let index = state::read_index(&at.root, &Vec::from_iter(&paths)).await?;
     step.adjust(&now, &index, is_forced)?;
+    check_objects(at, &step).await?;
     let mut reversal = Reversal {
         period: chosen.period,
         paths: Vec::new(),
@@ -213,6 +214,19 @@ fn finish(record: &mut Record, now: &State, is_forced: bool) -> Outcome<()> {
             Ok(())
         }
         _ => Ok(()),
+    }
+}
+
+/// Git would put an object that it has pruned into the index, and then refuse to commit.
+async fn check_objects(at: &Repository, step: &Step) -> Outcome<()> {
+    let wanted = Vec::from_iter(step.old_objects());
+    let names = String::from_iter(wanted.iter().map(|(_, object)| format!("{object}\n")));
+    let found = refs::resolve(&at.root, &names).await?;
+    match wanted.iter().zip(found).find(|(_, it)| it.is_none()) {
+        Some(((path, _), _)) => fail(format!(
+            "git has pruned the staged version of {path}, so nothing was undone; see its history"
+        )),
+        None => Ok(()),
     }
 }
 

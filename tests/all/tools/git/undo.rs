@@ -108,6 +108,23 @@ fn nothing_changes_if_the_branch_has_moved_a_file_conflicts_or_the_index_is_lock
 }
 
 #[test]
+fn nothing_changes_if_git_has_pruned_what_the_operation_has_dropped() {
+    for (setup, command, why) in [
+        ("git add a", "Git reset HEAD", "pruned the staged version"),
+        ("git stash", "Git stash drop 0", "stash"),
+        ("git commit -am mine", "Git reset hard HEAD~", "bad object"),
+    ] {
+        let editor = start(&["echo mine >a", setup]);
+        run(&editor, "0", command);
+        let prune = "git reflog expire --expire=now --all; git gc --prune=now";
+        sh(&editor.home, prune);
+        let before = state(&editor);
+        refuse(&editor, "0", "Git undo", why);
+        assert_eq!(state(&editor), before);
+    }
+}
+
+#[test]
 fn one_key_in_the_panel_undoes_step_after_step() {
     let mut editor = start(&["echo mine >a"]);
     menu(&mut editor, "g");
