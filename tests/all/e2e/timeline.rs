@@ -326,3 +326,14 @@ fn files_with_the_names_of_the_new_commands_are_still_listed() {
         assert_eq!(home.json(&["history", name, "--json"])[0]["bytes"], 1);
     }
 }
+
+#[test]
+fn unsaved_text_that_stays_because_its_file_is_not_stored_is_named() {
+    let home = start("echo one | tee a >b.log");
+    exec(&home, "b.log", "Edit , c/draft/");
+    let id = change(&home, "echo two >a");
+    let ended = home.run(&["history", "undo", &id]);
+    assert!(ended.stderr.contains("b.log was kept"), "{ended:?}");
+    assert_eq!(home.ok(&["cat", "b.log"]), "draft");
+    assert_eq!(sh(&home, "cat a b.log"), "one\none\n");
+}

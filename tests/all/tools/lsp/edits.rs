@@ -158,6 +158,16 @@ fn an_action_creates_moves_and_deletes_files_through_apply_edit() {
     let moved = Window::open(&home, "moved.x");
     assert_eq!(moved.text(), "1 2\nthree\n");
     scripted::assert_synchronized(&moved);
+
+    let project = format!("-C{}", path(&home, "").display());
+    let timeline = home.json(&["history", "timeline", &project, "--json"]);
+    assert_eq!(timeline[0]["summary"], "refactor");
+    home.ok(&["history", "undo", &project, &timeline[0]["id"].to_string()]);
+    assert!(!path(&home, "new").exists() && !path(&home, "moved.x").exists());
+    for name in ["a.x", "b.x"] {
+        assert_eq!(on_disk(&path(&home, name)), SOURCE);
+        assert_eq!(Window::open(&home, name).text(), SOURCE);
+    }
 }
 
 #[test]

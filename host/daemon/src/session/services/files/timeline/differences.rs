@@ -20,6 +20,8 @@ pub(super) struct Difference<'a> {
     pub(super) has_moved: bool,
     /// Whether it has appeared without being created, as from outside the project.
     pub(super) is_foreign: bool,
+    /// Whether its unsaved text may have changed.
+    pub(super) has_other_draft: bool,
 }
 
 impl<'a> Difference<'a> {
@@ -29,6 +31,7 @@ impl<'a> Difference<'a> {
             entries,
             has_moved: false,
             is_foreign: false,
+            has_other_draft: false,
         }
     }
 
@@ -111,6 +114,7 @@ pub(super) fn between(ends: [&Snapshot; 2], follows_moves: bool) -> Vec<Differen
             is_foreign: origin.is_none()
                 && (1..born_ns).contains(&new.stamp.born_ns)
                 && former(new).is_none(),
+            has_other_draft: false,
         });
     }
     let gone = olds.iter().filter(|(name, _)| !claimed.contains(*name));
@@ -208,6 +212,9 @@ fn add_buffers<'a>(all: &mut Vec<Difference<'a>>, ends: [&'a Snapshot; 2]) {
                 ends.map(|it| it.entry(name).filter(is_file)),
             ));
         }
+    }
+    for it in all {
+        it.has_other_draft = ends[0].unsaved.get(&it.names[0]) != ends[1].unsaved.get(&it.names[1]);
     }
 }
 

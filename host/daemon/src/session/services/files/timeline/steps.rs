@@ -157,6 +157,7 @@ impl<'a> Steps<'a> {
             if change.names[0] == change.names[1]
                 || !change.has_same_contents()
                 || change.has_new_mode()
+                || change.has_other_draft
             {
                 self.edits.push((name, change));
             }
@@ -171,6 +172,9 @@ impl<'a> Steps<'a> {
                 ),
             };
             self.problems.push(Remark::new(&home, why));
+        } else if change.has_other_draft && change.names[0] == change.names[1] {
+            let why = "its unsaved text has changed, but the file is not stored; see its history";
+            self.kept.push(Remark::new(&home, why));
         }
         if change.has_new_mode() && now.is_some_and(|it| it.mode == new.mode) {
             self.modes.extend(old.mode.map(|mode| (home, mode)));
