@@ -51,7 +51,7 @@ mypy)
 mypy-sdk)
   bindings=$folder/python-bindings
   rm -rf "$bindings"
-  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.3" --world full-tool \
+  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.4" --world full-tool \
     bindings "$bindings"
   MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --strict \
     --ignore-missing-imports --follow-imports silent "$@"

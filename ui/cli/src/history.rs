@@ -231,7 +231,12 @@ impl History<'_> {
                 it.path.clone(),
             ]
         });
-        let value = json!({"root": changes.root, "since": changes.since, "files": changes.files, "problems": problems});
+        let value = json!({
+            "root": changes.root,
+            "since": changes.since,
+            "files": changes.files,
+            "problems": problems,
+        });
         self.print(&value, rows.chain(unstored))
     }
 

@@ -164,6 +164,7 @@ fn history() -> impl Iterator<Item = Manifest> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::permissions::capability::Cap;
 
     #[test]
     fn the_history_has_the_permissions_of_every_bundled_tool() {
@@ -222,6 +223,8 @@ mod tests {
         for id in LANGUAGE_TOOLS {
             let mut current = history().filter(|known| known.id == id).last().unwrap();
             let first = history().find(|known| known.id == id).unwrap();
+            // Writing to the history is no program, so it is not granted unasked.
+            current.wants.retain(|want| want.cap != Cap::WriteHistory);
             for answer in [Extent::All, Extent::None] {
                 assert_eq!(
                     inherit(&current, &first.wants_digest(), answer),
