@@ -343,8 +343,15 @@ fn is_in_history(home: &Home, hash: &str) -> bool {
         .unwrap()
         .iter()
         .map(|it| it["path"].as_str().unwrap().to_owned());
-    let mut names = paths.chain(read_tree(&home.files()).into_keys());
-    names.any(|name| {
+    let present = Vec::from_iter(read_tree(&home.files()).into_keys());
+    // A link's name would list the versions of its target, so the links step aside.
+    let links = present.iter().map(|it| home.files().join(it));
+    let aside = |(index, link)| (link, home.path().join(format!("link{index}")));
+    let links = Vec::from_iter(links.filter(|it| it.is_symlink()).enumerate().map(aside));
+    for (link, aside) in &links {
+        fs::rename(link, aside).unwrap();
+    }
+    let is_found = paths.chain(present).any(|name| {
         let request = VersionRequest::List {
             path: text(&home.files().join(name)).into(),
         };
@@ -353,7 +360,11 @@ fn is_in_history(home: &Home, hash: &str) -> bool {
             .and_then(|it| payload::decode(&it))
             .unwrap_or_default();
         versions.iter().any(|it| it.hash == hash)
-    })
+    });
+    for (link, aside) in &links {
+        fs::rename(aside, link).unwrap();
+    }
+    is_found
 }
 
 #[test]
