@@ -69,9 +69,6 @@ pub enum Request {
     /// Internal: for the session's history service.
     #[doc(hidden)]
     Versions(VersionRequest),
-    /// Internal: uses the timeline of a directory. For a client, that of its project.
-    #[doc(hidden)]
-    Timeline(String, TimelineRequest),
 }
 
 /// A request about the daemon or its machine.
@@ -216,6 +213,9 @@ pub enum FileRequest {
     /// Internal: opens or closes a comparison.
     #[doc(hidden)]
     Comparison(ComparisonRequest),
+    /// Internal: uses the timeline of a directory. For a client, that of its project.
+    #[doc(hidden)]
+    Timeline(String, TimelineRequest),
 }
 
 /// The text to write, and the lease that allows writing it.

@@ -516,6 +516,15 @@ impl Session {
                 let (now, ui) = (ctx.now(), reply.attachment);
                 ctx.authority.note_activity(now, ui, buffer, &mut ctx.out);
             }
+            Request::File(FileRequest::Timeline(directory, request)) => {
+                let scope = match ctx.role_of(&reply) {
+                    Role::Tool => Scope::Directory(directory),
+                    _ => Scope::Project(directory),
+                };
+                if versions::admit(ctx, &reply, true) {
+                    self.files.timeline(ctx, reply, scope, request);
+                }
+            }
             Request::File(request) => {
                 if matches!(request, FileRequest::Save(_)) {
                     self.presence.end_typing(ctx, reply.attachment);
@@ -542,15 +551,6 @@ impl Session {
             }
             Request::Presence(request) => self.presence.request(ctx, reply, request),
             Request::Versions(request) => self.history(reply, request),
-            Request::Timeline(directory, request) => {
-                let scope = match ctx.role_of(&reply) {
-                    Role::Tool => Scope::Directory(directory),
-                    _ => Scope::Project(directory),
-                };
-                if versions::admit(ctx, &reply, true) {
-                    self.files.timeline(ctx, reply, scope, request);
-                }
-            }
             Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
             Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
             Request::Subscribe(Topic::Terminals) => self.terminals.watch(ctx, reply),

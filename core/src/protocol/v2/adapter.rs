@@ -164,7 +164,7 @@ E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
         E::Feed(request) => Request::Feed(request),
         E::Comparison(request) => Request::File(FileRequest::Comparison(request)),
         E::Versions(request) => Request::Versions(request),
-        E::Timeline(directory, request) => Request::Timeline(directory, request),
+        E::Timeline(directory, request) => Request::File(FileRequest::Timeline(directory, request)),
         E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
             path: Some(save.path),
             is_forced: save.is_forced,

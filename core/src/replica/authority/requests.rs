@@ -48,15 +48,17 @@ impl Authority {
                 | ProcessRequest::ResetVariables,
             ) => "run commands",
             Request::File(
-                FileRequest::Open { .. } | FileRequest::Read { .. } | FileRequest::Reload(_),
+                FileRequest::Open { .. }
+                | FileRequest::Read { .. }
+                | FileRequest::Reload(_)
+                | FileRequest::Timeline(
+                    _,
+                    TimelineRequest::TakeBack(_)
+                    | TimelineRequest::Recreate(..)
+                    | TimelineRequest::Mark(_),
+                ),
             )
             | Request::Versions(VersionRequest::Forget { .. } | VersionRequest::Mark { .. })
-            | Request::Timeline(
-                _,
-                TimelineRequest::TakeBack(_)
-                | TimelineRequest::Recreate(..)
-                | TimelineRequest::Mark(_),
-            )
             | Request::Process(_)
             | Request::Terminal(TerminalRequest::Open(..) | TerminalRequest::RestartShell(_))
             | Request::Command(CommandRequest::Run(_)) => "make changes",

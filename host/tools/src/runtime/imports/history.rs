@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_core::protocol::request::Request;
+use apex_core::protocol::request::{FileRequest, Request};
 use apex_core::protocol::v2::extension::timeline::{OnConflict, Period, Reversal, TimelineRequest};
 use apex_core::protocol::v2::extension::versions::{
     CONTENTS_LEN_MAX, LABEL_LEN_MAX, VersionRequest,
@@ -133,7 +133,7 @@ pub(super) fn ask_snapshots(
     let directory = resolve(guest, directory, Cap::ReadHistory)?;
     guest.ask(
         Pending::Snapshot(answer),
-        Request::Timeline(directory, request),
+        Request::File(FileRequest::Timeline(directory, request)),
     )
 }
 

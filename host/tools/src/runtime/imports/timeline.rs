@@ -1,6 +1,6 @@
 //! The `timeline` interface.
 
-use apex_core::protocol::request::Request;
+use apex_core::protocol::request::{FileRequest, Request};
 use apex_core::protocol::v2::extension::timeline::{
     OnConflict, Period, Plan, Reversal, TimelineRequest,
 };
@@ -26,7 +26,10 @@ impl wit::Host for Guest {
             "running operations",
         )?;
         let (directory, plan) = plan(self, given)?;
-        let request = Request::Timeline(directory.clone(), TimelineRequest::Begin(plan));
+        let request = Request::File(FileRequest::Timeline(
+            directory.clone(),
+            TimelineRequest::Begin(plan),
+        ));
         let id = self.ask(Pending::Snapshot(HistoryAnswer::Summary), request)?;
         self.requests.operations.insert(id, (directory, None));
         Ok(id)
@@ -43,7 +46,10 @@ impl wit::Host for Guest {
 
     fn add(&mut self, given: wit::Plan) -> Result<u64> {
         let (directory, plan) = plan(self, given)?;
-        let request = Request::Timeline(directory, TimelineRequest::Record(plan));
+        let request = Request::File(FileRequest::Timeline(
+            directory,
+            TimelineRequest::Record(plan),
+        ));
         self.ask(Pending::History(HistoryAnswer::Done), request)
     }
 
@@ -131,7 +137,7 @@ fn conclude(
     let Some((directory, Some(id))) = guest.requests.operations.get(&begun).cloned() else {
         return Err(missing("running operation", begun));
     };
-    let request = Request::Timeline(directory, request(id));
+    let request = Request::File(FileRequest::Timeline(directory, request(id)));
     let asked = guest.ask(Pending::History(HistoryAnswer::Done), request)?;
     guest.requests.operations.remove(&begun);
     Ok(asked)
