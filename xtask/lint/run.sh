@@ -53,7 +53,8 @@ mypy-sdk)
   rm -rf "$bindings"
   "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.4" --world full-tool \
     bindings "$bindings"
-  MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir "$folder/mypy-cache" --strict \
+  # A cache would remember that a module is missing after the interface has gained it.
+  MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir /dev/null --strict \
     --ignore-missing-imports --follow-imports silent "$@"
   ;;
 vet) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
