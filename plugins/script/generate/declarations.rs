@@ -9,6 +9,8 @@ const HEAD: &str = "\
 // The interfaces of apex as JavaScript modules. Generated from the WIT files; do not edit.
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 ";
+/// The released versions since the first that had scripts.
+const EARLIER_VERSIONS: [&str; 2] = ["1.2.0", "1.3.0"];
 
 pub fn generate(world: &World) -> String {
     let interfaces = world.imports.iter().chain(&world.exports);
@@ -19,9 +21,12 @@ pub fn generate(world: &World) -> String {
 }
 
 fn alias(world: &World, id: InterfaceId) -> String {
-    let old = format!("apex:tool/{}@1.2.0", world.name(id));
     let new = module_name(world, id);
-    format!("declare module {old:?} {{\n  export * from {new:?};\n}}\n")
+    let declare = |version| {
+        let old = format!("apex:tool/{}@{version}", world.name(id));
+        format!("declare module {old:?} {{\n  export * from {new:?};\n}}\n")
+    };
+    EARLIER_VERSIONS.map(declare).concat()
 }
 
 fn module(world: &World, id: InterfaceId) -> String {

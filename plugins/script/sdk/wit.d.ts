@@ -2567,159 +2567,318 @@ declare module "apex:tool/highlighter@1.4.0" {
 declare module "apex:tool/types@1.2.0" {
   export * from "apex:tool/types@1.4.0";
 }
+declare module "apex:tool/types@1.3.0" {
+  export * from "apex:tool/types@1.4.0";
+}
 declare module "apex:tool/session@1.2.0" {
+  export * from "apex:tool/session@1.4.0";
+}
+declare module "apex:tool/session@1.3.0" {
   export * from "apex:tool/session@1.4.0";
 }
 declare module "apex:tool/positions@1.2.0" {
   export * from "apex:tool/positions@1.4.0";
 }
+declare module "apex:tool/positions@1.3.0" {
+  export * from "apex:tool/positions@1.4.0";
+}
 declare module "apex:tool/proposals@1.2.0" {
+  export * from "apex:tool/proposals@1.4.0";
+}
+declare module "apex:tool/proposals@1.3.0" {
   export * from "apex:tool/proposals@1.4.0";
 }
 declare module "apex:tool/desk@1.2.0" {
   export * from "apex:tool/desk@1.4.0";
 }
+declare module "apex:tool/desk@1.3.0" {
+  export * from "apex:tool/desk@1.4.0";
+}
 declare module "apex:tool/project@1.2.0" {
+  export * from "apex:tool/project@1.4.0";
+}
+declare module "apex:tool/project@1.3.0" {
   export * from "apex:tool/project@1.4.0";
 }
 declare module "apex:tool/config@1.2.0" {
   export * from "apex:tool/config@1.4.0";
 }
+declare module "apex:tool/config@1.3.0" {
+  export * from "apex:tool/config@1.4.0";
+}
 declare module "apex:tool/files@1.2.0" {
+  export * from "apex:tool/files@1.4.0";
+}
+declare module "apex:tool/files@1.3.0" {
   export * from "apex:tool/files@1.4.0";
 }
 declare module "apex:tool/editor@1.2.0" {
   export * from "apex:tool/editor@1.4.0";
 }
+declare module "apex:tool/editor@1.3.0" {
+  export * from "apex:tool/editor@1.4.0";
+}
 declare module "apex:tool/decorations@1.2.0" {
+  export * from "apex:tool/decorations@1.4.0";
+}
+declare module "apex:tool/decorations@1.3.0" {
   export * from "apex:tool/decorations@1.4.0";
 }
 declare module "apex:tool/drawing@1.2.0" {
   export * from "apex:tool/drawing@1.4.0";
 }
+declare module "apex:tool/drawing@1.3.0" {
+  export * from "apex:tool/drawing@1.4.0";
+}
 declare module "apex:tool/viewports@1.2.0" {
+  export * from "apex:tool/viewports@1.4.0";
+}
+declare module "apex:tool/viewports@1.3.0" {
   export * from "apex:tool/viewports@1.4.0";
 }
 declare module "apex:tool/overlays@1.2.0" {
   export * from "apex:tool/overlays@1.4.0";
 }
+declare module "apex:tool/overlays@1.3.0" {
+  export * from "apex:tool/overlays@1.4.0";
+}
 declare module "apex:tool/keymaps@1.2.0" {
+  export * from "apex:tool/keymaps@1.4.0";
+}
+declare module "apex:tool/keymaps@1.3.0" {
   export * from "apex:tool/keymaps@1.4.0";
 }
 declare module "apex:tool/panels@1.2.0" {
   export * from "apex:tool/panels@1.4.0";
 }
+declare module "apex:tool/panels@1.3.0" {
+  export * from "apex:tool/panels@1.4.0";
+}
 declare module "apex:tool/storage@1.2.0" {
+  export * from "apex:tool/storage@1.4.0";
+}
+declare module "apex:tool/storage@1.3.0" {
   export * from "apex:tool/storage@1.4.0";
 }
 declare module "apex:tool/repository@1.2.0" {
   export * from "apex:tool/repository@1.4.0";
 }
+declare module "apex:tool/repository@1.3.0" {
+  export * from "apex:tool/repository@1.4.0";
+}
 declare module "apex:tool/timers@1.2.0" {
+  export * from "apex:tool/timers@1.4.0";
+}
+declare module "apex:tool/timers@1.3.0" {
   export * from "apex:tool/timers@1.4.0";
 }
 declare module "apex:tool/process@1.2.0" {
   export * from "apex:tool/process@1.4.0";
 }
+declare module "apex:tool/process@1.3.0" {
+  export * from "apex:tool/process@1.4.0";
+}
 declare module "apex:tool/programs@1.2.0" {
+  export * from "apex:tool/programs@1.4.0";
+}
+declare module "apex:tool/programs@1.3.0" {
   export * from "apex:tool/programs@1.4.0";
 }
 declare module "apex:tool/permissions@1.2.0" {
   export * from "apex:tool/permissions@1.4.0";
 }
+declare module "apex:tool/permissions@1.3.0" {
+  export * from "apex:tool/permissions@1.4.0";
+}
 declare module "apex:tool/terminal@1.2.0" {
+  export * from "apex:tool/terminal@1.4.0";
+}
+declare module "apex:tool/terminal@1.3.0" {
   export * from "apex:tool/terminal@1.4.0";
 }
 declare module "apex:tool/selections@1.2.0" {
   export * from "apex:tool/selections@1.4.0";
 }
+declare module "apex:tool/selections@1.3.0" {
+  export * from "apex:tool/selections@1.4.0";
+}
 declare module "apex:tool/services@1.2.0" {
+  export * from "apex:tool/services@1.4.0";
+}
+declare module "apex:tool/services@1.3.0" {
   export * from "apex:tool/services@1.4.0";
 }
 declare module "apex:tool/directories@1.2.0" {
   export * from "apex:tool/directories@1.4.0";
 }
+declare module "apex:tool/directories@1.3.0" {
+  export * from "apex:tool/directories@1.4.0";
+}
 declare module "apex:tool/http@1.2.0" {
+  export * from "apex:tool/http@1.4.0";
+}
+declare module "apex:tool/http@1.3.0" {
   export * from "apex:tool/http@1.4.0";
 }
 declare module "apex:tool/highlighting@1.2.0" {
   export * from "apex:tool/highlighting@1.4.0";
 }
+declare module "apex:tool/highlighting@1.3.0" {
+  export * from "apex:tool/highlighting@1.4.0";
+}
 declare module "apex:tool/comparisons@1.2.0" {
+  export * from "apex:tool/comparisons@1.4.0";
+}
+declare module "apex:tool/comparisons@1.3.0" {
   export * from "apex:tool/comparisons@1.4.0";
 }
 declare module "apex:tool/history@1.2.0" {
   export * from "apex:tool/history@1.4.0";
 }
+declare module "apex:tool/history@1.3.0" {
+  export * from "apex:tool/history@1.4.0";
+}
 declare module "apex:tool/status@1.2.0" {
+  export * from "apex:tool/status@1.4.0";
+}
+declare module "apex:tool/status@1.3.0" {
   export * from "apex:tool/status@1.4.0";
 }
 declare module "apex:tool/prompts@1.2.0" {
   export * from "apex:tool/prompts@1.4.0";
 }
+declare module "apex:tool/prompts@1.3.0" {
+  export * from "apex:tool/prompts@1.4.0";
+}
 declare module "apex:tool/streams@1.2.0" {
+  export * from "apex:tool/streams@1.4.0";
+}
+declare module "apex:tool/streams@1.3.0" {
   export * from "apex:tool/streams@1.4.0";
 }
 declare module "apex:tool/secrets@1.2.0" {
   export * from "apex:tool/secrets@1.4.0";
 }
+declare module "apex:tool/secrets@1.3.0" {
+  export * from "apex:tool/secrets@1.4.0";
+}
 declare module "apex:tool/diagnostics@1.2.0" {
+  export * from "apex:tool/diagnostics@1.4.0";
+}
+declare module "apex:tool/diagnostics@1.3.0" {
   export * from "apex:tool/diagnostics@1.4.0";
 }
 declare module "apex:tool/machine@1.2.0" {
   export * from "apex:tool/machine@1.4.0";
 }
+declare module "apex:tool/machine@1.3.0" {
+  export * from "apex:tool/machine@1.4.0";
+}
 declare module "apex:tool/consoles@1.2.0" {
+  export * from "apex:tool/consoles@1.4.0";
+}
+declare module "apex:tool/consoles@1.3.0" {
   export * from "apex:tool/consoles@1.4.0";
 }
 declare module "apex:tool/questions@1.2.0" {
   export * from "apex:tool/questions@1.4.0";
 }
+declare module "apex:tool/questions@1.3.0" {
+  export * from "apex:tool/questions@1.4.0";
+}
 declare module "apex:tool/input@1.2.0" {
+  export * from "apex:tool/input@1.4.0";
+}
+declare module "apex:tool/input@1.3.0" {
   export * from "apex:tool/input@1.4.0";
 }
 declare module "apex:tool/timeline@1.2.0" {
   export * from "apex:tool/timeline@1.4.0";
 }
+declare module "apex:tool/timeline@1.3.0" {
+  export * from "apex:tool/timeline@1.4.0";
+}
 declare module "apex:tool/lifecycle@1.2.0" {
+  export * from "apex:tool/lifecycle@1.4.0";
+}
+declare module "apex:tool/lifecycle@1.3.0" {
   export * from "apex:tool/lifecycle@1.4.0";
 }
 declare module "apex:tool/follower@1.2.0" {
   export * from "apex:tool/follower@1.4.0";
 }
+declare module "apex:tool/follower@1.3.0" {
+  export * from "apex:tool/follower@1.4.0";
+}
 declare module "apex:tool/outcomes@1.2.0" {
+  export * from "apex:tool/outcomes@1.4.0";
+}
+declare module "apex:tool/outcomes@1.3.0" {
   export * from "apex:tool/outcomes@1.4.0";
 }
 declare module "apex:tool/commands@1.2.0" {
   export * from "apex:tool/commands@1.4.0";
 }
+declare module "apex:tool/commands@1.3.0" {
+  export * from "apex:tool/commands@1.4.0";
+}
 declare module "apex:tool/plumber@1.2.0" {
+  export * from "apex:tool/plumber@1.4.0";
+}
+declare module "apex:tool/plumber@1.3.0" {
   export * from "apex:tool/plumber@1.4.0";
 }
 declare module "apex:tool/alarms@1.2.0" {
   export * from "apex:tool/alarms@1.4.0";
 }
+declare module "apex:tool/alarms@1.3.0" {
+  export * from "apex:tool/alarms@1.4.0";
+}
 declare module "apex:tool/children@1.2.0" {
+  export * from "apex:tool/children@1.4.0";
+}
+declare module "apex:tool/children@1.3.0" {
   export * from "apex:tool/children@1.4.0";
 }
 declare module "apex:tool/transfer@1.2.0" {
   export * from "apex:tool/transfer@1.4.0";
 }
+declare module "apex:tool/transfer@1.3.0" {
+  export * from "apex:tool/transfer@1.4.0";
+}
 declare module "apex:tool/responses@1.2.0" {
+  export * from "apex:tool/responses@1.4.0";
+}
+declare module "apex:tool/responses@1.3.0" {
   export * from "apex:tool/responses@1.4.0";
 }
 declare module "apex:tool/save-hook@1.2.0" {
   export * from "apex:tool/save-hook@1.4.0";
 }
+declare module "apex:tool/save-hook@1.3.0" {
+  export * from "apex:tool/save-hook@1.4.0";
+}
 declare module "apex:tool/overlay-events@1.2.0" {
+  export * from "apex:tool/overlay-events@1.4.0";
+}
+declare module "apex:tool/overlay-events@1.3.0" {
   export * from "apex:tool/overlay-events@1.4.0";
 }
 declare module "apex:tool/service-provider@1.2.0" {
   export * from "apex:tool/service-provider@1.4.0";
 }
+declare module "apex:tool/service-provider@1.3.0" {
+  export * from "apex:tool/service-provider@1.4.0";
+}
 declare module "apex:tool/http-responses@1.2.0" {
   export * from "apex:tool/http-responses@1.4.0";
 }
+declare module "apex:tool/http-responses@1.3.0" {
+  export * from "apex:tool/http-responses@1.4.0";
+}
 declare module "apex:tool/highlighter@1.2.0" {
+  export * from "apex:tool/highlighter@1.4.0";
+}
+declare module "apex:tool/highlighter@1.3.0" {
   export * from "apex:tool/highlighter@1.4.0";
 }
