@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::fs::Metadata;
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -19,6 +18,7 @@ use super::database::{Database, FileRow, VersionRow};
 use super::follower::{EDITED, Follower};
 use super::policy::{PRIVATE, Policy};
 use super::recorder::{self, Recorder, USER};
+use super::stamp::Stamp;
 use super::store::{Reply, Report, Store};
 use super::version::{Kind, NewVersion, Source, Update, hash, now_ms};
 use crate::mailbox::Mailbox;
@@ -286,7 +286,7 @@ impl Keeper {
 }
 
 fn changed_ms(it: &Metadata) -> u64 {
-    u64::try_from(it.ctime() * 1000 + it.ctime_nsec() / 1_000_000).unwrap_or_default()
+    u64::try_from(Stamp::of(it).changed_ns / 1_000_000).unwrap_or_default()
 }
 
 /// Returns the latest time at which a missing file can have been deleted.
