@@ -102,7 +102,7 @@ pub struct Reversal {
     pub plan: Plan,
 }
 
-/// What becomes of a file whose later changes are in the way.
+/// The treatment of a file whose later changes conflict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OnConflict {
     /// Nothing at all is changed.

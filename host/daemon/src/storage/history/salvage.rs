@@ -53,7 +53,7 @@ pub(super) fn copy(damaged: &File, db: &Database) -> Result {
         let insert = "INSERT OR IGNORE INTO files (path, id) VALUES (?, ?)";
         db.sql.execute(insert, params_from_iter(values))?;
     }
-    mend(db)?;
+    repair(db)?;
     Ok(db.sql.execute_batch("COMMIT")?)
 }
 
@@ -72,7 +72,7 @@ fn fits(types: &str, values: &[Value]) -> bool {
 }
 
 /// Removes every reference to a row that is lost.
-fn mend(db: &Database) -> Result {
+fn repair(db: &Database) -> Result {
     db.sql.execute_batch(
         "DELETE FROM versions WHERE file NOT IN (SELECT id FROM files) OR length(hash) != 16 \
          OR kind > 3; \

@@ -126,7 +126,7 @@ pub(super) fn between(ends: [&Snapshot; 2], follows_moves: bool) -> Vec<Differen
     all
 }
 
-/// Git moves a file by writing it anew. That is recognized by contents that no other file has.
+/// Git moves a file by writing a new one. Such a move is recognized by its unique contents.
 fn add_rewritten(
     ends: [&Entries<'_>; 2],
     origins: &mut BTreeMap<String, String>,

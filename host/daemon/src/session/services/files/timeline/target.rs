@@ -2,7 +2,7 @@
 //!
 //! If nothing has happened since, both become what they were. Otherwise a modified buffer is edited
 //! and stays unsaved, and any other file is written and then reloaded. Either way, the leader keeps
-//! what is typed meanwhile.
+//! concurrent typing.
 
 use std::fs::{self, File, Permissions};
 use std::io::{self, ErrorKind};
