@@ -3,13 +3,13 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use apex_sdk::ask::Question;
+use apex_sdk::requests::Replies;
 use apex_sdk::{
     Child, ChildEvent, Error, ErrorKind, Event, ExitStatus, Level, Result, frame, log, programs,
-    tasks,
 };
 use serde_json::{Value, json};
 
-use crate::ask::Question;
 use crate::config::Program;
 use crate::transcript::{Transcript, Voice, clip, one_line};
 use crate::updates::{Updates, items, text};
@@ -27,9 +27,9 @@ pub struct Connection {
     transcript: Rc<Transcript>,
     line: Vec<u8>,
     errors: Vec<u8>,
-    /// The id and method of the latest request. Only one is unanswered at a time.
-    request: (u64, &'static str),
-    response: Option<Value>,
+    replies: Rc<Replies<Value>>,
+    /// The method of the unanswered request. There is only one at a time.
+    method: &'static str,
     updates: Updates,
     permissions: Vec<Permission>,
     is_cancelled: bool,
@@ -58,13 +58,10 @@ pub async fn request(
     method: &'static str,
     params: Value,
 ) -> Result<Value> {
-    to.borrow_mut().begin(method, params)?;
-    let mut response = tasks::until(|_| {
-        let mut connection = to.borrow_mut();
-        let response = connection.response.take().map(Ok);
-        response.or_else(|| connection.exit().map(Err))
-    })
-    .await?;
+    to.borrow().exit().map_or(Ok(()), Err)?;
+    let replies = Rc::clone(&to.borrow().replies);
+    let send = |id| to.borrow_mut().begin(id, method, params);
+    let mut response = replies.request(send, drop).await?;
     let error = &response["error"];
     let kind = match error {
         Value::Null => return Ok(response["result"].take()),
@@ -88,8 +85,8 @@ impl Connection {
             transcript,
             line: Vec::new(),
             errors: Vec::new(),
-            request: (0, ""),
-            response: None,
+            replies: Rc::default(),
+            method: "",
             updates: Updates::default(),
             permissions: Vec::new(),
             is_cancelled: false,
@@ -140,12 +137,10 @@ impl Connection {
         }
     }
 
-    fn begin(&mut self, method: &'static str, params: Value) -> Result {
-        self.request = (self.request.0 + 1, method);
-        self.response = None;
+    fn begin(&mut self, id: u64, method: &'static str, params: Value) {
+        self.method = method;
         self.is_cancelled = false;
-        self.send(json!({"id": self.request.0, "method": method, "params": params}));
-        self.exit().map_or(Ok(()), Err)
+        self.send(json!({"id": id, "method": method, "params": params}));
     }
 
     fn send(&mut self, mut message: Value) {
@@ -185,15 +180,17 @@ impl Connection {
     fn receive(&mut self, message: Value) {
         let params = &message["params"];
         match (message["method"].as_str(), &message["id"]) {
-            (None, id) if *id == self.request.0 => {
-                self.request.1 = "";
-                self.response = Some(message);
-                self.dismiss_permissions();
+            (None, Value::Number(id)) => {
+                let id = id.as_u64().unwrap_or_default();
+                if self.replies.answer(id, Ok(message)) {
+                    self.method = "";
+                    self.dismiss_permissions();
+                }
             }
             // Loading repeats the conversation, which the console still has.
-            (Some("session/update"), _) if self.request.1 != "session/load" => {
+            (Some("session/update"), _) if self.method != "session/load" => {
                 let has_ended = matches!(text(&params["update"]["status"]), "completed" | "failed");
-                self.has_worked_alone |= has_ended && self.request.1.is_empty();
+                self.has_worked_alone |= has_ended && self.method.is_empty();
                 if let Some((voice, text)) = self.updates.render(&params["update"]) {
                     self.transcript.stream(voice, &text);
                 }
@@ -228,7 +225,7 @@ impl Connection {
         self.permissions.push(Permission {
             request: id.clone(),
             options: options.clone(),
-            question: Question::ask(&title, detail.trim(), &names)?,
+            question: Question::ask(&one_line(&title), detail.trim(), &names)?,
         });
         self.transcript
             .line(Voice::Action, &format!("? {}", one_line(&call.title)));
@@ -269,10 +266,9 @@ impl Connection {
             (_, ExitStatus::Code(code)) => format!("{name} exited with code {code}.\n{errors}"),
             (_, ExitStatus::Signal(signal)) => format!("Signal {signal} killed {name}."),
         };
-        self.life = Life::Exited(format!(
-            "{}\nYour next message starts it again.",
-            why.trim_end()
-        ));
+        let why = format!("{}\nYour next message starts it again.", why.trim_end());
+        self.replies.fail_all(&why);
+        self.life = Life::Exited(why);
     }
 }
 

@@ -4,10 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use apex_sdk::ask::Question;
 use apex_sdk::{Error, ErrorKind, Event, Result, tasks};
 use serde_json::json;
 
-use crate::ask::Question;
 use crate::config;
 use crate::connection::{Connection, request};
 use crate::context::Attachment;

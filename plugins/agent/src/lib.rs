@@ -6,8 +6,6 @@ mod config;
 
 mod transcript;
 
-mod ask;
-
 mod updates;
 
 mod connection;

@@ -2,10 +2,10 @@
 
 use std::cell::RefCell;
 
+use apex_sdk::ask::Question;
 use apex_sdk::{Error, ErrorKind, Result, programs, session, storage};
 use serde_json::{Value, json};
 
-use crate::ask::Question;
 use crate::connection::{Connection, request};
 use crate::transcript::{Transcript, Voice};
 use crate::updates::{items, text};

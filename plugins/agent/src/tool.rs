@@ -6,13 +6,11 @@ use std::rc::Rc;
 use apex_sdk::tasks::Task;
 use apex_sdk::{Call, Error, Event, Progress, Result, Tool, comparisons, session};
 
-use crate::ask;
 use crate::context::Attachment;
 use crate::conversation::Conversation;
 use crate::review::{self, DIFF_SUFFIX, LIST_SUFFIX, Reversal};
 use crate::transcript::{SUFFIX, Voice};
 use crate::turns::Turn;
-use crate::updates::text;
 
 const USAGE: &str = "use Agent alone, or with ask TEXT, add [FILE], drop, cancel, stop, hide, \
     new [NAME], review [TURN] or revert [TURN] FILE|all";
@@ -78,11 +76,11 @@ impl Tool for Agent {
     }
 
     fn event(&mut self, event: Event) -> Result {
-        if let Some(input) = ask::body_of(&event, "console-input")
-            && let Some(root) = root_of(text(&input["name"]))
-            && !text(&input["text"]).trim().is_empty()
+        if let Event::ConsoleInput { name, text } = &event
+            && let Some(root) = root_of(name)
+            && !text.trim().is_empty()
         {
-            self.conversation(root).send(text(&input["text"]));
+            self.conversation(root).send(text);
         }
         let event = Rc::new(event);
         self.conversations

@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
+pub use apex_sdk::ask::clip;
 use apex_sdk::consoles::{self, Console};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::Segment;
@@ -125,15 +126,6 @@ impl Transcript {
             consoles::set_status(&self.name, status)?;
         }
         Ok(())
-    }
-}
-
-/// Shortens a text to `len_max` bytes, and a note of at most 40 that says so.
-pub fn clip(text: &str, len_max: usize) -> String {
-    let end = (0..=len_max.min(text.len())).rfind(|at| text.is_char_boundary(*at));
-    match text.split_at(end.unwrap_or_default()) {
-        (all, "") => all.into(),
-        (start, rest) => format!("{start}… ({} more bytes not shown)", rest.len()),
     }
 }
 

@@ -12,9 +12,6 @@ use crate::transcript::one_line;
 
 const PREFIX: &str = "agent-";
 pub const UNDO_MARK: &str = "agent-revert";
-/// Values of `on_conflict`.
-const SKIP: u32 = 1;
-const OVERWRITE: u32 = 2;
 
 #[derive(Clone)]
 pub struct Turn {
@@ -128,7 +125,11 @@ impl Turn {
         let request = timeline::take_back(&Reversal {
             period: Period::Marks((first, last)),
             paths: Vec::from_iter(path.map(String::from)),
-            on_conflict: if is_forced { OVERWRITE } else { SKIP },
+            on_conflict: if is_forced {
+                Reversal::OVERWRITE
+            } else {
+                Reversal::SKIP
+            },
             trial: false,
             plan: Plan {
                 mark: UNDO_MARK.into(),

@@ -2,9 +2,7 @@
 
 use std::cell::RefCell;
 
-use apex_sdk::{
-    BufferInfo, Call, Error, Result, files, overlays, panels, positions, project, session, tasks,
-};
+use apex_sdk::{BufferInfo, Call, Error, Result, ask, files, panels, positions, project, session};
 
 use crate::console::INPUT;
 use crate::control::{Action, release_keys};
@@ -345,6 +343,5 @@ async fn argument(call: &Call, title: &str, initial: &str) -> Result<Option<Stri
     if !call.arguments().is_empty() {
         return Ok(Some(call.arguments().into()));
     }
-    let prompt = overlays::prompt(call.call, title, initial)?;
-    Ok(tasks::submitted(prompt).await.map(|it| it.trim().into()))
+    ask::text(call, title, initial).await
 }

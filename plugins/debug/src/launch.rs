@@ -11,9 +11,9 @@ mod workspace;
 mod configuration;
 mod vscode;
 
-mod ask;
 mod c;
 mod cargo;
+mod inputs;
 mod plan;
 mod variables;
 

@@ -1,8 +1,7 @@
 //! A connection to an adapter. Each request has a purpose, which comes back with its response.
 
-use std::collections::BTreeMap;
-
 use apex_sdk::frame::{self, Decoder, Frame};
+use apex_sdk::requests::Requests;
 use apex_sdk::{Child, Result};
 use serde_json::{Value, json};
 
@@ -25,25 +24,23 @@ pub enum Message<P> {
 
 pub struct Link<P> {
     pub child: Child,
-    /// The unanswered requests by number. The response to one that is removed is ignored.
-    pub pending: BTreeMap<u64, P>,
+    pub requests: Requests<P>,
     decoder: Decoder,
-    last_number: u64,
 }
 
 impl<P> Link<P> {
     pub fn new(id: u64) -> Self {
         Self {
             child: Child::from_id(id),
-            pending: BTreeMap::new(),
+            requests: Requests::default(),
             decoder: Decoder::default(),
-            last_number: 0,
         }
     }
 
     pub fn request(&mut self, command: &str, arguments: Value, purpose: P) {
-        self.send(json!({"type": "request", "command": command, "arguments": arguments}));
-        self.pending.insert(self.last_number, purpose);
+        let number = self.requests.add(purpose);
+        let request = json!({"type": "request", "command": command, "arguments": arguments});
+        self.send(number, request);
     }
 
     pub fn respond(&mut self, request: &Value, answer: Answer) {
@@ -57,7 +54,8 @@ impl<P> Link<P> {
             Ok(body) => response["body"] = body,
             Err(message) => response["message"] = message.into(),
         }
-        self.send(response);
+        let number = self.requests.next_number();
+        self.send(number, response);
     }
 
     /// Consumes input up to the end of the next message that matters.
@@ -78,15 +76,14 @@ impl<P> Link<P> {
                 return Some(Message::Event(name, message["body"].take()));
             }
             let number = message["request_seq"].as_u64().unwrap_or_default();
-            if let Some(purpose) = self.pending.remove(&number) {
+            if let Some(purpose) = self.requests.pending.remove(&number) {
                 return Some(Message::Response(purpose, answer(message)));
             }
         }
     }
 
-    fn send(&mut self, mut message: Value) {
-        self.last_number += 1;
-        message["seq"] = self.last_number.into();
+    fn send(&mut self, number: u64, mut message: Value) {
+        message["seq"] = number.into();
         self.child.write(&frame::encode(&message.to_string()));
     }
 }
@@ -120,7 +117,7 @@ mod tests {
     #[test]
     fn forgotten_requests_and_broken_messages_do_not_hide_a_response() {
         let mut link = Link::new(1);
-        link.pending.insert(2, "wanted");
+        link.requests.pending.insert(2, "wanted");
         let bodies = [
             "[",
             r#"{"request_seq": 1, "success": true}"#,

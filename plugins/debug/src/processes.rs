@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use apex_sdk::program::Program;
 use apex_sdk::{ChildEvent, Error, Result, files, process, programs, streams, terminal};
 use serde_json::Value;
 
@@ -49,9 +50,10 @@ impl Processes {
         let id = if matches!(plan.transport, Transport::Port(_)) && !plan.is_attach {
             terminal::open(&plan.command, &plan.directory, &plan.environment, None)?
         } else {
-            let id = process::start(&plan.command, &plan.directory, &plan.environment)?;
-            programs::contain(id)?;
-            id
+            let adapter = Program::new(&[], &plan.directory).arguments(&plan.command);
+            let adapter = adapter.variables(&plan.environment).start_conversation()?;
+            programs::contain(adapter.id())?;
+            adapter.release()
         };
         self.running.insert(id);
         Ok(*self.adapter.insert(id))

@@ -159,7 +159,11 @@ impl Run {
     pub fn forget_variables(&mut self, variables: &mut Variables) {
         variables.clear();
         if let Some(session) = self.session() {
-            session.link.pending.retain(|_, it| !it.is_for_variables());
+            session
+                .link
+                .requests
+                .pending
+                .retain(|_, it| !it.is_for_variables());
         }
     }
 
@@ -271,7 +275,11 @@ impl Run {
                 // Its request is unknown, so those that can have large responses all fail.
                 Message::Unreadable => {
                     let is_large = |it: &Purpose| it.is_for_stack() || *it == Purpose::Evaluate;
-                    let lost = session.link.pending.extract_if(.., |_, it| is_large(it));
+                    let lost = session
+                        .link
+                        .requests
+                        .pending
+                        .extract_if(.., |_, it| is_large(it));
                     let problem = "the adapter's message is invalid or larger than 8 MiB";
                     workspace.console.line(PROBLEM, problem);
                     for (_, purpose) in Vec::from_iter(lost) {
@@ -419,7 +427,11 @@ impl Run {
 
     fn leave_stack(&mut self) {
         if let Some(session) = self.session() {
-            session.link.pending.retain(|_, it| !it.is_for_stack());
+            session
+                .link
+                .requests
+                .pending
+                .retain(|_, it| !it.is_for_stack());
         }
         self.stack = None;
     }

@@ -140,7 +140,7 @@ impl Session {
     }
 
     pub fn awaits(&self, matches: impl Fn(&Purpose) -> bool) -> bool {
-        self.link.pending.values().any(matches)
+        self.link.requests.pending.values().any(matches)
     }
 
     pub fn awaits_breakpoints(&self) -> bool {
@@ -313,7 +313,10 @@ impl Session {
         if self.phase != Phase::Disconnecting {
             self.phase = Phase::Disconnecting;
             self.is_stopped = false;
-            self.link.pending.retain(|_, it| *it == Purpose::Launch);
+            self.link
+                .requests
+                .pending
+                .retain(|_, it| *it == Purpose::Launch);
             let arguments = json!({"terminateDebuggee": kills});
             self.link
                 .request("disconnect", arguments, Purpose::Disconnect);

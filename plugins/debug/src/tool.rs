@@ -7,13 +7,11 @@ use std::rc::Rc;
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::types::Saved;
 use apex_sdk::{Call, Event, Progress, Result, Splice, Tool, overlays, session, timers};
-use serde_json::Value;
 
 use crate::commands::{self, Finish};
 use crate::console::PROBLEM;
 use crate::control::Action;
 use crate::debugger::Debugger;
-use crate::json::text;
 use crate::marks::{self, StopMark};
 use crate::outline::{self, Item};
 use crate::session::Purpose;
@@ -94,10 +92,7 @@ impl Tool for DebugTool {
                 let is_typing = |it: &Splice| it.at.range().len() <= 1 && !it.text.contains('\n');
                 debugger.workspace.needs_drawing |= !edit.splices.iter().all(is_typing);
             }
-            (Event::Other(other), _) if other.kind == "console-input" => {
-                let body: Value = serde_json::from_str(&other.body).unwrap_or_default();
-                evaluate(debugger, text(&body["text"]));
-            }
+            (Event::ConsoleInput { text, .. }, _) => evaluate(debugger, text),
             _ => {}
         }
         Ok(())

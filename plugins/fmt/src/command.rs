@@ -1,54 +1,29 @@
 //! `Fmt`, which formats a buffer without saving it.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
-use std::rc::Rc;
 
-use apex_sdk::proposals::{self, Change, Replacement};
-use apex_sdk::{BufferInfo, Call, Error, ErrorKind, Event, Jobs, Output, Result};
+use apex_sdk::proposals::{Change, Replacement};
+use apex_sdk::{BufferInfo, Call, Error, ErrorKind, Output, Result, tasks};
 use formatting::scope::{self, ALL_LINES};
 
 use crate::formatters::describe;
 use crate::run::{Outcome, Run};
 
-/// A command, and its buffer as the formatter got it.
-struct Request {
-    call: Call,
-    buffer: BufferInfo,
-}
-
-#[derive(Default)]
-pub struct Commands {
-    running: Jobs<(Request, Rc<Run>)>,
-    proposed: BTreeMap<u64, Call>,
-}
-
-impl Commands {
-    pub fn start(&mut self, call: Call) -> Result {
-        let buffer = call.body()?;
-        let run = Run::prepare(&buffer, requested_lines(&call, &buffer)?)?;
-        let (name, install) = (&run.argv[0], describe(&run.argv[0], "install"));
-        let missing = format!("{name} is not installed ({})", install.unwrap_or_default());
-        run.start(&mut self.running, Request { call, buffer })
-            .map_err(|error| match error.kind() {
-                ErrorKind::NotFound => Error::new(ErrorKind::Unsupported, missing),
-                _ => error,
-            })
-    }
-
-    pub fn handle(&mut self, event: &Event) {
-        if let Some(((request, run), output)) = self.running.handle(event) {
-            match output.and_then(|output| propose(&request, &run, output)) {
-                Ok(Some(id)) => drop(self.proposed.insert(id, request.call)),
-                result => finish(&request.call, result.map(drop)),
-            }
-        }
-        if let Event::Decided(id, outcome) = event
-            && let Some(call) = self.proposed.remove(id)
-        {
-            finish(&call, outcome.clone().map(drop));
-        }
-    }
+pub fn start(call: Call) -> Result {
+    let buffer = call.body()?;
+    let run = Run::prepare(&buffer, requested_lines(&call, &buffer)?)?;
+    let (name, install) = (&run.argv[0], describe(&run.argv[0], "install"));
+    let missing = format!("{name} is not installed ({})", install.unwrap_or_default());
+    let output = run.start().map_err(|error| match error.kind() {
+        ErrorKind::NotFound => Error::new(ErrorKind::Unsupported, missing),
+        _ => error,
+    })?;
+    tasks::spawn(async move {
+        let result = async { propose(&call, &buffer, &run, output.await?).await };
+        finish(&call, result.await);
+        Ok(())
+    });
+    Ok(())
 }
 
 fn requested_lines(call: &Call, buffer: &BufferInfo) -> Result<Range<usize>> {
@@ -70,12 +45,13 @@ fn parse_lines(range: &str) -> Option<Range<usize>> {
 }
 
 /// Proposes the formatted text, unless it is unchanged.
-fn propose(Request { call, buffer }: &Request, run: &Run, output: Output) -> Result<Option<u64>> {
+async fn propose(call: &Call, buffer: &BufferInfo, run: &Run, output: Output) -> Result {
     match run.outcome(&buffer.name, output) {
-        Outcome::Unchanged => Ok(None),
+        Outcome::Unchanged => Ok(()),
         Outcome::Formatted(text) => {
             let (buffer, base) = (buffer.id, buffer.version);
-            proposals::propose(&[Change::Replace(Replacement { buffer, base, text })]).map(Some)
+            let change = Change::Replace(Replacement { buffer, base, text });
+            tasks::propose(&[change]).await.map(drop)
         }
         Outcome::Rejected(errors) => {
             call.print(&errors)?;

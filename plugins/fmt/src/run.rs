@@ -1,11 +1,9 @@
 //! One run of a formatter: its command line and input, and the meaning of its output.
 
 use std::ops::Range;
-use std::rc::Rc;
 
-use apex_sdk::{
-    BufferInfo, Error, ErrorKind, ExitStatus, Jobs, Output, Result, desk, programs, project,
-};
+use apex_sdk::program::Program;
+use apex_sdk::{BufferInfo, Error, ErrorKind, ExitStatus, Output, Result, desk, programs, project};
 use formatting::exempt;
 use formatting::scope::Scope;
 
@@ -114,11 +112,9 @@ impl Run {
     }
 
     /// Starts the formatter. If it is not installed, the error is [`ErrorKind::NotFound`].
-    pub fn start<T>(self, jobs: &mut Jobs<(T, Rc<Self>)>, purpose: T) -> Result {
-        let run = Rc::new(self);
-        let argv: Vec<&str> = run.argv.iter().map(String::as_str).collect();
-        let purpose = (purpose, Rc::clone(&run));
-        jobs.start(&argv, &run.directory, run.input.as_bytes(), purpose)
+    pub fn start(&self) -> Result<impl Future<Output = Result<Output>> + use<>> {
+        let formatter = Program::new(&[], &self.directory).arguments(&self.argv);
+        formatter.input(self.input.as_bytes()).collect()
     }
 
     /// Interprets the formatter's output for the file at `path`.

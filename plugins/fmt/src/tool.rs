@@ -11,12 +11,12 @@ use std::rc::Rc;
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    BufferId, BufferInfo, Call, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save,
-    SaveCause, SaveHook, Tool, desk, editor, log, permissions, session,
+    BufferId, BufferInfo, Call, ErrorKind, Event, Level, Output, Progress, Result, Save, SaveCause,
+    SaveHook, Tool, desk, editor, log, permissions, session, tasks,
 };
 use formatting::scope::ALL_LINES;
 
-use crate::command::Commands;
+use crate::command;
 use crate::run::{Outcome, Run};
 
 const HOOK_ORDER: u32 = 200;
@@ -31,16 +31,21 @@ struct Task {
     attempt: u32,
 }
 
+struct Running {
+    task: Task,
+    run: Run,
+    output: tasks::Task<Result<Output>>,
+}
+
 #[derive(Default)]
 pub struct Fmt {
-    commands: Commands,
     hook: SaveHook,
     /// Until then, no Put waits for this tool.
     is_hooked: bool,
     /// The Puts that wait for a task of their buffer.
     puts: BTreeMap<BufferId, u64>,
     queued: VecDeque<Task>,
-    running: Jobs<(Task, Rc<Run>)>,
+    running: Vec<Running>,
     proposed: BTreeMap<u64, Task>,
     /// Tasks that wait for a trust decision or for another tool's save.
     deferred: BTreeMap<BufferId, Task>,
@@ -53,7 +58,7 @@ impl Tool for Fmt {
     const COMMANDS: &[(&str, &str)] = &[("Fmt", "formats the file without a language server")];
 
     fn command(&mut self, call: Call) -> Result<Progress> {
-        self.commands.start(call).map(|()| Progress::Pending)
+        command::start(call).map(|()| Progress::Pending)
     }
 
     fn before_put(&mut self, put: u64, buffer: BufferId) -> Result<Progress> {
@@ -64,13 +69,7 @@ impl Tool for Fmt {
     }
 
     fn event(&mut self, event: Event) -> Result {
-        self.commands.handle(&event);
-        if let Some(((task, run), output)) = self.running.handle(&event) {
-            let path = task.save.path.clone();
-            if let Err(error) = output.and_then(|output| self.finish(task, &run, output)) {
-                log_skipped(&path, &error.message);
-            }
-        }
+        self.collect_output(&event);
         match event {
             Event::Saved(saved) => self.saved(saved),
             Event::Trust => {
@@ -95,12 +94,12 @@ impl Tool for Fmt {
             self.is_hooked = true;
         }
         let mut result = Ok(());
-        while self.running.running().len() < RUNNING_COUNT_MAX
+        while self.running.len() < RUNNING_COUNT_MAX
             && let Some(task) = self.queued.pop_front()
         {
             result = result.and(self.begin(task));
         }
-        let running = self.running.running().map(|(task, _)| task);
+        let running = self.running.iter().map(|running| &running.task);
         let tasks = running.chain(&self.queued);
         let busy: BTreeSet<_> = tasks.map(|task| task.save.buffer).collect();
         for (_, put) in self.puts.extract_if(.., |buffer, _| !busy.contains(buffer)) {
@@ -127,7 +126,7 @@ impl Fmt {
     fn enqueue(&mut self, task: Task) {
         let is_replaced = |other: &Task| other.save.buffer == task.save.buffer;
         self.deferred.remove(&task.save.buffer);
-        self.running.cancel(|(other, _)| is_replaced(other));
+        self.running.retain(|other| !is_replaced(&other.task));
         self.queued.retain(|other| !is_replaced(other));
         self.queued.push_back(task);
     }
@@ -160,7 +159,7 @@ impl Fmt {
             return Ok(());
         }
         let run = Run::prepare(&buffer, ALL_LINES);
-        let Err(error) = run.and_then(|run| run.start(&mut self.running, task.clone())) else {
+        let Err(error) = run.and_then(|run| self.launch(task.clone(), run)) else {
             return Ok(());
         };
         match error.kind() {
@@ -178,6 +177,30 @@ impl Fmt {
             _ => self.report_once(&task.save, error.message)?,
         }
         Ok(())
+    }
+
+    fn launch(&mut self, task: Task, run: Run) -> Result {
+        let mut output = tasks::Task::default();
+        output.start(run.start()?);
+        self.running.push(Running { task, run, output });
+        Ok(())
+    }
+
+    fn collect_output(&mut self, event: &Event) {
+        let ended = self
+            .running
+            .iter_mut()
+            .enumerate()
+            .find_map(|(index, running)| {
+                Some((index, running.output.handle(&Rc::new(event.clone()))?))
+            });
+        if let Some((index, output)) = ended {
+            let Running { task, run, .. } = self.running.remove(index);
+            let path = task.save.path.clone();
+            if let Err(error) = output.and_then(|output| self.finish(task, &run, output)) {
+                log_skipped(&path, &error.message);
+            }
+        }
     }
 
     fn finish(&mut self, task: Task, run: &Run, output: Output) -> Result {

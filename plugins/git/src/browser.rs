@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use apex_sdk::comparisons::{self, Place};
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, Error, Event, Result, Span, panels};
+use apex_sdk::{Call, Error, Event, Result, Span, files, panels};
 
 use crate::blame::Origin;
 use crate::diff::commands::{Action, StatusRequest};
@@ -20,7 +20,7 @@ use crate::review::log::{Entry, Logs};
 use crate::review::source::{self, Source, Target};
 use crate::review::trace;
 use crate::windows::Kind;
-use crate::{paint, tasks};
+use crate::{output, paint, tasks};
 
 #[derive(Default)]
 pub struct Browser {
@@ -85,6 +85,8 @@ impl Visit<'_> {
             (Kind::Review, _) => self.run_in_review(name).await,
             (Kind::Log, _) => self.run_in_log(name).await,
             (Kind::Diff, _) => self.run_in_diff(name).await,
+            (Kind::Output, "GitOpen") => self.open_mentioned().await,
+            (Kind::Output, _) => Err(needs_line()),
         }
     }
 
@@ -114,7 +116,7 @@ impl Visit<'_> {
         match window {
             Kind::Status => Selection::of(self.call).ok()?.path,
             Kind::Review | Kind::Diff => self.view.shown()?.subject.path().cloned(),
-            Kind::Log => None,
+            Kind::Log | Kind::Output => None,
         }
     }
 
@@ -123,6 +125,20 @@ impl Visit<'_> {
             Some(latest) => self.preview(&latest).await,
             None => Ok(()),
         }
+    }
+
+    /// Shows what a command in a row of the log has made of its commit.
+    pub async fn follow_log(&self, old: &Entry) -> Result {
+        match self.browser.logs.follow(self.at, old).await? {
+            Some(new) => self.preview(&new).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Closes the log and its preview, to make room for the status.
+    pub fn leave_log(&self) -> Result {
+        self.browser.reviews.close(self.at)?;
+        self.browser.logs.close(self.at)
     }
 
     /// Reviews a range, or asks for one if it is empty.
@@ -291,6 +307,7 @@ impl Visit<'_> {
             (Kind::Diff, Some(Kind::Status)) => self.status(None).await,
             (Kind::Diff, Some(_)) => reviews.of(at)?.show(None, Some(self.call)),
             (Kind::Diff, None) => self.view.close(),
+            (Kind::Output, _) => panels::close(&Kind::Output.name(&at.root)),
             (Kind::Status, _) => {
                 diffs.close_linked(at, Kind::Status)?;
                 panels::close(&Kind::Status.name(&at.root))
@@ -370,6 +387,20 @@ impl Visit<'_> {
             .of(self.at)?
             .show(Some(&next), Some(self.call))?;
         self.view.show(self.call, next, Focus::Keep).await
+    }
+
+    /// Opens the first `PATH:LINE` in a line of git's output, as linters print them.
+    async fn open_mentioned(&self) -> Result {
+        let line = output::line_at(self.call).unwrap_or_default();
+        let place = line.split_whitespace().find_map(|word| {
+            let mut parts = word.split(':');
+            let path = std::path::Path::new(&self.at.root).join(parts.next()?);
+            let path = path.to_str().filter(|path| files::kind(path) == Ok(1))?;
+            let number = parts.next().and_then(|number| number.parse::<u32>().ok());
+            Some(format!("{path}:{}-#0", number.unwrap_or(1)))
+        });
+        let place = place.ok_or_else(|| Error::failed("this line names no file of the project"))?;
+        tasks::propose(&[Change::Open(place)]).await.map(drop)
     }
 
     async fn open(&self, subject: &Subject, address: &str) -> Result {

@@ -3,7 +3,7 @@
 use apex_sdk::{BufferInfo, Error, Result};
 
 use crate::path::Path;
-use crate::program::Program;
+use crate::program::{self, Program};
 use crate::repository::Repository;
 
 const CHAR_COUNT_MAX: u64 = 2_000_000;
@@ -62,8 +62,8 @@ impl File {
     }
 
     /// Prepares git in the file's directory.
-    pub fn git<'a>(&'a self, options: &'a str) -> Program<'a> {
-        Program::git(options, &self.directory)
+    pub fn git(&self, options: &str) -> Program {
+        program::git(options, &self.directory)
     }
 }
 

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use apex_sdk::Result;
 
-use crate::program::Program;
+use crate::output;
+use crate::program::{self, Program};
 
 /// The most paths in one command line.
 const PATH_COUNT_MAX: usize = 100;
@@ -16,9 +17,9 @@ const FLAGS: [(&str, [char; 2]); 2] = [
 ];
 
 /// Makes a change to the index of the work tree at `root`, and keeps the flags of some files.
-pub async fn keep(root: &str, paths: &[&str], change: impl Future<Output = Result>) -> Result {
+pub async fn keep(root: &str, paths: &[&str], git: Program) -> Result {
     let before = tags(root, paths).await?;
-    change.await?;
+    output::change(git).await?;
     for (command, flagged) in FLAGS {
         let files = before.iter().filter(|(_, tag)| flagged.contains(tag));
         let paths: Vec<_> = files.map(|(path, _)| path.as_str()).collect();
@@ -26,8 +27,8 @@ pub async fn keep(root: &str, paths: &[&str], change: impl Future<Output = Resul
         let remaining = tags(root, &paths).await?.into_keys();
         let input: String = remaining.map(|path| path + "\0").collect();
         if !input.is_empty() {
-            let set = Program::git(command, root).input(input.as_bytes());
-            set.change().await?.success()?;
+            let set = program::git(command, root).input(input.as_bytes());
+            output::change(set).await?;
         }
     }
     Ok(())
@@ -36,7 +37,7 @@ pub async fn keep(root: &str, paths: &[&str], change: impl Future<Output = Resul
 async fn tags(root: &str, paths: &[&str]) -> Result<BTreeMap<String, char>> {
     let mut tags = BTreeMap::new();
     for paths in paths.chunks(PATH_COUNT_MAX) {
-        let list = Program::git("--literal-pathspecs ls-files -v -z --", root);
+        let list = program::git("--literal-pathspecs ls-files -v -z --", root);
         let list = list.arguments(paths).text().await?;
         let parse = |entry: &str| Some((entry.get(2..)?.to_owned(), entry.chars().next()?));
         tags.extend(list.split('\0').filter_map(parse));

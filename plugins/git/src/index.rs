@@ -7,7 +7,7 @@ use apex_sdk::{BufferId, BufferInfo, Error, ErrorKind, ExitStatus, Result, sessi
 use crate::attributes::{Attributes, LIST_ATTRIBUTES, LIST_SETTINGS};
 use crate::file::{self, File};
 use crate::filter::{self, Filtered};
-use crate::program::Program;
+use crate::program;
 use crate::repository;
 use crate::staged::{self, Entry, Staged};
 use crate::text::comparison::Texts;
@@ -134,9 +134,9 @@ pub async fn fetch_object(id: BufferId, object: &str) -> Result<Baseline> {
 }
 
 pub async fn attributes(directory: &str, name: &str) -> Result<Attributes> {
-    let list = Program::git(LIST_ATTRIBUTES, directory).arguments(&[name]);
+    let list = program::git(LIST_ATTRIBUTES, directory).arguments(&[name]);
     let attributes = list.text().await?;
-    let settings = match Program::git(LIST_SETTINGS, directory).output().await? {
+    let settings = match program::git(LIST_SETTINGS, directory).output().await? {
         // None of the settings is set.
         output if output.status == ExitStatus::Code(1) => Vec::new(),
         output => output.success()?,

@@ -27,6 +27,7 @@ pub const STATUS: &[Key] = &[
     ("l", "Log"),
     // With vim keys, `l` expands a section.
     ("g l", "Log"),
+    ("Shift-L", "Git log"),
     ("o", "Ours"),
     ("t", "Theirs"),
 ];
@@ -41,11 +42,21 @@ pub const REVIEW: &[Key] = &[
 
 pub const LOG: &[Key] = &[
     ("Enter", "Diff"),
-    ("v", "Git review"),
-    ("m", "Git commits"),
+    ("Shift-K", "Git move-up"),
+    ("Shift-J", "Git move-down"),
+    ("s", "Git squash"),
+    ("f", "Git fold"),
+    ("r", "Git reword"),
+    ("d", "Git drop"),
+    ("e", "Git edit"),
+    ("x", "Git reset"),
     ("Shift-Z", "Git undo"),
+    ("m", "Git commits"),
+    ("v", "Git review"),
     ("q", "Git back"),
 ];
+
+pub const OUTPUT: &[Key] = &[("Enter", "GitOpen"), ("q", "Git back")];
 
 pub const DIFF: &[Key] = &[
     ("s", "StageHunk"),

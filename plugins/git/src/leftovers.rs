@@ -3,6 +3,8 @@
 //! Only new lines count, because a file may have lines that look like markers. A line of `=` counts
 //! only while git has the file as a conflict, because it also underlines headings.
 
+use std::time::Duration;
+
 use apex_sdk::{Error, ErrorKind, Result, files};
 
 use crate::attributes::LIST_ATTRIBUTES;
@@ -45,7 +47,7 @@ pub async fn check_files(at: &Repository, items: &[Item]) -> Result {
             return Err(unresolved(&item.path));
         }
         if count % FILE_COUNT_MAX == 0 {
-            tasks::sleep(0).await?;
+            tasks::sleep(Duration::ZERO).await;
         }
     }
     Ok(())

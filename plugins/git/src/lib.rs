@@ -2,11 +2,15 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
-use apex_sdk::tasks;
+use apex_sdk::{ask, tasks};
 
 mod program;
 
-mod ask;
+mod transcript;
+
+mod keys;
+
+mod output;
 
 mod path;
 
@@ -43,8 +47,6 @@ mod index;
 mod blame;
 
 mod paint;
-
-mod keys;
 
 mod windows;
 

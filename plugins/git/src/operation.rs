@@ -5,12 +5,12 @@
 
 use apex_sdk::Result;
 
-use crate::program::Program;
+use crate::program::{self, Program};
 use crate::refs::{self, Branch, Commit};
 use crate::tasks;
 
 /// In the order of the manifest's permission.
-const FILES: [&str; 13] = [
+const FILES: [&str; 15] = [
     "rebase-merge/head-name",
     "rebase-merge/orig-head",
     "rebase-merge/onto",
@@ -24,6 +24,8 @@ const FILES: [&str; 13] = [
     "rebase-apply/next",
     "rebase-apply/last",
     "sequencer/todo",
+    "MERGE_MSG",
+    "BISECT_START",
 ];
 const HEADS: &str = "MERGE_HEAD\nCHERRY_PICK_HEAD\nREVERT_HEAD\nREBASE_HEAD\n";
 
@@ -57,10 +59,14 @@ pub struct Operation {
     pub theirs: String,
     /// The commit that is being applied. None if a rebase has only paused, as for `edit`.
     pub commit: Option<Commit>,
+    /// Whether the user has committed that at this stop of a rebase.
+    pub is_committed: bool,
     /// Whether only git can commit this step, because it squashes or applies a patch.
     pub commits_itself: bool,
     /// The commit to which an aborted rebase returns.
     pub start: Option<String>,
+    /// The commit on which a rebase builds.
+    pub onto: Option<String>,
 }
 
 /// The lines of those [`FILES`] that exist, each with its file's name without the directory.
@@ -68,9 +74,23 @@ struct State(Vec<(String, String)>);
 
 impl Operation {
     pub async fn read(root: &str) -> Result<Option<Self>> {
+        Ok(Self::read_with_bisection(root).await?.0)
+    }
+
+    /// Also returns the branch or commit from which a bisection has started.
+    pub async fn read_with_bisection(root: &str) -> Result<(Option<Self>, Option<String>)> {
         let (state, heads) = tasks::join(State::read(root), refs::resolve(root, HEADS)).await;
         let state = state?;
-        let [merged, picked, reverted, rebased] = heads?.try_into().unwrap_or_default();
+        let start = state.value("BISECT_START").map(String::from);
+        Ok((Self::describe(root, &state, heads?).await?, start))
+    }
+
+    async fn describe(
+        root: &str,
+        state: &State,
+        heads: Vec<Option<String>>,
+    ) -> Result<Option<Self>> {
+        let [merged, picked, reverted, rebased] = heads.try_into().unwrap_or_default();
         let todo = state.value("todo").unwrap_or_default();
         let is_squashing = state.value("current-fixups").is_some();
         let (kind, hash) = if state.value("head-name").is_some() {
@@ -91,6 +111,18 @@ impl Operation {
             Some(hash) => Some(Commit::find(root, hash).await?),
             None => None,
         };
+        let commits_itself = is_squashing || state.value("next").is_some();
+        // Git keeps REBASE_HEAD after a commit. It removes the message, but so does a reset.
+        let is_committed = match &commit {
+            Some(commit)
+                if kind == OperationKind::Rebase
+                    && !commits_itself
+                    && state.value("MERGE_MSG").is_none() =>
+            {
+                follows_commit(root, commit).await?
+            }
+            _ => false,
+        };
         let ours = match state.value("onto") {
             Some(onto) => name_of(root, onto).await?,
             None => Branch::current(root).await?.unwrap_or("HEAD".into()),
@@ -107,9 +139,19 @@ impl Operation {
             ours,
             theirs,
             commit,
-            commits_itself: is_squashing || state.value("next").is_some(),
+            is_committed,
+            commits_itself,
+            onto: state.value("onto").map(String::from),
             start: state.value("orig-head").map(String::from),
         }))
+    }
+
+    /// Returns the commit whose changes have yet to be committed.
+    pub fn pending(&self) -> Option<&Commit> {
+        if self.is_committed {
+            return None;
+        }
+        self.commit.as_ref()
     }
 
     /// Returns a text such as "rebase 2/5".
@@ -129,10 +171,10 @@ impl Operation {
 
 impl State {
     async fn read(root: &str) -> Result<Self> {
-        let directory = Program::git("rev-parse --git-dir", root).text().await?;
+        let directory = program::git("rev-parse --git-dir", root).text().await?;
         let paths = FILES.map(|file| format!("{directory}/{file}"));
-        let grep = Program::new("grep", root).arguments(&["-as", "^", "--"]);
-        let grep = grep.arguments(&paths.each_ref().map(String::as_str));
+        let grep = Program::new(&["grep", "-as", "^", "--"], root);
+        let grep = grep.arguments(&paths);
         let output = grep.output().await?.stdout;
         let parse = |line: &str| {
             let (path, value) = line.strip_prefix(&directory)?.split_once(':')?;
@@ -157,6 +199,14 @@ impl State {
             None => String::new(),
         }
     }
+}
+
+/// Returns whether HEAD was last moved by a commit, or is a copy of `original`.
+async fn follows_commit(root: &str, original: &Commit) -> Result<bool> {
+    let last_move = program::git("reflog -1 --no-show-signature --format=%gs", root).text();
+    let (last_move, head) = tasks::join(last_move, Commit::find(root, "HEAD")).await;
+    Ok(last_move.is_ok_and(|action| action.starts_with("commit"))
+        || head?.authorship() == original.authorship())
 }
 
 /// Names a commit by the first branches that point to it, or else by its hash.

@@ -15,7 +15,7 @@ use crate::watcher::Watcher;
 use crate::windows::Kind;
 
 /// The most repositories that keep their panel. A tool can have only a few.
-const VIEW_COUNT_MAX: usize = 6;
+const VIEW_COUNT_MAX: usize = 5;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
 
 /// The files that a row stands for.
@@ -294,6 +294,10 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
             rows.push(Row::new(format!("operation {index}"), 0).text(line, ""));
         }
         rows.push(note("steps", 0, "m continue, abort"));
+    }
+    if let Some(bisection) = &status.bisection {
+        rows.push(Row::new("bisection", 0).text("bisect in progress", "warning"));
+        rows.push(Row::new("bisection start", 0).text(format!("started from {bisection}"), ""));
     }
     for items in status.items.chunk_by(|a, b| a.section == b.section) {
         let (section, path) = (items[0].section, None);

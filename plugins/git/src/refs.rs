@@ -4,7 +4,7 @@ use std::fmt;
 
 use apex_sdk::{Error, Result};
 
-use crate::program::Program;
+use crate::program;
 
 const LIST_BRANCHES: &str = "for-each-ref \
     --format=%(symref)%00%(refname)%00%(refname:short)%00%(objectname)%00%(upstream)%00%(subject) \
@@ -30,7 +30,7 @@ impl Branch {
     /// Lists the local branches and then the remote ones, the newest first. `filters` are options
     /// of `git for-each-ref`.
     pub async fn list(root: &str, filters: &[&str]) -> Result<Vec<Self>> {
-        let git = Program::git(LIST_BRANCHES, root).arguments(filters);
+        let git = program::git(LIST_BRANCHES, root).arguments(filters);
         let git = git.arguments(&["refs/heads", "refs/remotes"]);
         let mut branches = Vec::from_iter(git.text().await?.lines().filter_map(Self::parse));
         branches.sort_by_key(|it| !it.is_local());
@@ -39,7 +39,7 @@ impl Branch {
 
     /// Returns the name of the branch that is checked out, even if it has no commit yet.
     pub async fn current(root: &str) -> Result<Option<String>> {
-        let name = Program::git("branch --show-current", root).text().await?;
+        let name = program::git("branch --show-current", root).text().await?;
         Ok(Some(name).filter(|it| !it.is_empty()))
     }
 
@@ -85,7 +85,7 @@ impl Commit {
             return Err(missing());
         }
         let commit = format!("{revision}^{{commit}}");
-        let git = Program::git(DESCRIBE, root).arguments(&[FORMAT, &commit, "--"]);
+        let git = program::git(DESCRIBE, root).arguments(&[FORMAT, &commit, "--"]);
         let output = git.output().await?.stdout;
         Self::parse(output.strip_suffix(b"\n").unwrap_or(&output)).ok_or_else(missing)
     }
@@ -93,10 +93,14 @@ impl Commit {
     /// Lists the newest commits of a range, each before its parents.
     pub async fn list(root: &str, range: &str, count_max: usize) -> Result<Vec<Self>> {
         let limit = format!("--max-count={count_max}");
-        let git = Program::git(LIST_COMMITS, root).arguments(&[FORMAT, &limit, range, "--"]);
+        let git = program::git(LIST_COMMITS, root).arguments(&[FORMAT, &limit, range, "--"]);
         let output = git.read().await?;
         let records = output.split(|byte| *byte == 0);
         Ok(records.filter_map(Self::parse).collect())
+    }
+
+    pub fn subject(&self) -> &str {
+        self.message.lines().next().unwrap_or_default()
     }
 
     /// Returns the environment variables that give a new commit the author of this one.
@@ -126,8 +130,7 @@ impl Commit {
 /// Shows the short hash and the subject.
 impl fmt::Display for Commit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let subject = self.message.lines().next().unwrap_or_default();
-        write!(f, "{:.7} {subject}", self.hash)
+        write!(f, "{:.7} {}", self.hash, self.subject())
     }
 }
 
@@ -138,7 +141,7 @@ pub fn short_name(full_name: &str) -> &str {
 
 /// Returns the hash of the object that each line names, if there is one.
 pub async fn resolve(root: &str, names: &str) -> Result<Vec<Option<String>>> {
-    let git = Program::git("cat-file --batch-check=%(objectname)", root);
+    let git = program::git("cat-file --batch-check=%(objectname)", root);
     let output = git.input(names.as_bytes()).text().await?;
     let hash = |line: &str| (!line.contains(' ')).then(|| line.into());
     Ok(output.lines().map(hash).collect())

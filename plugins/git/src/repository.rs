@@ -6,11 +6,11 @@ use apex_sdk::{Error, ExitStatus, Result, history};
 
 use crate::operation::Operation;
 use crate::path::Path;
-use crate::program::Program;
+use crate::program::{self, Program};
 use crate::recording::{self, Record, SAME_MODE};
 use crate::state::{self, Entries, Entry, INTENDED};
 use crate::status::{Item, LIST_STATUS, Section, Status};
-use crate::{flags, tasks};
+use crate::{flags, output, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
@@ -36,8 +36,13 @@ pub enum Direction {
 }
 
 impl Repository {
-    pub fn git<'a>(&'a self, options: &'a str) -> Program<'a> {
-        Program::git(options, &self.root)
+    pub fn git(&self, options: &str) -> Program {
+        program::git(options, &self.root)
+    }
+
+    /// The same for a command that runs hooks. It accepts any message that git has prepared.
+    pub fn hooked(&self, options: &str) -> Program {
+        program::with_editor(":", &self.root).arguments(&Vec::from_iter(options.split(' ')))
     }
 
     pub fn absolute(&self, path: &Path) -> Result<String> {
@@ -46,10 +51,10 @@ impl Repository {
 
     pub async fn status(&self) -> Result<Status> {
         let list = self.list_status();
-        let (list, operation) = tasks::join(list, Operation::read(&self.root)).await;
+        let (list, operation) = tasks::join(list, Operation::read_with_bisection(&self.root)).await;
         let mut status = Status::parse(&list?);
         // The files are of use even if these details cannot be read.
-        status.operation = operation.unwrap_or_default();
+        (status.operation, status.bisection) = operation.unwrap_or_default();
         let texts = status.unmerged.iter().filter(|(_, it)| it.label.is_none());
         let names = texts.filter_map(|(path, _)| path.as_str());
         let names = Vec::from_iter(names.take(CONFLICT_COUNT_MAX));
@@ -103,6 +108,12 @@ impl Repository {
         diff.read().await
     }
 
+    /// Returns the changes from our side of a conflict to the file on disk.
+    pub async fn diff_from_ours(&self, path: &Path) -> Result<Vec<u8>> {
+        let diff = self.git(DIFF).arguments(&["--ours", "--", argument(path)?]);
+        diff.read().await
+    }
+
     /// Stages files as they are on disk, or unstages them.
     pub async fn move_files(&self, direction: Direction, items: &[Item]) -> Result {
         // Without paths, `reset` would unstage everything and abandon a merge.
@@ -122,7 +133,7 @@ impl Repository {
                     .await
                     .ok();
                 let names: Vec<_> = items.iter().filter_map(|it| it.path.as_str()).collect();
-                flags::keep(&self.root, &names, change(self.git(RESET).input(&paths))).await
+                flags::keep(&self.root, &names, self.git(RESET).input(&paths)).await
             }
         };
         if let (Ok(before), Ok(after)) = (before, state::read_index(&self.root, &named).await) {
@@ -199,7 +210,7 @@ impl Repository {
     }
 
     async fn add(&self, items: &[Item], paths: &[u8]) -> Result {
-        let output = self.git(ADD).input(paths).change().await?;
+        let output = output::run(self.git(ADD).input(paths)).await?;
         // Git stages a tracked file in an ignored directory, and then complains of the directory.
         if output.status == ExitStatus::Code(1) {
             let status = self.status().await?;
@@ -214,7 +225,7 @@ impl Repository {
                 return Ok(());
             }
         }
-        output.success().map(drop).map_err(refused)
+        output.success().map(drop)
     }
 
     /// Replaces a file's staged bytes, unless the index no longer has the object `old` for it.
@@ -227,7 +238,7 @@ impl Repository {
         let [a, b] = ["a/", "b/"].map(|prefix| path.quoted(prefix));
         let patch = format!("diff --git {a} {b}\nindex {old}..{new}\nBinary files differ\n");
         let apply = self.git("apply --cached").input(patch.as_bytes());
-        flags::keep(&self.root, path.as_str().as_slice(), change(apply)).await?;
+        flags::keep(&self.root, path.as_str().as_slice(), apply).await?;
         let entries = [(
             path.to_string(),
             [old, &new].map(|it| state::entry(SAME_MODE, it, 0)),
@@ -253,12 +264,4 @@ pub fn index_changed() -> Error {
 
 pub fn file_changed() -> Error {
     Error::failed("the file changed meanwhile; check the changes and try again")
-}
-
-pub async fn change(git: Program<'_>) -> Result {
-    git.change().await?.success().map(drop).map_err(refused)
-}
-
-fn refused(error: Error) -> Error {
-    Error::failed(format!("git refused: {}", error.message))
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::operation::Operation;
 use crate::path::Path;
-use crate::program::Program;
+use crate::program;
 use crate::status::{LIST_STATUS, NO_FILE};
 use crate::tasks;
 
@@ -54,7 +54,7 @@ pub struct Stash {
 
 impl State {
     pub async fn read(root: &str) -> Result<Self> {
-        let git = |options| Program::git(options, root);
+        let git = |options| program::git(options, root);
         let refs = tasks::join(git(LIST_BRANCHES).text(), Stash::list(root));
         let rest = tasks::join(git(LIST_STATUS).read(), Operation::read(root));
         let ((branches, stashes), (status, operation)) = tasks::join(refs, rest).await;
@@ -131,7 +131,7 @@ impl State {
 
 impl Stash {
     pub async fn list(root: &str) -> Result<Vec<Self>> {
-        let output = Program::git("stash list --format=%H%x00%gs", root)
+        let output = program::git("stash list --format=%H%x00%gs", root)
             .text()
             .await?;
         let stash = |(hash, subject): (&str, &str)| Self {
@@ -153,7 +153,7 @@ pub async fn read_index(root: &str, paths: &[&Path]) -> Result<BTreeMap<String, 
     // Only the whole index has the names that cannot be arguments.
     let names: Option<Vec<_>> = paths.iter().map(|it| it.as_str()).collect();
     for names in names.unwrap_or(vec!["."]).chunks(PATH_COUNT_MAX) {
-        let list = Program::git("--literal-pathspecs ls-files --stage -z --", root);
+        let list = program::git("--literal-pathspecs ls-files --stage -z --", root);
         for record in list.arguments(names).read().await?.split(|byte| *byte == 0) {
             if let Some(tab) = record.iter().position(|byte| *byte == b'\t') {
                 let stages = found

@@ -102,6 +102,8 @@ pub struct Status {
     pub items: Vec<Item>,
     pub unmerged: BTreeMap<Path, Unmerged>,
     pub operation: Option<Operation>,
+    /// The branch or commit from which a bisection has started.
+    pub bisection: Option<String>,
 }
 
 impl Status {
@@ -162,6 +164,7 @@ impl Status {
             items,
             unmerged,
             operation: None,
+            bisection: None,
         }
     }
 
@@ -200,6 +203,9 @@ impl fmt::Display for Status {
         if let Some(operation) = &self.operation {
             writeln!(f, "{} in progress", operation.title())?;
             writeln!(f, "  {}", operation.details().join("\n  "))?;
+        }
+        if let Some(start) = &self.bisection {
+            writeln!(f, "bisect in progress\n  started from {start}")?;
         }
         for items in self.items.chunk_by(|a, b| a.section == b.section) {
             writeln!(f, "{}", items[0].section.title())?;

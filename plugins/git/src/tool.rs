@@ -18,11 +18,11 @@ use crate::panel::Selection;
 use crate::path::Path;
 use crate::repository::Direction::{Stage, Unstage};
 use crate::repository::Repository;
-use crate::staging;
 use crate::status::Section;
 use crate::tasks::Task;
 use crate::windows::Kind;
 use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
+use crate::{output, staging};
 
 #[derive(Default)]
 pub struct Git {
@@ -89,7 +89,7 @@ impl Tool for Git {
         }
         call.body_selection = self.state.selector.borrow().current(&call);
         let (state, copy, mut task) = (Rc::clone(&self.state), call.clone(), Task::default());
-        if let Some(result) = task.start(async move { state.run(&copy).await }) {
+        if let Some(result) = task.start(async move { state.run_and_present(&copy).await }) {
             return result.map(|()| Progress::Done);
         }
         self.commands.push((call, task));
@@ -121,13 +121,28 @@ impl Tool for Git {
 }
 
 impl State {
+    async fn run_and_present(&self, call: &Call) -> Result {
+        let since = output::Since::now();
+        // A commit closes the window that says which repository it is for.
+        let at = locate(call);
+        let result = self.run(call).await;
+        match at {
+            Ok((at, _)) => since.present(call, &at.root, result),
+            Err(_) => result,
+        }
+    }
+
     async fn run(&self, call: &Call) -> Result {
         let window = browser::window_of(call);
         match (call.name(), window.map(|it| it.0)) {
             ("Ours", _) => self.resolve(call, Choice::Ours).await,
             ("Theirs", _) => self.resolve(call, Choice::Theirs).await,
             ("Both", _) => self.resolve(call, Choice::Both).await,
-            ("Commit", _) => self.run_workflow(call).await,
+            ("Commit", _) => self.run_workflow(call, "").await,
+            ("GitOpen", Some(Kind::Output)) if output::is_on_offer(call) => {
+                self.run_workflow(call, &output::offered(&locate(call)?.0.root, call)?)
+                    .await
+            }
             ("Git", _) if !call.arguments().is_empty() => self.run_subcommand(call).await,
             ("Status", Some(Kind::Status)) if call.is_interactive() => {
                 self.route(call, "back").await
@@ -170,7 +185,13 @@ impl State {
             }
             ("review", range) => visit.review(range.trim()).await,
             ("show", revision) => visit.show_commit(revision.trim(), None).await,
-            _ => self.run_workflow(call).await,
+            ("log", "") => visit.log(None).await,
+            ("output", "") => output::command(call, &at.root),
+            ("next", "") => {
+                self.run_workflow(call, &output::offered(&at.root, call)?)
+                    .await
+            }
+            _ => self.run_workflow(call, line).await,
         }
     }
 
@@ -189,17 +210,43 @@ impl State {
         }
     }
 
-    async fn run_workflow(&self, call: &Call) -> Result {
+    /// Runs `Commit`, or a text after `Git`. In the log, that applies to the current row.
+    async fn run_workflow(&self, call: &Call, line: &str) -> Result {
         let (at, _) = locate(call)?;
         let ctx = self.context(call, &at);
-        let outcome = match (call.name(), self.browser.logs.row(call, &at)) {
-            (_, Some(row)) if call.text == "Git commits" => {
-                workflow::run(ctx, &format!("commits {}", row.hash)).await
-            }
-            ("Commit", _) => workflow::commit(ctx).await,
-            _ => workflow::run(ctx, call.arguments()).await,
+        let Some(row) = self
+            .browser
+            .logs
+            .row(call, &at)
+            .filter(|_| !line.is_empty())
+        else {
+            let outcome = match line {
+                "" => workflow::commit(ctx).await,
+                _ => workflow::run(ctx, line).await,
+            };
+            return self.conclude(ctx, outcome).await;
         };
-        self.conclude(ctx, outcome).await
+        if row.path.is_some() && matches!(line, "squash" | "fold" | "move-up" | "move-down") {
+            return Err(Error::failed(
+                "a file's log leaves out this commit's neighbours; run `Git log` first",
+            ));
+        }
+        let outcome = if workflow::takes_commit(line) {
+            workflow::run(ctx, &format!("{line} {}", row.hash)).await
+        } else {
+            workflow::run(ctx, line).await
+        };
+        let visit = self.browser.visit(call, &at);
+        // After a reset, the changes of the later commits wait to be staged.
+        let has_reset = line == "reset" && outcome.is_ok();
+        if has_reset || matches!(outcome, Err(Stop::Conflicts)) {
+            visit.leave_log()?;
+        }
+        self.conclude(ctx, outcome).await?;
+        if has_reset {
+            return visit.status(None).await;
+        }
+        visit.follow_log(&row).await
     }
 
     /// Resolves the marked conflict at the cursor, or else a whole file.
@@ -233,7 +280,9 @@ impl State {
     /// Shows how a command of [`workflow`] has ended.
     async fn conclude(&self, ctx: Context<'_>, outcome: Outcome) -> Result {
         ctx.end(&outcome).await;
-        let Context { call, at, shared } = ctx;
+        let Context {
+            call, at, shared, ..
+        } = ctx;
         self.browser.panel.invalidate(at);
         shared.top_row.borrow_mut().refresh();
         let conflicts = "git stopped at conflicts; resolve and stage them";
@@ -255,7 +304,12 @@ impl State {
 
     fn context<'a>(&'a self, call: &'a Call, at: &'a Repository) -> Context<'a> {
         let shared = &self.workflow;
-        Context { call, at, shared }
+        Context {
+            call,
+            at,
+            shared,
+            skips_hooks: false,
+        }
     }
 
     fn request<'a>(&'a self, call: &'a Call) -> Result<Request<'a>> {
@@ -327,8 +381,5 @@ fn locate(call: &Call) -> Result<(Repository, Option<Path>)> {
 }
 
 fn has_message(at: &Repository) -> bool {
-    session::buffers()
-        .iter()
-        .filter_map(MessageWindow::of)
-        .any(|it| it.at == *at)
+    !MessageWindow::all(at).is_empty()
 }

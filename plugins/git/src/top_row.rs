@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::{BufferId, Event, Level, Result, desk, files, session, status, viewports};
 
@@ -11,9 +12,9 @@ use crate::repository::Repository;
 use crate::tasks::{self, Task};
 use crate::windows::Kind;
 
-const NOTICE_MS: u64 = 5000;
+const NOTICE_TIME: Duration = Duration::from_secs(5);
 /// The delay after a change. By then the marks or the panel watch for the next one again.
-const CHANGE_DELAY_MS: u64 = 300;
+const CHANGE_DELAY: Duration = Duration::from_millis(300);
 
 #[derive(Default)]
 pub struct TopRow {
@@ -22,9 +23,9 @@ pub struct TopRow {
     branches: BTreeMap<Repository, String>,
     progress: BTreeMap<Repository, String>,
     reading: Task<BTreeMap<Repository, String>>,
-    delay: Task<Result>,
+    delay: Task<()>,
     notice: Option<u64>,
-    notice_delay: Task<Result>,
+    notice_delay: Task<()>,
 }
 
 impl TopRow {
@@ -47,7 +48,7 @@ impl TopRow {
                 }
             }
             Event::Repository(_) | Event::Trust | Event::Named(_) => {
-                self.delay.start(tasks::sleep(CHANGE_DELAY_MS));
+                self.delay.start(tasks::sleep(CHANGE_DELAY));
             }
             _ => {}
         }
@@ -83,7 +84,7 @@ impl TopRow {
     /// Shows a notice for a few seconds.
     pub fn report(&mut self, text: &str) {
         self.notify(Some(text));
-        self.notice_delay.start(tasks::sleep(NOTICE_MS));
+        self.notice_delay.start(tasks::sleep(NOTICE_TIME));
     }
 
     /// Replaces the notice. Without the permission there is none.
@@ -143,8 +144,11 @@ async fn describe(root: &str) -> Result<String> {
     if let Some(branch) = Branch::current(root).await? {
         return Ok(branch);
     }
-    Ok(match Operation::read(root).await? {
-        Some(it) if it.kind == OperationKind::Rebase => format!("{} ({})", it.theirs, it.title()),
+    Ok(match Operation::read_with_bisection(root).await? {
+        (Some(it), _) if it.kind == OperationKind::Rebase => {
+            format!("{} ({})", it.theirs, it.title())
+        }
+        (_, Some(_)) => format!("bisecting at {:.7}", Commit::find(root, "HEAD").await?.hash),
         _ => format!("detached at {:.7}", Commit::find(root, "HEAD").await?.hash),
     })
 }

@@ -1,15 +1,16 @@
 //! Decides when a panel has to ask git again. A panel that no UI shows never does.
 
 use std::rc::Rc;
+use std::time::Duration;
 
-use apex_sdk::{BufferId, Event, RequestEvent, Result, files, panels, repository, viewports};
+use apex_sdk::{BufferId, Event, RequestEvent, files, panels, repository, viewports};
 
 use crate::tasks::{self, Task};
 
 /// The pause after each run of git, which limits the cost of a build that keeps writing files.
-const PAUSE_MS: u64 = 250;
+const PAUSE: Duration = Duration::from_millis(250);
 /// The pause if apex cannot report changes, so that git has to be asked again and again.
-const POLL_MS: u64 = 2000;
+const POLL: Duration = Duration::from_secs(2);
 
 pub struct Watcher {
     panel: String,
@@ -18,7 +19,7 @@ pub struct Watcher {
     /// None while no UI shows the panel.
     watch: Option<Watch>,
     pub is_stale: bool,
-    pause: Task<Result>,
+    pause: Task<()>,
 }
 
 struct Watch {
@@ -71,8 +72,8 @@ impl Watcher {
         let is_watched = repository::watch(watch.buffer).is_ok()
             && watch.request.is_some() == self.work_tree.is_some();
         self.is_stale = !is_watched;
-        let delay_ms = if is_watched { PAUSE_MS } else { POLL_MS };
-        self.pause.start(tasks::sleep(delay_ms));
+        let delay = if is_watched { PAUSE } else { POLL };
+        self.pause.start(tasks::sleep(delay));
         true
     }
 

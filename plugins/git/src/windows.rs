@@ -3,8 +3,8 @@
 use apex_sdk::panels::{self, Panel, Row};
 use apex_sdk::{BufferInfo, Call, Result, comparisons};
 
-use crate::keys;
 use crate::repository::Repository;
+use crate::{keys, output};
 
 const LEFT: u32 = 0;
 const BOTTOM: u32 = 2;
@@ -16,13 +16,16 @@ pub enum Kind {
     Log,
     /// The comparison.
     Diff,
+    /// The log of git's commands.
+    Output,
 }
 
-const SUFFIXES: [(Kind, &str); 4] = [
+const SUFFIXES: [(Kind, &str); 5] = [
     (Kind::Status, "/+Status"),
     (Kind::Review, "/+Review"),
     (Kind::Log, "/+Log"),
     (Kind::Diff, "/+Diff"),
+    (Kind::Output, output::SUFFIX),
 ];
 
 impl Kind {
@@ -78,6 +81,7 @@ impl Kind {
             Self::Review => keys::REVIEW,
             Self::Log => keys::LOG,
             Self::Diff => keys::DIFF,
+            Self::Output => keys::OUTPUT,
         };
         keys::bind(&self.name(root), keys);
         comparisons::follow_rows(&self.name(root), "Git row")

@@ -4,6 +4,8 @@ mod settings;
 
 mod drafts;
 
+mod signing;
+
 mod context;
 
 mod work_tree;
@@ -13,6 +15,8 @@ mod message;
 mod branches;
 
 mod rewrite;
+
+mod copies;
 
 mod commit;
 
@@ -26,9 +30,17 @@ mod transfer;
 
 mod remotes;
 
+mod pull;
+
+mod push;
+
 mod step;
 
 mod undo;
+
+mod todo;
+
+mod replay;
 
 mod subcommands;
 
@@ -36,6 +48,6 @@ pub use commit::command as commit;
 pub use context::{Context, Outcome, Stop, Workflow};
 pub use drafts::MessageWindow;
 pub use sides::take_side;
-pub use subcommands::run;
+pub use subcommands::{run, takes_commit};
 pub use undo::repository_in;
 pub use work_tree::reload;

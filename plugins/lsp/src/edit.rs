@@ -217,7 +217,7 @@ impl Transaction {
         if changes.is_empty() {
             return Ok(());
         }
-        tasks::propose(&changes).await
+        tasks::propose(&changes).await.map(drop)
     }
 
     async fn add_edits(&mut self, target: &VersionedDocument, mut edits: Vec<TextEdit>) -> Result {

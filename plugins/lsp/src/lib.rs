@@ -5,7 +5,7 @@
 mod protocol;
 
 mod markup;
-mod tasks;
+use apex_sdk::tasks;
 mod text;
 
 mod document;

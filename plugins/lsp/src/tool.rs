@@ -168,25 +168,22 @@ impl Tool for Lsp {
                 self.completer.accepted(request, index, &self.signatures);
             }
             Event::Deferred(id) => self.moves.start(id, workspace),
-            Event::Request(id, ref outcome) => {
-                workspace.watched(id, outcome);
-                tasks::deliver(event);
-            }
-            _ => tasks::deliver(event),
+            Event::Request(id, outcome) => workspace.watched(id, &outcome),
+            _ => {}
         }
         Ok(())
     }
 
     fn flush(&mut self) -> Result {
         self.workspace.flush();
-        logged(tasks::run());
+        tasks::run();
         // These depend on what the tasks did, and may start others.
         forward(self.workspace.servers());
         self.indicator.update(&self.workspace);
         logged(self.format_on_put.update(&self.workspace));
         self.hints.update(&self.workspace, &mut self.switches);
         logged(self.highlights.update(&self.workspace, &mut self.switches));
-        tasks::run()
+        Ok(())
     }
 
     fn answer(&mut self, call: ServiceCall) -> Result<String> {

@@ -99,20 +99,74 @@ impl Output {
     }
 }
 
+/// The output of a running program so far.
 #[derive(Debug)]
-struct Job<T> {
-    purpose: T,
+pub(crate) struct Job {
     program: String,
-    child: Child,
+    timer: u64,
     stdout: Vec<u8>,
     stderr: Vec<u8>,
+}
+
+impl Job {
+    pub(crate) fn new(program: &str, id: u64) -> Self {
+        Self {
+            program: program.into(),
+            timer: JOB_TIMER | id,
+            stdout: Vec::new(),
+            stderr: Vec::new(),
+        }
+    }
+
+    pub(crate) fn limit_time(&self) -> Result {
+        timers::set(TIMEOUT_SECONDS * 1000, self.timer)
+    }
+
+    /// Takes any event, and returns the result once the program has exited or has been stopped.
+    pub(crate) fn handle(&mut self, child: &mut Child, event: &Event) -> Option<Result<Output>> {
+        let event = match event {
+            Event::Child(id, event) if *id == child.id => event,
+            Event::Timer(tag) if *tag == self.timer => {
+                return Some(self.stop(child, &format!("{TIMEOUT_SECONDS} seconds")));
+            }
+            _ => return None,
+        };
+        match event {
+            ChildEvent::Stdout(bytes) => self.stdout.extend(bytes),
+            ChildEvent::Stderr(bytes) => self.stderr.extend(bytes),
+            ChildEvent::Writable => child.flush(),
+            ChildEvent::Exited(status) => {
+                return Some(Ok(Output {
+                    status: *status,
+                    stdout: std::mem::take(&mut self.stdout),
+                    stderr: std::mem::take(&mut self.stderr),
+                }));
+            }
+        }
+        let is_too_long = self.stdout.len() + self.stderr.len() > OUTPUT_MIB_MAX << 20;
+        is_too_long.then(|| self.stop(child, &format!("{OUTPUT_MIB_MAX} MiB of output")))
+    }
+
+    fn stop(&self, child: &Child, limit: &str) -> Result<Output> {
+        child.kill();
+        let program = &self.program;
+        Err(Error::failed(format!(
+            "{program} was stopped after {limit}"
+        )))
+    }
+}
+
+impl Drop for Job {
+    fn drop(&mut self) {
+        timers::cancel(self.timer);
+    }
 }
 
 /// Programs whose output is collected, each with a value that says what it is for.
 ///
 /// A job is killed after 30 seconds or 8 MiB of output. Timer tags from 2^63 up are reserved.
 #[derive(Debug)]
-pub struct Jobs<T>(BTreeMap<u64, Job<T>>);
+pub struct Jobs<T>(BTreeMap<u64, (T, Child, Job)>);
 
 impl<T> Default for Jobs<T> {
     fn default() -> Self {
@@ -124,8 +178,9 @@ impl<T> Jobs<T> {
     /// Starts a program with all of its input.
     pub fn start(&mut self, argv: &[&str], directory: &str, input: &[u8], purpose: T) -> Result {
         let child = Child::spawn(argv, directory)?;
-        timers::set(TIMEOUT_SECONDS * 1000, JOB_TIMER | child.id).inspect_err(|_| child.kill())?;
-        self.insert(child, argv[0], input, purpose);
+        let job = Job::new(argv[0], child.id);
+        job.limit_time().inspect_err(|_| child.kill())?;
+        self.insert(child, job, input, purpose);
         Ok(())
     }
 
@@ -137,76 +192,35 @@ impl<T> Jobs<T> {
         input: &[u8],
         purpose: T,
     ) -> Result {
-        self.insert(Child::spawn(argv, directory)?, argv[0], input, purpose);
+        let child = Child::spawn(argv, directory)?;
+        let job = Job::new(argv[0], child.id);
+        self.insert(child, job, input, purpose);
         Ok(())
     }
 
-    fn insert(&mut self, mut child: Child, program: &str, input: &[u8], purpose: T) {
+    fn insert(&mut self, mut child: Child, job: Job, input: &[u8], purpose: T) {
         child.write(input);
         child.close_input();
-        let job = Job {
-            purpose,
-            program: program.to_owned(),
-            child,
-            stdout: Vec::new(),
-            stderr: Vec::new(),
-        };
-        self.0.insert(job.child.id, job);
+        self.0.insert(child.id, (purpose, child, job));
     }
 
     /// Returns the purposes of the running jobs.
     pub fn running(&self) -> impl ExactSizeIterator<Item = &T> {
-        self.0.values().map(|job| &job.purpose)
+        self.0.values().map(|(purpose, ..)| purpose)
     }
 
     /// Kills the jobs whose purpose matches. They have no result.
     pub fn cancel(&mut self, mut matches: impl FnMut(&T) -> bool) {
-        for (id, job) in self.0.extract_if(.., |_, job| matches(&job.purpose)) {
-            timers::cancel(JOB_TIMER | id);
-            job.child.kill();
+        for (_, (_, child, _)) in self.0.extract_if(.., |_, (purpose, ..)| matches(purpose)) {
+            child.kill();
         }
     }
 
     /// Takes any event, and returns the job that it ends, if any.
     pub fn handle(&mut self, event: &Event) -> Option<(T, Result<Output>)> {
-        let (id, event) = match event {
-            Event::Child(id, event) => (*id, event),
-            Event::Timer(tag) if tag & JOB_TIMER != 0 => {
-                return self.abort(tag ^ JOB_TIMER, &format!("{TIMEOUT_SECONDS} seconds"));
-            }
-            _ => return None,
-        };
-        let job = self.0.get_mut(&id)?;
-        match event {
-            ChildEvent::Stdout(bytes) => job.stdout.extend(bytes),
-            ChildEvent::Stderr(bytes) => job.stderr.extend(bytes),
-            ChildEvent::Writable => job.child.flush(),
-            ChildEvent::Exited(status) => {
-                let job = self.remove(id)?;
-                let output = Output {
-                    status: *status,
-                    stdout: job.stdout,
-                    stderr: job.stderr,
-                };
-                return Some((job.purpose, Ok(output)));
-            }
-        }
-        if job.stdout.len() + job.stderr.len() > OUTPUT_MIB_MAX << 20 {
-            return self.abort(id, &format!("{OUTPUT_MIB_MAX} MiB of output"));
-        }
-        None
-    }
-
-    fn abort(&mut self, id: u64, limit: &str) -> Option<(T, Result<Output>)> {
-        let job = self.remove(id)?;
-        job.child.kill();
-        let message = format!("{} was stopped after {limit}", job.program);
-        Some((job.purpose, Err(Error::failed(message))))
-    }
-
-    fn remove(&mut self, id: u64) -> Option<Job<T>> {
-        self.0
-            .remove(&id)
-            .inspect(|_| timers::cancel(JOB_TIMER | id))
+        let mut jobs = self.0.iter_mut();
+        let (id, result) =
+            jobs.find_map(|(id, (_, child, job))| Some((*id, job.handle(child, event)?)))?;
+        Some((self.0.remove(&id)?.0, result))
     }
 }

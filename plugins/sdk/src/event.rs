@@ -76,6 +76,12 @@ pub enum Event {
     Key { call: u64, key: Option<String> },
     /// A UI has left one of the tool's modes, or has lost its connection in it.
     ModeEnded { mode: String, ui: u64 },
+    /// Internal: the user has sent a message in the console with this name.
+    #[doc(hidden)]
+    ConsoleInput { name: String, text: String },
+    /// Internal: the user has answered the [`crate::questions::ask`] with this id.
+    #[doc(hidden)]
+    Answered { question: u64, choice: usize },
 }
 
 /// An event of a child process.
@@ -177,10 +183,24 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
             ("deferred", _) => Event::Deferred(number(&other, "id")),
             ("buffer-setting", Some(buffer)) => Event::BufferSetting(buffer),
             ("repository", Some(buffer)) => Event::Repository(buffer),
+            // Older tools look for the untyped forms of these three.
             ("file-restored", Some(buffer)) => {
-                // Older tools look for this form, which lacks the buffer.
                 emit(Event::Other(other));
                 Event::FileRestored(buffer)
+            }
+            ("console-input", _) => {
+                emit(Event::Other(other.clone()));
+                Event::ConsoleInput {
+                    name: string(&other, "name").unwrap_or_default(),
+                    text: string(&other, "text").unwrap_or_default(),
+                }
+            }
+            ("question-answered", _) => {
+                emit(Event::Other(other.clone()));
+                Event::Answered {
+                    question: number(&other, "id"),
+                    choice: number(&other, "choice"),
+                }
             }
             _ => Event::Other(other),
         },
@@ -208,13 +228,40 @@ fn number<T: FromStr + Default>(event: &Other, field: &str) -> T {
     digits.and_then(|it| it.parse().ok()).unwrap_or_default()
 }
 
-/// Reads a string that has no control characters.
+/// Reads a string. The daemon uses `\u` only for control characters, so no surrogates occur.
 fn string(event: &Other, field: &str) -> Option<String> {
     let mut rest = value(event, field)?.strip_prefix('"')?.chars();
     let text = std::iter::from_fn(|| match rest.next()? {
         '"' => None,
-        '\\' => rest.next(),
-        c => Some(c),
+        '\\' => match rest.next()? {
+            'b' => Some('\x08'),
+            'f' => Some('\x0c'),
+            'n' => Some('\n'),
+            'r' => Some('\r'),
+            't' => Some('\t'),
+            'u' => {
+                let digits = String::from_iter(rest.by_ref().take(4));
+                char::from_u32(u32::from_str_radix(&digits, 16).ok()?)
+            }
+            escaped => Some(escaped),
+        },
+        plain => Some(plain),
     });
     Some(text.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_keeps_every_character_even_if_it_looks_like_a_field() {
+        let other = Other {
+            kind: "console-input".into(),
+            schema: 1,
+            body: r#"{"name":"/\"text\":\"x/+a","text":"é\n\t\\n\u001b\b\f\r\""}"#.into(),
+        };
+        assert_eq!(string(&other, "name").unwrap(), "/\"text\":\"x/+a");
+        assert_eq!(string(&other, "text").unwrap(), "é\n\t\\n\x1b\x08\x0c\r\"");
+    }
 }

@@ -34,6 +34,8 @@ pub mod bindings {
     });
 }
 
+#[doc(hidden)]
+pub mod ask;
 mod buffer;
 mod call;
 mod child;
@@ -45,6 +47,10 @@ mod layer;
 mod mirror;
 mod panel;
 mod plan;
+#[doc(hidden)]
+pub mod program;
+#[doc(hidden)]
+pub mod requests;
 #[doc(hidden)]
 pub mod runtime;
 mod save;

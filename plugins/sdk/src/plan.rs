@@ -1,6 +1,14 @@
 //! Plans of operations for the timeline.
 
-use crate::timeline::Plan;
+use crate::timeline::{Plan, Reversal};
+
+/// Internal: the values of `on_conflict`.
+#[doc(hidden)]
+impl Reversal {
+    pub const REFUSE: u32 = 0;
+    pub const SKIP: u32 = 1;
+    pub const OVERWRITE: u32 = 2;
+}
 
 impl Plan {
     /// Returns the plan of an operation that may change any file in a directory.

@@ -6,11 +6,12 @@ use crate::bindings::exports::apex::tool::{
     alarms, children, commands, follower, highlighter, http_responses, lifecycle, outcomes,
     overlay_events, plumber, responses, save_hook, service_provider, transfer,
 };
+use crate::tasks::logged;
 use crate::types::Entry;
 use crate::{
     Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, HttpResponse,
     Landed, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, ServiceCall,
-    Span, StyledSpan, Tool, event, log,
+    Span, StyledSpan, Tool, event, log, tasks,
 };
 
 /// Makes a type that implements [`Tool`] the tool of this component.
@@ -51,19 +52,19 @@ impl<I: Instance> Exports<I> {
         I::with(|tool| {
             let result = action(tool);
             logged(tool.flush());
+            tasks::run();
             result
         })
     }
 
     fn send(event: Event) {
-        Self::call(|tool| logged(tool.event(event)));
+        Self::call(|tool| deliver(tool, event));
     }
 }
 
-fn logged<T>(result: Result<T>) -> Option<T> {
-    result
-        .inspect_err(|error| log(Level::Warning, &error.message))
-        .ok()
+fn deliver(tool: &mut impl Tool, event: Event) {
+    tasks::deliver(&event);
+    logged(tool.event(event));
 }
 
 impl<I: Instance> lifecycle::Guest for Exports<I> {
@@ -85,9 +86,7 @@ impl<I: Instance> follower::Guest for Exports<I> {
     fn apply(batch: Vec<Entry>) -> Result {
         Self::call(|tool| {
             for entry in batch {
-                event::translate(entry, |event| {
-                    logged(tool.event(event));
-                });
+                event::translate(entry, |event| deliver(tool, event));
             }
         });
         Ok(())
@@ -118,7 +117,10 @@ impl<I: Instance> plumber::Guest for Exports<I> {
 
 impl<I: Instance> save_hook::Guest for Exports<I> {
     fn before_put(put: u64, buffer: u64) -> bool {
-        logged(Self::call(|tool| tool.before_put(put, buffer))) != Some(Progress::Pending)
+        let progress = Self::call(|tool| tool.before_put(put, buffer));
+        let is_done = progress != Ok(Progress::Pending);
+        logged(progress);
+        is_done
     }
 }
 

@@ -1,25 +1,44 @@
 //! Internal: async tasks that run between calls from apex, so that many steps read as one function.
 //!
-//! Few tasks exist at once, so each of them sees every event and none needs to be woken. A task
-//! must not keep a `RefCell` borrowed across an `await`.
+//! Few tasks exist at once, so each of them sees every event. The owner of a [`Task`] passes the
+//! events to it, and the SDK does so for those from [`spawn`]. A task can wait only for the futures
+//! of this crate, and must not keep a `RefCell` borrowed across an `await`.
 
 use std::cell::{Cell, RefCell};
+use std::future::poll_fn;
 use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
+use std::time::{Duration, Instant};
 
-use crate::overlays::{self, Item, Picker};
 use crate::proposals::{self, Change};
-use crate::{Call, Event, Landed, OverlayEvent, RequestEvent, Response, Result, timers};
+use crate::{Event, Landed, Level, RequestEvent, Response, Result, log, timers};
 
-/// The most items that a picker is given at once.
-const BATCH_COUNT_MAX: usize = 1000;
+/// A tool has few timers, so all sleeping tasks share one. Lower tags are for the tool and for
+/// [`crate::Jobs`].
+const ALARM_TAG: u64 = 3 << 62;
 
 thread_local! {
     /// The event that is being delivered.
     static EVENT: RefCell<Option<Rc<Event>>> = const { RefCell::new(None) };
-    /// The last tag of [`timer`]. Lower tags are free for other timers.
-    static TIMER: Cell<u64> = const { Cell::new(1 << 32) };
+    /// Some combinators poll only those of their futures that have been woken.
+    static WAITING: RefCell<Vec<Waker>> = const { RefCell::new(Vec::new()) };
+    /// When the shared timer ends, if it is set.
+    static ALARM: Cell<Option<Instant>> = const { Cell::new(None) };
+    /// The last tag of [`timer`].
+    static TIMER: Cell<u64> = const { Cell::new(ALARM_TAG) };
+    static POOL: Pool = Pool::default();
+}
+
+/// The tasks that have no owner.
+#[derive(Default)]
+struct Pool {
+    running: RefCell<Vec<Task<()>>>,
+    spawned: RefCell<Vec<Task<()>>>,
+    /// The events since the last [`run`].
+    events: RefCell<Vec<Rc<Event>>>,
+    /// Whether a task may be able to go on without an event.
+    is_awake: Cell<bool>,
 }
 
 /// Holds at most one task. Replacing or dropping it cancels the task.
@@ -49,6 +68,7 @@ impl<T> Task<T> {
 
     fn poll(&mut self, event: Option<Rc<Event>>) -> Option<T> {
         let task = self.0.as_mut()?.as_mut();
+        WAITING.take().into_iter().for_each(Waker::wake);
         let outer = EVENT.replace(event);
         let progress = task.poll(&mut Context::from_waker(Waker::noop()));
         EVENT.set(outer);
@@ -60,14 +80,117 @@ impl<T> Task<T> {
     }
 }
 
+/// Starts a task in the next [`run`]. Its error goes to the tool's log.
+pub fn spawn(task: impl Future<Output = Result> + 'static) {
+    let task = Task(Some(Box::pin(async { logged(task.await) })));
+    POOL.with(|pool| pool.spawned.borrow_mut().push(task));
+    wake();
+}
+
+/// Runs the spawned tasks until all of them wait. The SDK calls it after [`crate::Tool::flush`].
+pub fn run() {
+    POOL.with(|pool| {
+        let mut running = pool.running.take();
+        for event in pool.events.take() {
+            for task in &mut running {
+                task.handle(&event);
+            }
+        }
+        while pool.is_awake.take() {
+            running.extend(pool.spawned.take());
+            for task in &mut running {
+                task.poll(None);
+            }
+        }
+        running.retain(Task::is_running);
+        pool.running.replace(running);
+    });
+}
+
+/// Keeps an event for the next [`run`].
+pub(crate) fn deliver(event: &Event) {
+    if *event == Event::Timer(ALARM_TAG) {
+        ALARM.set(None);
+    }
+    POOL.with(|pool| {
+        if !pool.running.borrow().is_empty() {
+            pool.events.borrow_mut().push(Rc::new(event.clone()));
+        }
+    });
+}
+
+fn wake() {
+    POOL.with(|pool| pool.is_awake.set(true));
+}
+
+pub fn logged<T>(result: Result<T>) {
+    if let Err(error) = result {
+        log(Level::Warning, &error.message);
+    }
+}
+
+/// Holds at most one spawned task, and cancels it when it is replaced or dropped.
+#[derive(Default)]
+pub struct Slot(Rc<Signal>);
+
+impl Slot {
+    pub fn start(&self, task: impl Future<Output = Result> + 'static) {
+        self.cancel();
+        let signal = Rc::clone(&self.0);
+        let count = signal.0.get();
+        let cancelled = async move { signal.wait_until(|| signal.0.get() != count).await };
+        spawn(async { unless(cancelled, task).await.unwrap_or(Ok(())) });
+    }
+
+    pub fn cancel(&self) {
+        self.0.notify();
+    }
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        self.cancel();
+    }
+}
+
+/// A condition variable for tasks.
+#[derive(Default)]
+pub struct Signal(Cell<u64>);
+
+impl Signal {
+    pub fn notify(&self) {
+        self.0.update(|count| count + 1);
+        wake();
+    }
+
+    pub async fn wait_until(&self, condition: impl Fn() -> bool) {
+        while !condition() {
+            let count = self.0.get();
+            poll_until(|| (self.0.get() != count).then_some(())).await;
+        }
+    }
+}
+
+async fn poll_until<T>(mut find: impl FnMut() -> Option<T>) -> T {
+    poll_fn(|context| {
+        let Some(found) = find() else {
+            WAITING.with_borrow_mut(|waiting| waiting.push(context.waker().clone()));
+            return Poll::Pending;
+        };
+        Poll::Ready(found)
+    })
+    .await
+}
+
 /// Waits for the first later event for which `find` returns a value.
 pub async fn until<T>(mut find: impl FnMut(&Event) -> Option<T>) -> T {
-    let mut has_waited = false;
-    std::future::poll_fn(|_| {
-        let is_later = std::mem::replace(&mut has_waited, true);
-        let event = EVENT.with_borrow(Clone::clone).filter(|_| is_later);
-        let found = event.and_then(|event| find(&event));
-        found.map_or(Poll::Pending, Poll::Ready)
+    let earlier = EVENT.with_borrow(Clone::clone);
+    poll_until(|| {
+        let event = EVENT.with_borrow(Clone::clone)?;
+        if earlier.as_ref().is_some_and(|it| Rc::ptr_eq(it, &event)) {
+            return None;
+        }
+        find(&event)
     })
     .await
 }
@@ -80,9 +203,45 @@ pub fn timer(delay_ms: u64) -> Result<Event> {
     Ok(Event::Timer(tag))
 }
 
-pub async fn sleep(delay_ms: u64) -> Result {
-    let end = timer(delay_ms)?;
-    until(|event| (*event == end).then_some(Ok(()))).await
+/// Waits for at least one more call from apex. If no timer can be set, this logs that and returns.
+pub async fn sleep(duration: Duration) {
+    let deadline = Instant::now() + duration;
+    loop {
+        if ALARM.get().is_none_or(|alarm| deadline < alarm) {
+            let delay = deadline.saturating_duration_since(Instant::now());
+            if let Err(error) = timers::set(delay.as_micros().div_ceil(1000) as u64, ALARM_TAG) {
+                return log(Level::Warning, &error.message);
+            }
+            ALARM.set(Some(deadline));
+        }
+        until(|event| (*event == Event::Timer(ALARM_TAG)).then_some(())).await;
+        if Instant::now() >= deadline {
+            return;
+        }
+    }
+}
+
+/// Has apex call the tool again after a delay.
+pub fn call_after(delay: Duration) {
+    spawn(async move {
+        sleep(delay).await;
+        Ok(())
+    });
+}
+
+pub async fn timeout<T>(limit: Duration, task: impl Future<Output = T>) -> Option<T> {
+    unless(sleep(limit), task).await
+}
+
+/// Runs a task, and drops it as soon as `end` has finished.
+async fn unless<T>(end: impl Future<Output = ()>, task: impl Future<Output = T>) -> Option<T> {
+    let mut end = pin!(end);
+    let mut task = pin!(task);
+    poll_fn(|context| match end.as_mut().poll(context) {
+        Poll::Ready(()) => Poll::Ready(None),
+        Poll::Pending => task.as_mut().poll(context).map(Some),
+    })
+    .await
 }
 
 /// Proposes changes and waits for the decision.
@@ -108,49 +267,12 @@ pub async fn finished(request: u64) -> Result<Response> {
     .await
 }
 
-/// Shows a picker, and returns the index of the chosen item unless the user cancels.
-pub async fn pick(call: &Call, title: &str, items: &[Item]) -> Result<Option<usize>> {
-    let options = Picker {
-        title: title.into(),
-        query: String::new(),
-        directory: "/".into(),
-        live: false,
-        alternate: String::new(),
-    };
-    let picker = overlays::pick(call.call, &options)?;
-    for batch in items.chunks(BATCH_COUNT_MAX) {
-        overlays::add_items(picker, 0, batch, false)?;
-    }
-    overlays::add_items(picker, 0, &[], true)?;
-    let OverlayEvent::Picked(choice) = answer(picker).await else {
-        return Ok(None);
-    };
-    let index = choice.index.map(|index| index as usize);
-    Ok(index.filter(|index| *index < items.len()))
-}
-
-/// Waits for a prompt, and returns its text unless the user cancels.
-pub async fn submitted(prompt: u64) -> Option<String> {
-    match answer(prompt).await {
-        OverlayEvent::Submitted(text) => Some(text),
-        _ => None,
-    }
-}
-
-async fn answer(overlay: u64) -> OverlayEvent {
-    until(|event| match event {
-        Event::Overlay(id, answer) if *id == overlay => Some(answer.clone()),
-        _ => None,
-    })
-    .await
-}
-
 /// Runs two tasks at the same time.
 pub async fn join<A, B>(a: impl Future<Output = A>, b: impl Future<Output = B>) -> (A, B) {
     let mut a = pin!(a);
     let mut b = pin!(b);
     let mut results = (Poll::Pending, Poll::Pending);
-    std::future::poll_fn(|context| {
+    poll_fn(|context| {
         if results.0.is_pending() {
             results.0 = a.as_mut().poll(context);
         }
@@ -164,4 +286,51 @@ pub async fn join<A, B>(a: impl Future<Output = A>, b: impl Future<Output = B>) 
         Poll::Pending
     })
     .await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns a task that records the tags of two timers.
+    fn recorder(seen: &Rc<RefCell<Vec<u64>>>) -> impl Future<Output = Result> + 'static {
+        let seen = Rc::clone(seen);
+        async move {
+            for _ in 0..2 {
+                let tag = until(|event| match event {
+                    Event::Timer(tag) => Some(*tag),
+                    _ => None,
+                });
+                let tag = tag.await;
+                seen.borrow_mut().push(tag);
+            }
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn a_spawned_task_sees_each_later_event_once() {
+        let seen = Rc::default();
+        spawn(recorder(&seen));
+        for batch in [&[1][..], &[2, 3, 4]] {
+            batch.iter().for_each(|tag| deliver(&Event::Timer(*tag)));
+            run();
+        }
+        assert_eq!(*seen.borrow(), [2, 3]);
+    }
+
+    #[test]
+    fn a_replaced_task_never_goes_on_and_is_dropped() {
+        let [first, second] = [Rc::default(), Rc::default()];
+        let slot = Slot::default();
+        slot.start(recorder(&first));
+        run();
+        deliver(&Event::Timer(1));
+        slot.start(recorder(&second));
+        run();
+        deliver(&Event::Timer(2));
+        run();
+        assert_eq!(Rc::into_inner(first).unwrap().take(), []);
+        assert_eq!(*second.borrow(), [2]);
+    }
 }

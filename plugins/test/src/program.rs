@@ -1,6 +1,7 @@
 //! Starts a runner, with the package's own interpreter and with a reporter if it needs one.
 
-use apex_sdk::{Child, Error, Result, programs};
+use apex_sdk::program::Program;
+use apex_sdk::{Error, Result, programs};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use runners::{Package, disk};
 
@@ -18,12 +19,8 @@ pub fn check(package: &Package) -> Result {
 
 /// Returns the id of the process.
 pub fn start(package: &Package, arguments: &[String]) -> Result<u64> {
-    let mut words = command(package);
-    words.extend_from_slice(arguments);
-    let mut child = Child::spawn(&words, &package.directory)?;
-    programs::contain(child.id())?;
-    child.close_input();
-    Ok(child.id())
+    let runner = Program::new(&[], &package.directory).arguments(&command(package));
+    Ok(runner.arguments(arguments).start_contained()?.release())
 }
 
 fn command(package: &Package) -> Vec<String> {

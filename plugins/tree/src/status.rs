@@ -1,8 +1,11 @@
 //! The state of files in git.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
-use apex_sdk::{Event, Jobs, Output, Result, files, timers};
+use apex_sdk::program::Program;
+use apex_sdk::tasks::Task;
+use apex_sdk::{Event, Result, files, timers};
 
 use crate::paths;
 
@@ -89,7 +92,7 @@ impl Marks {
 #[derive(Default)]
 pub struct Status {
     pub marks: Marks,
-    jobs: Jobs<()>,
+    reading: Task<Result<Vec<u8>>>,
     is_busy: bool,
     is_current: bool,
 }
@@ -109,7 +112,10 @@ impl Status {
         self.is_current = true;
         let argv: Vec<&str> = COMMAND.split_whitespace().collect();
         self.is_busy = matches!(files::kind(&format!("{root}/.git")), Ok(1..))
-            && self.jobs.start(&argv, root, &[], ()).is_ok();
+            && self
+                .reading
+                .start(Program::new(&argv, root).read())
+                .is_none();
     }
 
     /// Takes any event, and returns whether it replaced the marks.
@@ -119,18 +125,15 @@ impl Status {
             Event::Trust | Event::Repository(_) => self.invalidate(),
             _ => {}
         }
-        let Some(((), output)) = self.jobs.handle(event) else {
+        if !self.reading.is_running() {
+            return Ok(false);
+        }
+        let Some(output) = self.reading.handle(&Rc::new(event.clone())) else {
             return Ok(false);
         };
         timers::set(PAUSE_MS, PAUSE_TIMER)?;
-        self.marks = Marks::parse(root, &output.and_then(Output::success).unwrap_or_default());
+        self.marks = Marks::parse(root, &output.unwrap_or_default());
         Ok(true)
-    }
-}
-
-impl Drop for Status {
-    fn drop(&mut self) {
-        self.jobs.cancel(|()| true);
     }
 }
 

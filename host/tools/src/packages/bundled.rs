@@ -124,7 +124,8 @@ fn is_covered(new: &Permission, earlier: &Manifest, is_partial: bool) -> bool {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         // A commit runs the project's hooks.
         let ran_any_code = LANGUAGE_TOOLS.contains(&earlier.id.as_str())
-            || command_line(&old.scope).starts_with("git commit ");
+            || command_line(&old.scope).starts_with("git commit ")
+            || old.scope.ends_with(" git -c core.editor=* ...");
         let is_further_program = ran_any_code
             && new.directory == TRUSTED_PROJECT
             && inherited(&new.scope).all(|glob| inherited(&old.scope).any(|it| it == glob));

@@ -190,6 +190,13 @@ pub(crate) fn configures_git(name: &str) -> bool {
     GLOBS.split(' ').any(|glob| wildcard::matches(glob, name))
 }
 
+/// Returns whether a variable would lead git to another repository, or to the user's terminal.
+pub(crate) fn misleads_git(name: &str) -> bool {
+    const GLOBS: &str = "GIT_COMMON_DIR GIT_CONFIG GIT_DIR GIT_INDEX_FILE GIT_OBJECT_DIRECTORY \
+        GIT_WORK_TREE GIT_*EDITOR GPG_TTY";
+    GLOBS.split(' ').any(|glob| wildcard::matches(glob, name))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -280,5 +287,9 @@ mod tests {
         for name in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_CONFIG", "GIT_TOKEN"] {
             assert!(!configures_git(name), "{name}");
         }
+        for name in ["GIT_DIR", "GIT_EDITOR", "GIT_SEQUENCE_EDITOR", "GPG_TTY"] {
+            assert!(misleads_git(name), "{name}");
+        }
+        assert!(!misleads_git("GIT_CONFIG_GLOBAL") && !misleads_git("GIT_TOKEN"));
     }
 }

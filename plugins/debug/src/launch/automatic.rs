@@ -1,11 +1,12 @@
 //! Configurations for a file, a test or a process that has none.
 
+use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, files};
 use runners::Runners;
 use serde_json::{Value, json};
 
 use super::variables::Variables;
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 use super::{c, path, python};
 
 const C_EXTENSIONS: [&str; 6] = [".c", ".C", ".cc", ".cpp", ".cxx", ".c++"];
@@ -148,8 +149,8 @@ async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
     let Some(target) = runners::cargo::target_of(file) else {
         let program = workspace.build_directory(&workspace.folder).await? + "/program";
         let words = ["rustc", "-g", "--edition=2021", "-o", &program, file];
-        Command::new(&words, &workspace.folder)
-            .build(workspace)
+        workspace
+            .build(&Program::new(&words, &workspace.folder))
             .await?;
         return Ok(json!({"type": "lldb", "program": program, "sourceLanguages": ["rust"]}));
     };

@@ -1,11 +1,12 @@
 //! Builds a C or C++ file that has no configuration.
 
+use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use serde_json::{Deserializer, Value};
 
 use super::configuration::{list, text};
 use super::path;
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 
 /// Returns the program, and the directory to run it in.
 pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, String)> {
@@ -21,7 +22,7 @@ pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, Str
         _ => ("CXX", "c++", "CXXFLAGS"),
     };
     let words = |name, default| shlex::split(workspace.variable(name).unwrap_or(default));
-    let mut command = Command::new(&[], &directory);
+    let mut command = Program::new(&[], &directory);
     command
         .words
         .extend(words(compiler, default).unwrap_or_default());
@@ -29,7 +30,7 @@ pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, Str
     command
         .words
         .extend(["-g", "-O0", "-o", &program, file, "-lm", "-pthread"].map(String::from));
-    command.build(workspace).await.inspect_err(|_| {
+    workspace.build(&command).await.inspect_err(|_| {
         (workspace.say)("A program of several files needs CMake or .vscode/launch.json.\n");
     })?;
     Ok((program, directory))
@@ -53,7 +54,7 @@ async fn build_with_cmake(
         &build,
         "-DCMAKE_BUILD_TYPE=Debug",
     ];
-    Command::new(&configure, source).build(workspace).await?;
+    workspace.build(&Program::new(&configure, source)).await?;
     let reply = r#"find "$0/reply" -name 'target-*.json' -exec cat {} +"#;
     let targets = workspace.output(&["sh", "-c", reply, &api]).await?;
     let Some(target) = executable(&targets, source, file)? else {
@@ -66,7 +67,7 @@ async fn build_with_cmake(
         "--target",
         &text(&target["name"]),
     ];
-    Command::new(&compile, source).build(workspace).await?;
+    workspace.build(&Program::new(&compile, source)).await?;
     let program = path::join(&build, &text(&target["artifacts"][0]["path"]));
     let tests = workspace
         .output(&["ctest", "--show-only=json-v1", "--test-dir", &build])

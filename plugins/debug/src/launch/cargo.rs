@@ -1,11 +1,12 @@
 //! Builds what the `cargo` key of a configuration names.
 
+use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use serde_json::Value;
 
 use super::configuration::{list, text};
 use super::path;
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 
 pub struct Artifact {
     pub program: String,
@@ -17,7 +18,7 @@ pub struct Artifact {
 
 pub async fn build(workspace: &Workspace<'_>, cargo: &Value) -> Result<Artifact> {
     let (command, arguments) = command(cargo, &workspace.folder);
-    let report = command.build_with_report(workspace).await?;
+    let report = workspace.build_with_report(&command).await?;
     let is_test = command.words.iter().any(|it| it == "--no-run");
     let artifact = select(&report, &cargo["filter"], is_test)?;
     if artifact["profile"]["opt_level"] != "0" {
@@ -31,8 +32,8 @@ pub async fn build(workspace: &Workspace<'_>, cargo: &Value) -> Result<Artifact>
 }
 
 /// Returns a command that only builds, and the arguments for the program.
-pub fn command(cargo: &Value, folder: &str) -> (Command, Vec<String>) {
-    let mut command = Command::new(&["cargo"], &path::join(folder, &text(&cargo["cwd"])));
+pub fn command(cargo: &Value, folder: &str) -> (Program, Vec<String>) {
+    let mut command = Program::new(&["cargo"], &path::join(folder, &text(&cargo["cwd"])));
     let mut given = list(cargo.get("args").unwrap_or(cargo)).iter().map(text);
     let words = &mut command.words;
     words.extend(

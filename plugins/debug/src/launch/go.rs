@@ -3,13 +3,14 @@
 use std::hash::{BuildHasher, RandomState};
 
 use apex_sdk::Result;
+use apex_sdk::program::Program;
 use serde_json::{Value, json};
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
 use super::path;
 use super::plan::{Plan, Transport};
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 
 pub async fn plan(
     workspace: &Workspace<'_>,
@@ -31,7 +32,7 @@ pub async fn plan(
     // The system gives outgoing connections higher ports than these.
     let port = 12_000 + (RandomState::new().hash_one(()) % 20_000) as u16;
     let listen = format!("--listen=127.0.0.1:{port}");
-    let mut adapter = Command::new(&[&dlv, "dap", &listen], &workspace.folder);
+    let mut adapter = Program::new(&[&dlv, "dap", &listen], &workspace.folder);
     adapter.words.extend(configuration.take_words("dlvFlags")?);
     Ok(Plan {
         transport: Transport::Port(port),
@@ -88,7 +89,7 @@ async fn launch(
         let output = workspace.build_directory(folder).await? + "/program";
         // Go succeeds without a new file if there are no tests.
         workspace.output(&["rm", "-f", &output]).await?;
-        let mut build = Command::new(words, &package);
+        let mut build = Program::new(words, &package);
         build
             .words
             .extend(["-gcflags=all=-N -l", "-trimpath=false", "-o", &output].map(String::from));
@@ -99,7 +100,7 @@ async fn launch(
             ".".into()
         });
         build.environment.extend(env.clone());
-        build.build(workspace).await?;
+        workspace.build(&build).await?;
         if !workspace.is_installed(&output) {
             let missing = if is_test {
                 "tests"

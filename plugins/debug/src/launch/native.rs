@@ -1,5 +1,6 @@
 //! C, C++ and Rust, with lldb-dap or gdb. Either can serve a configuration for the other.
 
+use apex_sdk::program::{Process, Program};
 use apex_sdk::{ChildEvent, Error, Result, terminal};
 use serde_json::{Value, json};
 
@@ -7,12 +8,12 @@ use super::adapters::Adapter;
 use super::configuration::{Configuration, list, text};
 use super::environment::Environment;
 use super::plan::Plan;
-use super::workspace::{Command, Running, Workspace};
+use super::workspace::{self, Workspace};
 use super::{cargo, path};
 
 /// The fields that the four types of configuration have in common.
 #[derive(Default)]
-struct Program {
+struct Debuggee {
     path: Option<String>,
     arguments: Vec<String>,
     cwd: String,
@@ -35,10 +36,10 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
     if lldb.is_none() || !mode.starts_with("lldb") {
         let named: Option<String> = configuration.take("miDebuggerPath gdbpath")?;
         for gdb in named.as_deref().into_iter().chain(["gdb"]) {
-            let mut check = Command::new(&[gdb], &workspace.folder);
+            let mut check = Program::new(&[gdb], &workspace.folder);
             check.words.extend(Adapter::named("gdb").check);
-            if let Ok(version) = check.output().await {
-                let program = Program::build(workspace, &mut configuration).await?;
+            if let Ok(version) = workspace::output(&check).await {
+                let program = Debuggee::build(workspace, &mut configuration).await?;
                 return with_gdb(workspace, gdb, &version, program, configuration).await;
             }
             let warning = format!("{gdb} is missing or has no DAP, so another debugger is used");
@@ -48,13 +49,13 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
     let lldb = lldb.ok_or_else(|| {
         Error::failed(Adapter::missing("lldb-dap").message + ", or install gdb 14 or later")
     })?;
-    let program = Program::build(workspace, &mut configuration).await?;
+    let program = Debuggee::build(workspace, &mut configuration).await?;
     // Otherwise `n` or `c` in the console could be taken for a command that resumes the program.
-    let adapter = Command::new(&[lldb, "--repl-mode", "variable"], &workspace.folder);
+    let adapter = Program::new(&[lldb, "--repl-mode", "variable"], &workspace.folder);
     with_lldb(adapter, program, configuration)
 }
 
-impl Program {
+impl Debuggee {
     async fn build(workspace: &Workspace<'_>, configuration: &mut Configuration) -> Result<Self> {
         let mut program = Self::read(&workspace.folder, configuration)?;
         program.pid = program.pid.or(configuration.take_pid(workspace).await?);
@@ -118,7 +119,11 @@ impl Program {
     }
 }
 
-fn with_lldb(adapter: Command, program: Program, mut configuration: Configuration) -> Result<Plan> {
+fn with_lldb(
+    adapter: Program,
+    program: Debuggee,
+    mut configuration: Configuration,
+) -> Result<Plan> {
     // Resizing the terminal must not stop the program. With `?`, a command prints only its errors.
     let mut commands = vec!["?process handle SIGWINCH -s false -n false -p true".into()];
     if let Some(printers) = program.printers {
@@ -149,7 +154,7 @@ async fn with_gdb(
     workspace: &Workspace<'_>,
     gdb: &str,
     version: &str,
-    program: Program,
+    program: Debuggee,
     mut configuration: Configuration,
 ) -> Result<Plan> {
     let mut commands = Vec::new();
@@ -194,7 +199,7 @@ async fn with_gdb(
             "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
         })
     };
-    let mut adapter = Command::new(&[gdb, "-q", "-i", "dap"], &workspace.folder);
+    let mut adapter = Program::new(&[gdb, "-q", "-i", "dap"], &workspace.folder);
     adapter
         .words
         .extend(commands.into_iter().flat_map(|it| ["-iex".into(), it]));
@@ -208,19 +213,19 @@ async fn with_gdb(
 }
 
 /// Opens an idle terminal for gdb, which never asks for one, and returns its device.
-async fn open_terminal(workspace: &Workspace<'_>) -> Result<(Running, String)> {
+async fn open_terminal(workspace: &Workspace<'_>) -> Result<(Process, String)> {
     let idle = [
         "sh",
         "-c",
         r"printf '\033]2;program\007'; exec sleep 2147483647",
     ]
     .map(String::from);
-    let running = Running(terminal::open(&idle, &workspace.folder, &[], None)?);
+    let mut running = Process::from_id(terminal::open(&idle, &workspace.folder, &[], None)?);
     if let ChildEvent::Stderr(why) = running.event().await {
         return Err(Error::failed(String::from_utf8_lossy(&why)));
     }
     let closed = || Error::failed("the program's terminal was closed");
-    let pid = terminal::started(running.0).ok_or_else(closed)?.pid;
+    let pid = terminal::started(running.id()).ok_or_else(closed)?.pid;
     let name = workspace
         .output(&["ps", "-o", "tty=", "-p", &pid.to_string()])
         .await?;

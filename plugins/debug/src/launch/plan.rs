@@ -1,10 +1,10 @@
 //! How to start an adapter, and what to ask of it.
 
+use apex_sdk::program::Program;
 use serde_json::Value;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
-use super::workspace::Command;
 
 pub struct Plan {
     /// A short name for the user.
@@ -32,7 +32,7 @@ impl Plan {
     /// Adds the adapter's own options to `arguments`, and leaves out those that are null.
     pub(super) fn new(
         adapter: &str,
-        command: Command,
+        command: Program,
         mut arguments: Value,
         mut configuration: Configuration,
     ) -> Self {

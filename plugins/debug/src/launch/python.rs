@@ -1,5 +1,6 @@
 //! Python, with debugpy.
 
+use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use serde_json::json;
 
@@ -7,7 +8,7 @@ use super::adapters::Adapter;
 use super::configuration::Configuration;
 use super::path;
 use super::plan::Plan;
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 
 /// Prints a package's directory. The project's own modules must not hide the standard ones.
 const LOCATE: &str = "import sys; sys.path = [it for it in sys.path if it]; \
@@ -58,7 +59,7 @@ pub async fn locate(workspace: &Workspace<'_>, python: &str, package: &str) -> O
 }
 
 /// Finds any copy of debugpy, because it need not be in the program's environment.
-async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Command> {
+async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Program> {
     if !workspace.is_installed(python) {
         return Err(Error::failed(format!("there is no Python at {python}")));
     }
@@ -68,7 +69,7 @@ async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Command> {
         .chain(bins.map(|it| format!("{it}/python3")))
     {
         if let Some(package) = locate(workspace, &python, "debugpy").await {
-            return Ok(Command::new(
+            return Ok(Program::new(
                 &[&python, &format!("{package}/adapter")],
                 &workspace.folder,
             ));
@@ -76,7 +77,7 @@ async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Command> {
     }
     // pipx and uv install only this script.
     if workspace.is_installed("debugpy-adapter") {
-        return Ok(Command::new(&["debugpy-adapter"], &workspace.folder));
+        return Ok(Program::new(&["debugpy-adapter"], &workspace.folder));
     }
     let python = python
         .strip_prefix(&format!("{}/", workspace.folder))

@@ -1,12 +1,12 @@
 //! Decides what a command is to debug, and asks the user for what is missing.
 
+use apex_sdk::program::Program;
 use apex_sdk::{BufferInfo, Call, Error, Result, Span, positions};
 use serde_json::{Value, json};
 
 use super::configuration::{Configuration, list, text};
 use super::variables::Variables;
-use super::workspace::Command;
-use super::{ask, path, vscode};
+use super::{inputs, path, vscode};
 
 const SELECTION_LEN_MAX: u64 = 64 << 10;
 
@@ -51,7 +51,7 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         )),
         _ if pid.is_some() => pid.map(Subject::Process),
         "file" => Some(Subject::File),
-        "attach" => ask::process(call, root).await?.map(Subject::Process),
+        "attach" => inputs::process(call, root).await?.map(Subject::Process),
         name => configured(call, name, &mut variables).await?,
     };
     Ok(subject.map(|subject| Target { subject, variables }))
@@ -65,14 +65,14 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let mut rows = offers(&file, name)?;
     let subject = if rows.len() > 1 {
         rows.push(("The current file".into(), String::new(), Subject::File));
-        ask::pick(call, "Debug", rows).await?
+        inputs::pick(call, "Debug", rows).await?
     } else {
         Some(rows.pop().map_or(Subject::File, |(_, _, subject)| subject))
     };
     let Some(Subject::Configured(name, index)) = &subject else {
         return Ok(subject);
     };
-    let system = Command::new(&["uname"], &folder).output().await?;
+    let system = Program::new(&["uname"], &folder).text().await?;
     variables.platform = if system == "Darwin" { "osx" } else { "linux" };
     variables.folder = folder;
     let configuration = find(variables, name, *index)?;
@@ -142,10 +142,12 @@ async fn ask_variables(
             Some((
                 "command",
                 "pickProcess" | "PickProcess" | "pickMyProcess" | "pickGoProcess",
-            )) => ask::process(call, &variables.folder)
+            )) => inputs::process(call, &variables.folder)
                 .await?
                 .map(|pid| pid.to_string()),
-            Some(("command", "pickArgs")) => ask::input(call, &json!({"id": "Arguments"})).await?,
+            Some(("command", "pickArgs")) => {
+                inputs::input(call, &json!({"id": "Arguments"})).await?
+            }
             Some(("input", id)) => {
                 match list(inputs)
                     .iter()
@@ -153,7 +155,7 @@ async fn ask_variables(
                 {
                     Some(input) => {
                         variables.has_password |= input["password"] == true;
-                        ask::input(call, &variables.expand(input)?).await?
+                        inputs::input(call, &variables.expand(input)?).await?
                     }
                     None => continue,
                 }

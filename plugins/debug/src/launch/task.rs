@@ -1,12 +1,13 @@
 //! Runs a configuration's `preLaunchTask` from `tasks.json`.
 
+use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use serde_json::Value;
 
 use super::configuration::{list, text};
 use super::environment::substitute;
 use super::variables::Variables;
-use super::workspace::{Command, Workspace};
+use super::workspace::Workspace;
 use super::{path, vscode};
 
 pub async fn run(workspace: &Workspace<'_>, variables: &Variables, label: &str) -> Result {
@@ -23,7 +24,7 @@ pub async fn run(workspace: &Workspace<'_>, variables: &Variables, label: &str) 
         seen: Vec::new(),
     };
     for command in tasks.commands(label)? {
-        command.build(workspace).await?;
+        workspace.build(&command).await?;
     }
     Ok(())
 }
@@ -37,7 +38,7 @@ pub struct Tasks<'a> {
 
 impl Tasks<'_> {
     /// Returns the commands of a task's dependencies, each once, and then its own.
-    pub fn commands(&mut self, label: &str) -> Result<Vec<Command>> {
+    pub fn commands(&mut self, label: &str) -> Result<Vec<Program>> {
         let mut commands = Vec::new();
         if self.seen.iter().any(|it| it == label) {
             return Ok(commands);
@@ -93,11 +94,11 @@ impl Tasks<'_> {
         Ok(commands)
     }
 
-    fn command(&self, words: Vec<String>, task: &Value) -> Result<Command> {
+    fn command(&self, words: Vec<String>, task: &Value) -> Result<Program> {
         let folder = &self.variables.folder;
-        let mut command = Command {
+        let mut command = Program {
             words,
-            ..Command::new(&[], folder)
+            ..Program::new(&[], folder)
         };
         for level in [&self.file, &self.file[self.variables.platform], task] {
             let options = self.variables.expand(&level["options"])?;

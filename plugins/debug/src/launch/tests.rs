@@ -1,11 +1,11 @@
 //! Tests of the steps that need no daemon.
 
+use apex_sdk::program::Program;
 use serde_json::{Value, json};
 
 use super::configuration::Configuration;
 use super::environment::{self, Environment};
 use super::variables::Variables;
-use super::workspace::Command;
 use super::{Plan, c, cargo, target, task, vscode};
 
 fn configuration(keys: &Value) -> apex_sdk::Result<Configuration> {
@@ -65,7 +65,7 @@ fn what_is_unsupported_is_named() {
         assert!(configuration(&keys).err().unwrap().message.contains(word));
     }
     let keys = json!({"postDebugTask": "a", "console": "b", "blank": [], "stopOnEntry": true});
-    let adapter = Command::new(&["dlv"], "/p");
+    let adapter = Program::new(&["dlv"], "/p");
     let plan = Plan::new(
         "dlv",
         adapter,

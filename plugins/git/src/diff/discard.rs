@@ -4,13 +4,15 @@
 use apex_sdk::{Call, Error, Result, files};
 
 use crate::diff::change::Change;
+use crate::path::Path;
+use crate::program::Program;
 use crate::recording::Recording;
 use crate::repository::{self, Direction, Repository, file_changed};
 use crate::status::{Item, Section};
 use crate::text::patch;
-use crate::{ask, index, risk, staging};
+use crate::{ask, index, output, risk, staging};
 
-const APPLY: &str = "apply --whitespace=nowarn --no-ignore-whitespace";
+const CHECK: &str = "apply --check --whitespace=nowarn --no-ignore-whitespace";
 const OVERWRITE: &str = "checkout-index --force --index -z --stdin";
 /// Without `--force`, git keeps whatever has taken the place of the file or of its directory.
 const RECREATE: &str = "checkout-index --index -z --stdin";
@@ -59,10 +61,11 @@ const fn is_new(item: &&Item) -> bool {
 async fn restore_and_delete(at: &Repository, items: &[Item]) -> Result {
     let (new, old): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
     let (deleted, changed): (Vec<_>, Vec<_>) = old.into_iter().partition(|it| it.letter == 'D');
-    for (command, items) in [(RECREATE, deleted), (OVERWRITE, changed)] {
+    let replaced = restore_in_place(at, changed).await?;
+    for (command, items) in [(RECREATE, deleted), (OVERWRITE, replaced)] {
         let paths = Vec::from_iter(items.iter().flat_map(|it| [&it.path.0[..], b"\0"])).concat();
         if !paths.is_empty() {
-            repository::change(at.git(command).input(&paths)).await?;
+            output::change(at.git(command).input(&paths)).await?;
         }
     }
     // These were added with `--intent-to-add`.
@@ -72,9 +75,53 @@ async fn restore_and_delete(at: &Repository, items: &[Item]) -> Result {
     }
     let names = Vec::from_iter(new.iter().filter_map(|it| it.path.as_str()));
     for names in names.chunks(PATH_COUNT_MAX) {
-        repository::change(at.git(DELETE).arguments(names)).await?;
+        output::change(at.git(DELETE).arguments(names)).await?;
     }
     Ok(())
+}
+
+/// Returns the files that git has to replace instead, such as links and very large ones.
+async fn restore_in_place<'a>(at: &Repository, items: Vec<&'a Item>) -> Result<Vec<&'a Item>> {
+    let mut rest = Vec::new();
+    let mut entries = Vec::new();
+    for item in items {
+        let Change { before, after, .. } = Change::of(item);
+        let object = &item.objects[1];
+        if before.is_regular()
+            && before.mode == after.mode
+            && write(at, "cat-file", &item.path, object).await.is_ok()
+        {
+            let entry = format!("{} {object} 0\t", before.mode);
+            entries.extend([entry.as_bytes(), &item.path.0, b"\0"].concat());
+        } else {
+            rest.push(item);
+        }
+    }
+    if !entries.is_empty() {
+        // Git takes a file for changed if the index has another size for it. This clears the size.
+        output::change(at.git("update-index -z --index-info").input(&entries)).await?;
+        output::run(at.git("update-index -q --unmerged --refresh")).await?;
+    }
+    Ok(rest)
+}
+
+/// Checks an object out into an existing file. Git itself would create a new one, with other
+/// permissions and without the hard links. `reader` is `cat-file`, with any settings before it.
+async fn write(at: &Repository, reader: &str, path: &Path, object: &str) -> Result {
+    let name = repository::argument(path)?;
+    let read = at
+        .git(reader)
+        .arguments(&["--filters", &format!("--path={name}"), object]);
+    let bytes = read.read().await?;
+    let write = Program::new(&["dd", "bs=65536", &format!("of={name}")], &at.root).input(&bytes);
+    let failed = |error: Error| {
+        let why = error.message.lines().next().unwrap_or_default();
+        Error::failed(format!(
+            "cannot write {path} ({why}); `Git undo` restores it if it has changed"
+        ))
+    };
+    let output = write.start()?.wait().await?;
+    output.success().map(drop).map_err(failed)
 }
 
 /// Changes a file from `old` to `new`, both in the form that git stores.
@@ -92,22 +139,29 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
     }
     let question = format!("Discard this change to {path}?");
     if let Some(recording) = confirm(call, at, std::slice::from_ref(item), &question).await? {
-        // Git writes the whole file, which should keep the line endings that it has on disk.
-        let has_crlf = files::read(&at.absolute(path)?)?.contains("\r\n");
-        let conversion = match (has_crlf, old.contains(&b'\r')) {
-            (true, true) => "false",
-            (true, false) => "true",
-            (false, _) => "input",
-        };
-        let options = format!("-c core.autocrlf={conversion} {APPLY}");
-        let result =
-            repository::change(at.git(&options).input(&patch::replacement(path, old, new))).await;
+        let result = replace(at, path, old, new).await;
         recording
             .end(&format!("discarded a change to {path}"))
             .await;
         return result;
     }
     Ok(())
+}
+
+async fn replace(at: &Repository, path: &Path, old: &[u8], new: &[u8]) -> Result {
+    // The whole file is written, and should keep the line endings that it has on disk.
+    let has_crlf = files::read(&at.absolute(path)?)?.contains("\r\n");
+    let setting = match (has_crlf, old.contains(&b'\r')) {
+        (true, true) => "-c core.autocrlf=false",
+        (true, false) => "-c core.autocrlf=true",
+        (false, _) => "-c core.autocrlf=input",
+    };
+    let store = at.git("hash-object -w --stdin --no-filters");
+    let object = store.input(new).text().await?;
+    let check = at.git(&format!("{setting} {CHECK}"));
+    let check = check.input(&patch::replacement(path, old, new));
+    check.output().await?.success().or(Err(file_changed()))?;
+    write(at, &format!("{setting} cat-file"), path, &object).await
 }
 
 /// Begins the operation if the user agrees, and fails if a file has changed by then.

@@ -3,7 +3,6 @@
 use apex_sdk::{BufferId, Error, ErrorKind, Result, comparisons, files, session};
 
 use crate::diff::change::{Change, Version};
-use crate::file;
 use crate::index::Baseline;
 use crate::path::Path;
 use crate::repository::{self, Direction, Repository, index_changed};
@@ -12,12 +11,15 @@ use crate::text::comparison::{Comparison, Extent};
 use crate::text::hunks::Ranges;
 use crate::text::lines::Lines;
 use crate::text::patch;
+use crate::{conflict, file};
 
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Sides {
     pub before: String,
     pub after: String,
     pub form: Form,
+    /// Whether the new side is a conflict's file on disk, and not theirs.
+    pub is_resolution: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -43,6 +45,9 @@ impl Sides {
     /// Reads a row of the status. A changed file has the form in which git would store it.
     pub async fn of_item(at: &Repository, item: &Item) -> Result<Self> {
         let change = Change::of(item);
+        if item.section == Section::Conflicts {
+            return Self::of_conflict(at, &change).await;
+        }
         if item.section != Section::Changed || change.after.is_missing() {
             return Self::of_change(at, &change).await;
         }
@@ -56,6 +61,38 @@ impl Sides {
         }
         let after = patch::apply(&diff, &before).ok_or_else(index_changed)?;
         Ok(Self::decode(&before, &after))
+    }
+
+    /// Compares our side with theirs while the file has markers. Otherwise `Stage` would take the
+    /// file, so that is shown.
+    async fn of_conflict(at: &Repository, change: &Change) -> Result<Self> {
+        let both = Self::of_change(at, change).await?;
+        let name = at.absolute(&change.path)?;
+        let is_text = |side: &Version| side.is_regular() || side.is_missing();
+        if both.form == Form::Note || !is_text(&change.before) || !is_text(&change.after) {
+            return Ok(both);
+        }
+        let ours = both.encode(&both.before);
+        let on_disk = if files::kind(&name)? == 0 {
+            Vec::new()
+        } else if change.before.is_missing() {
+            files::read(&name)?.into()
+        } else {
+            let diff = at.diff_from_ours(&change.path).await?;
+            if patch::is_binary(&String::from_utf8_lossy(&diff)) {
+                files::read(&name)?.into()
+            } else {
+                patch::apply(&diff, &ours).ok_or_else(index_changed)?
+            }
+        };
+        let marked_count = |text: &str| conflict::find(text).len();
+        if marked_count(&String::from_utf8_lossy(&on_disk)) > marked_count(&both.before) {
+            return Ok(both);
+        }
+        Ok(Self {
+            is_resolution: true,
+            ..Self::decode(&ours, &on_disk)
+        })
     }
 
     pub async fn of_change(at: &Repository, change: &Change) -> Result<Self> {
@@ -85,6 +122,7 @@ impl Sides {
             before: String::from_iter(text.chars().take(texts.start)) + &reverted,
             after: String::new(),
             form: Form::Buffer(id),
+            is_resolution: false,
         })
     }
 
@@ -119,6 +157,7 @@ impl Sides {
             before,
             after,
             form,
+            is_resolution: false,
         }
     }
 }

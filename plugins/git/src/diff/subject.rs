@@ -76,6 +76,9 @@ impl Shown {
 
     pub fn options(&self, at: &Repository, name: &str, line: usize) -> Comparison {
         let [before, mut after] = self.subject.labels();
+        if self.sides.is_resolution {
+            after = "on disk".into();
+        }
         if let Some(path) = self.subject.path() {
             let path = path.to_string();
             after += &format!(": {}", path.rsplit('/').next().unwrap_or_default());

@@ -2,9 +2,10 @@
 
 use super::context::{Context, Outcome, Stop, fail};
 use super::work_tree;
-use crate::ask;
 use crate::recording::Risk;
 use crate::refs::{Branch, Commit};
+use crate::status::Section;
+use crate::{ask, output};
 
 /// The most commits that a picker lists.
 const COMMIT_COUNT_MAX: usize = 1000;
@@ -22,26 +23,66 @@ pub async fn switch(ctx: Context<'_>, name: &str) -> Outcome {
         branch = branches.iter().find(is_its_own).cloned().or(branch);
     }
     // By default git overwrites an ignored file that the other branch tracks.
-    let git = ctx.at.git("switch --no-overwrite-ignore");
+    let git = ctx.at.hooked("switch --no-overwrite-ignore");
     let git = match &branch {
         Some(it) if !it.is_local() => git.arguments(&["--track", "--", &it.full_name]),
         Some(it) => git.arguments(&["--", it.name()]),
         None => git.arguments(&["--", name]),
     };
-    work_tree::change(ctx, "switching", Risk::default(), git).await?;
+    work_tree::save(ctx, None).await?;
+    let left = Commit::find(&ctx.at.root, "HEAD").await.ok();
+    let outcome = work_tree::change_saved(ctx, "switching", Risk::default(), git).await;
+    if branch.is_some() && outcome.as_ref().is_err_and(Stop::is_refusal) {
+        let changes = ctx.at.status().await?.items;
+        if changes.iter().any(|it| it.section != Section::Untracked) {
+            output::offer(&ctx.at.root, "Stash the changes", "stash push");
+        }
+    }
+    outcome?;
+    if let Some(left) = left {
+        let holders = ctx
+            .at
+            .git("for-each-ref --format=%(refname) --count=1 --contains");
+        if holders.arguments(&[&left.hash]).text().await?.is_empty() {
+            offer_to_keep(ctx, &format!("{left} is on no branch now"), &left.hash)?;
+        }
+    }
     Ok(format!("switched to {}", current(ctx).await?))
+}
+
+/// Warns that the last command has abandoned commits, of which `tip` is the newest.
+pub fn offer_to_keep(ctx: Context<'_>, warning: &str, tip: &str) -> Outcome<()> {
+    output::offer(&ctx.at.root, "Keep on a new branch", &format!("keep {tip}"));
+    ctx.remark(warning)
+}
+
+/// Creates a branch at a commit, and stays on the current one.
+pub async fn keep(ctx: Context<'_>, argument: &str) -> Outcome {
+    let (revision, name) = argument.split_once(' ').unwrap_or((argument, ""));
+    let commit = commit(ctx, revision, "Keep", "HEAD").await?;
+    let name = new_name(ctx, name.trim(), &format!("kept-{:.7}", commit.hash)).await?;
+    let git = ctx
+        .at
+        .git("branch --no-track --")
+        .arguments(&[&name, &commit.hash]);
+    ctx.change("branching", git).await?;
+    Ok(format!("created {name} at {commit}"))
+}
+
+async fn new_name(ctx: Context<'_>, given: &str, initial: &str) -> Outcome {
+    let name = match given {
+        "" => ask::text(ctx.call, "New branch", initial).await?,
+        name => Some(name.into()),
+    };
+    name.filter(|name| !name.is_empty()).ok_or(Stop::Cancelled)
 }
 
 /// Creates a branch at the current commit and switches to it, which changes no file.
 pub async fn create(ctx: Context<'_>, name: &str) -> Outcome {
     work_tree::check_no_operation(ctx.at).await?;
-    let name = match name {
-        "" => ask::text(ctx.call, "New branch", "").await?,
-        name => Some(name.into()),
-    };
-    let name = name.filter(|it| !it.is_empty()).ok_or(Stop::Cancelled)?;
+    let name = new_name(ctx, name, "").await?;
     let option = format!("--create={name}");
-    let git = ctx.at.git("switch").arguments(&[&option]);
+    let git = ctx.at.hooked("switch").arguments(&[&option]);
     ctx.change("switching", git).await?;
     Ok(format!("switched to the new branch {name}"))
 }

@@ -7,7 +7,7 @@ use super::context::{Context, Outcome, Stop, fail};
 use super::drafts::{HASH_LEN, MessageWindow, Purpose};
 use super::message::{self, Start};
 use super::settings::Settings;
-use super::{rewrite, work_tree};
+use super::{copies, rewrite, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::refs::Commit;
 use crate::tasks;
@@ -15,14 +15,28 @@ use crate::tasks;
 /// Commits the command's argument, or the message if the command is run in its window. Otherwise it
 /// opens that window.
 pub async fn command(ctx: Context<'_>) -> Outcome {
-    let body = ctx.call.body().ok();
-    let here = body.as_ref().and_then(MessageWindow::of);
     let new = window(ctx, Purpose::New);
-    match (ctx.call.arguments(), here.zip(body)) {
+    match (ctx.call.arguments(), window_of(ctx)) {
         ("", Some((window, buffer))) => commit_window(ctx, &window, &buffer).await,
         ("", None) => open_new(ctx, &new).await,
         (message, here) => commit_argument(ctx, &here.map_or(new, |it| it.0), message).await,
     }
+}
+
+/// Commits a message, or else that of the command's window or of the newest one.
+pub async fn again(ctx: Context<'_>, message: &str) -> Outcome {
+    if !message.is_empty() {
+        return commit_argument(ctx, &window(ctx, Purpose::New), message).await;
+    }
+    match window_of(ctx).or_else(|| MessageWindow::all(ctx.at).pop()) {
+        Some((window, buffer)) => commit_window(ctx, &window, &buffer).await,
+        None => fail("there is no message; run `Commit` and write one first"),
+    }
+}
+
+fn window_of(ctx: Context<'_>) -> Option<(MessageWindow, BufferInfo)> {
+    let body = ctx.call.body().ok()?;
+    Some((MessageWindow::of(&body)?, body))
 }
 
 pub async fn amend(ctx: Context<'_>, message: &str) -> Outcome {
@@ -115,8 +129,8 @@ async fn commit_window(ctx: Context<'_>, window: &MessageWindow, buffer: &Buffer
     // Text that was typed while the hooks ran is not in the commit.
     if draft(ctx, window) == Some(typed) {
         ctx.shared.drafts.borrow_mut().forget(window);
-        if session::buffer(buffer.id).is_ok() {
-            tasks::propose(&[Change::Close(ctx.call.window)]).await?;
+        for window in session::windows_of(buffer.id) {
+            tasks::propose(&[Change::Close(window)]).await?;
         }
     }
     Ok(summary)
@@ -126,14 +140,19 @@ async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: 
     if text.trim().is_empty() {
         return fail("the message is empty");
     }
-    let cleanup = format!("--cleanup={}", settings.cleanup().unwrap_or("whitespace"));
-    let git = ctx.at.git("commit").arguments(&[&cleanup, "--file=-"]);
+    let git = match settings.cleanup() {
+        Some(_) => ctx.at.hooked("commit --file=-"),
+        // The hook `prepare-commit-msg` may add comments.
+        None => (message::keeping(ctx.at, settings, text).await?)
+            .arguments(&["commit", "--edit", "--file=-"]),
+    };
     let git = git.input(text.as_bytes());
     let output = match purpose {
         Purpose::New => {
             let original = original(Operation::read(&ctx.at.root).await?)?;
             let author = Vec::from_iter(original.iter().flat_map(Commit::authorship));
-            ctx.commit("committing", git.variables(&author)).await?
+            ctx.commit("committing", git.variables(&author), "commit")
+                .await?
         }
         Purpose::Amend(hash) => {
             if !is_last(ctx, hash).await? {
@@ -141,14 +160,15 @@ async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: 
                     "{hash:.7} is not the last commit; `Git reword {hash:.7}` has your message"
                 ));
             }
-            ctx.commit("amending", git.arguments(&["--amend"])).await?
+            ctx.commit("amending", git.arguments(&["--amend"]), "commit")
+                .await?
         }
         Purpose::Reword(hash) => {
             if is_last(ctx, hash).await? {
                 let git = git.arguments(&["--amend", "--only", "--allow-empty"]);
-                ctx.commit("rewording", git).await?
+                ctx.commit("rewording", git, "commit").await?
             } else {
-                rewrite::reword(ctx, settings, hash, text).await?
+                copies::reword(ctx, settings, hash, text).await?
             }
         }
     };
@@ -164,7 +184,7 @@ async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: 
 fn original(operation: Option<Operation>) -> Outcome<Option<Commit>> {
     match operation {
         Some(it) if it.commits_itself => fail("only git can commit this step; run `Git continue`"),
-        Some(it) if it.kind == OperationKind::Rebase => Ok(it.commit),
+        Some(it) if it.kind == OperationKind::Rebase => Ok(it.pending().cloned()),
         _ => Ok(None),
     }
 }

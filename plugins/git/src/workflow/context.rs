@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::overlays::Item;
-use apex_sdk::{Call, Error, Event, ExitStatus, Output, session};
+use apex_sdk::{Call, Error, Event, ExitStatus, prompts, session};
 
 use super::drafts::Drafts;
+use super::signing;
 use crate::ask;
+use crate::output::{self, Ended, Running};
 use crate::path::Path;
-use crate::program::Program;
+use crate::program::{self, Program};
 use crate::recording::{Reach, Recording, Risk};
 use crate::repository::Repository;
 use crate::top_row::TopRow;
@@ -26,6 +28,13 @@ pub enum Stop {
     /// A message window is open. It is for the staged changes since this commit, or the last one.
     Message(Option<String>),
     Failed(Error),
+}
+
+impl Stop {
+    /// Returns whether git itself has failed.
+    pub fn is_refusal(&self) -> bool {
+        matches!(self, Self::Failed(error) if error.message.starts_with(output::REFUSED))
+    }
 }
 
 impl From<Error> for Stop {
@@ -68,6 +77,41 @@ pub struct Context<'a> {
     pub call: &'a Call,
     pub at: &'a Repository,
     pub shared: &'a Workflow,
+    pub skips_hooks: bool,
+}
+
+/// A git command that changes the repository.
+pub struct Change {
+    pub git: Program,
+    /// Makes its input from the text that it prints between two NULs.
+    pub respond: Option<Responder>,
+}
+
+pub type Responder = Box<dyn FnOnce(&str) -> String>;
+
+impl From<Program> for Change {
+    fn from(git: Program) -> Self {
+        Self { git, respond: None }
+    }
+}
+
+impl Change {
+    /// With `asked`, it can ask that command's user for a passphrase. Keys then no longer wait.
+    async fn run(self, asked: Option<&Call>) -> apex_sdk::Result<Ended> {
+        let mut running = Running::new(&self.git, self.git.start_conversation()?);
+        if let Some(call) = asked {
+            prompts::authenticate(running.process.id(), call.call)?;
+        }
+        let input = match self.respond {
+            Some(respond) => match running.read_request().await {
+                Ok(request) => respond(&String::from_utf8_lossy(&request)).into(),
+                Err(status) => return Ok(running.end(status)),
+            },
+            None => self.git.input,
+        };
+        running.process.finish_input(&input);
+        Ok(running.wait(|_| {}).await)
+    }
 }
 
 impl Context<'_> {
@@ -149,23 +193,48 @@ impl Context<'_> {
 
     /// Runs a git command that changes the repository, and returns what it printed. Unless the
     /// operation has begun, it must change no file.
-    pub async fn change(self, activity: &str, git: Program<'_>) -> Outcome {
-        self.begin(activity, &Risk::default()).await?;
-        let notice = Some(activity).filter(|_| self.call.is_interactive());
-        self.shared.top_row.borrow_mut().notify(notice);
-        let output = git.change().await;
-        self.shared.top_row.borrow_mut().notify(None);
-        printed(&output?)
+    pub async fn change(self, activity: &str, git: impl Into<Change>) -> Outcome {
+        Ok(self.attempt(activity, git.into()).await?.success()?)
     }
 
-    /// The same for a commit, whose hooks may change files.
-    pub async fn commit(self, activity: &str, git: Program<'_>) -> Outcome {
+    /// The same for a commit, whose hooks may change files. If they refuse it, `retry` is offered,
+    /// which is a text after `Git`.
+    pub async fn commit(self, activity: &str, mut git: Program, retry: &str) -> Outcome {
         let risk = Risk {
             reach: Reach::Hooks,
             ..Risk::default()
         };
         self.begin(activity, &risk).await?;
-        self.change(activity, git).await
+        if self.skips_hooks {
+            git = git.arguments(&["--no-verify"]);
+        }
+        let ended = self.attempt(activity, git.into()).await?;
+        // Git's own refusals have another code, or come with the status on standard output.
+        if ended.status == ExitStatus::Code(1) && ended.stdout.is_empty() && !self.skips_hooks {
+            let line = format!("no-verify {retry}");
+            output::offer(&self.at.root, "Commit without hooks", &line);
+        }
+        Ok(ended.success()?)
+    }
+
+    /// Has a warning shown with the output of git's last command. A script gets it printed.
+    pub fn remark(self, warning: &str) -> Outcome<()> {
+        if !self.call.is_interactive() {
+            self.call.print(&format!("warning: {warning}\n"))?;
+        }
+        output::warn(&self.at.root, warning);
+        Ok(())
+    }
+
+    async fn attempt(self, activity: &str, change: Change) -> Outcome<Ended> {
+        self.begin(activity, &Risk::default()).await?;
+        let signs =
+            program::can_commit(&change.git) && signing::prepare(self.call, self.at).await?;
+        let notice = self.call.is_interactive().then_some(activity);
+        self.shared.top_row.borrow_mut().notify(notice);
+        let ended = change.run(signs.then_some(self.call)).await;
+        self.shared.top_row.borrow_mut().notify(None);
+        Ok(ended?)
     }
 
     /// Has the user pick one of some values. `missing` is the error if there are none.
@@ -195,20 +264,5 @@ impl Context<'_> {
         }
         let agrees = ask::warn(self.call, warning, step).await?;
         agrees.then_some(()).ok_or(Stop::Cancelled)
-    }
-}
-
-/// Returns git's standard output if it has succeeded, or else all that it printed as an error.
-pub fn printed(output: &Output) -> Outcome {
-    let stdout = String::from_utf8_lossy(&output.stdout);
-    if output.status == ExitStatus::Code(0) {
-        return Ok(stdout.into());
-    }
-    let text = format!("{}{stdout}", String::from_utf8_lossy(&output.stderr));
-    // Progress overwrites its line.
-    let lines = text.lines().filter_map(|line| line.rsplit('\r').next());
-    match Vec::from_iter(lines).join("\n").trim() {
-        "" => fail("git refused: a hook failed without a message"),
-        reason => fail(format!("git refused: {reason}")),
     }
 }

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::proposals::{Change, Replacement};
@@ -15,7 +16,7 @@ use super::settings::Settings;
 use crate::repository::Repository;
 use crate::tasks::{self, Task};
 
-const STORE_DELAY_MS: u64 = 500;
+const STORE_DELAY: Duration = Duration::from_millis(500);
 /// The digits of a hash in a window's name.
 pub const HASH_LEN: usize = 12;
 
@@ -46,6 +47,13 @@ impl MessageWindow {
         };
         let at = Repository { root: root.into() };
         Some(Self { at, purpose })
+    }
+
+    /// Returns a repository's open windows, the newest last.
+    pub fn all(at: &Repository) -> Vec<(Self, BufferInfo)> {
+        let buffers = session::buffers().into_iter();
+        let windows = buffers.filter_map(|buffer| Some((Self::of(&buffer)?, buffer)));
+        windows.filter(|(window, _)| window.at == *at).collect()
     }
 
     pub fn buffer(&self) -> Option<BufferInfo> {
@@ -123,7 +131,7 @@ impl MessageWindow {
 #[derive(Default)]
 pub struct Drafts {
     drafts: BTreeMap<BufferId, Draft>,
-    delay: Task<Result>,
+    delay: Task<()>,
 }
 
 struct Draft {
@@ -162,7 +170,7 @@ impl Drafts {
                     self.adopt(edit.buffer);
                 }
                 if self.drafts.contains_key(&edit.buffer) && !self.delay.is_running() {
-                    self.delay.start(tasks::sleep(STORE_DELAY_MS));
+                    self.delay.start(tasks::sleep(STORE_DELAY));
                 }
             }
             Event::Closed(id) => {

@@ -10,7 +10,8 @@ use apex_sdk::Result;
 use super::context::{Outcome, fail};
 use super::drafts;
 use super::settings::Settings;
-use crate::program::Program;
+use crate::program::{self, Program};
+use crate::refs::Commit;
 use crate::repository::Repository;
 use crate::status::{Section, Status};
 
@@ -36,7 +37,7 @@ impl Start {
         let mut template = None;
         let path = settings.value("commit.template");
         if prepared.is_none() && path.is_some_and(|it| !it.is_empty()) {
-            let output = at.git(PRINT_TEMPLATE).change().await?;
+            let output = at.git(PRINT_TEMPLATE).output().await?;
             template = Some(String::from_utf8_lossy(&output.stdout).into());
         }
         Ok(Self {
@@ -99,6 +100,27 @@ pub fn before_scissors(message: &str) -> String {
     lines.take_while(|line| !is_cut(line)).collect()
 }
 
+/// Prepares git for a command that edits messages. Of the lines that look like comments, only those
+/// of `written` stay, unless `commit.cleanup` has git cut them.
+pub async fn keeping(at: &Repository, settings: &Settings, written: &str) -> Result<Program> {
+    let cleanup = settings.cleanup().unwrap_or("whitespace");
+    if matches!(cleanup, "strip" | "scissors") {
+        return Ok(program::with_editor(":", &at.root));
+    }
+    let kept = BTreeSet::from_iter(comments(at, written).await?);
+    let editor = format!("edit() {{\n{}}}; edit", include_str!("drop-comments.sh"));
+    let cleanup = format!("commit.cleanup={cleanup}");
+    Ok(program::with_editor(&editor, &at.root)
+        .arguments(&["-c", "commit.status=false", "-c", &cleanup])
+        .variables(&[("APEX_KEPT".into(), Vec::from_iter(kept).join("\n"))]))
+}
+
+/// The same for a command that applies some commits again.
+pub async fn keeping_commits(at: &Repository, commits: &[Commit]) -> Result<Program> {
+    let messages = commits.iter().flat_map(|commit| [&commit.message, "\n"]);
+    keeping(at, &Settings::read(at).await?, &String::from_iter(messages)).await
+}
+
 /// Returns the message that git has prepared for a merge, a squash or a commit that it applies.
 async fn prepared(at: &Repository, status: &Status) -> Result<Option<String>> {
     let mut text = String::new();
@@ -106,7 +128,7 @@ async fn prepared(at: &Repository, status: &Status) -> Result<Option<String>> {
         let path = at.git("rev-parse --git-path").arguments(&[name]);
         let path = path.text().await?;
         // Apex keeps tools out of git's own files, and git has no command that prints these.
-        let cat = Program::new("cat", &at.root).arguments(&["--", &path]);
+        let cat = Program::new(&["cat", "--", &path], &at.root);
         text += &String::from_utf8_lossy(&cat.output().await?.stdout);
     }
     if text.is_empty() {

@@ -1,18 +1,17 @@
 //! Starts, continues and aborts a merge, rebase, cherry-pick or revert.
 
 use super::context::{Context, Outcome, fail};
-use super::{branches, commit, rewrite, work_tree};
+use super::rewrite::{self, LATER_COUNT_MAX};
+use super::{branches, commit, message, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::recording::Risk;
 use crate::refs::Commit;
 use crate::risk;
-
-/// The most commits that are searched for the first one that a rebase rewrites.
-const REBASED_COUNT_MAX: usize = 1000;
+use crate::status::Section;
 
 pub async fn merge(ctx: Context<'_>, argument: &str) -> Outcome {
     let (name, hash) = other_side(ctx, argument, "Merge").await?;
-    let git = ctx.at.git("merge --no-edit --").arguments(&[&name]);
+    let git = ctx.at.hooked("merge --no-edit --").arguments(&[&name]);
     let risk = risk::of_commits(ctx.at, &[&hash]).await?;
     work_tree::change(ctx, "merging", risk, git).await?;
     Ok(format!("merged {name}"))
@@ -21,7 +20,7 @@ pub async fn merge(ctx: Context<'_>, argument: &str) -> Outcome {
 pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
     let root = &ctx.at.root;
     let (name, hash) = other_side(ctx, argument, "Rebase onto").await?;
-    let own = Commit::list(root, &format!("{hash}..HEAD"), REBASED_COUNT_MAX).await?;
+    let own = Commit::list(root, &format!("{hash}..HEAD"), LATER_COUNT_MAX).await?;
     if let Some(first) = own.last().filter(|it| !it.parents.contains(&hash)) {
         rewrite::warn_if_pushed(ctx, first).await?;
     }
@@ -30,7 +29,7 @@ pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
         ctx,
         "rebasing",
         risk,
-        ctx.at.git("rebase").arguments(&[&hash]),
+        ctx.at.hooked("rebase").arguments(&[&hash]),
     )
     .await?;
     Ok(format!("rebased onto {name}"))
@@ -39,7 +38,7 @@ pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
 pub async fn cherry_pick(ctx: Context<'_>, argument: &str) -> Outcome {
     let (_, hash) = other_side(ctx, argument, "Cherry-pick from").await?;
     let commit = branches::commit(ctx, argument, "Cherry-pick", &format!("HEAD..{hash}")).await?;
-    let git = ctx.at.git("cherry-pick --no-edit");
+    let git = ctx.at.hooked("cherry-pick --no-edit");
     let risk = risk::of_commits(ctx.at, &[&commit.hash]).await?;
     work_tree::change(ctx, "cherry-picking", risk, git.arguments(&[&commit.hash])).await?;
     Ok(format!("picked {commit}"))
@@ -48,7 +47,7 @@ pub async fn cherry_pick(ctx: Context<'_>, argument: &str) -> Outcome {
 pub async fn revert(ctx: Context<'_>, argument: &str) -> Outcome {
     work_tree::check_no_operation(ctx.at).await?;
     let commit = branches::commit(ctx, argument, "Revert", "HEAD").await?;
-    let git = ctx.at.git("revert --no-edit").arguments(&[&commit.hash]);
+    let git = ctx.at.hooked("revert --no-edit").arguments(&[&commit.hash]);
     let parents = Vec::from_iter(commit.parents.iter().map(String::as_str));
     let risk = risk::of_commits(ctx.at, &parents).await?;
     work_tree::change(ctx, "reverting", risk, git).await?;
@@ -57,7 +56,12 @@ pub async fn revert(ctx: Context<'_>, argument: &str) -> Outcome {
 
 pub async fn proceed(ctx: Context<'_>) -> Outcome {
     let operation = in_progress(ctx).await?;
-    work_tree::check_resolved(&ctx.at.status().await?)?;
+    let status = ctx.at.status().await?;
+    work_tree::check_resolved(&status)?;
+    // Git would give them the author and the message of the commit that it has stopped at.
+    if operation.is_committed && !status.section(Section::Staged).is_empty() {
+        return fail("more changes are staged; run `Commit` or `Git amend` first");
+    }
     commit::check_no_message(ctx)?;
     work_tree::save(ctx, None).await?;
     step(
@@ -117,17 +121,50 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str, risk: Risk)
             "the {name} moved on meanwhile; check the status and try again"
         ));
     }
-    let git = ctx.at.git("-c core.editor=:").arguments(&[name, option]);
-    work_tree::change_saved(ctx, &format!("{name} {option}"), risk, git).await?;
+    let activity = format!("{name} {option}");
+    let git = message::keeping_commits(ctx.at, &commits_of(ctx, operation).await?).await?;
+    // Without a terminal, git's own commit would ignore the editor and drop all comments.
+    let commits_first = option == "--continue"
+        && operation.kind == OperationKind::CherryPick
+        && operation.commit.is_some();
+    if commits_first {
+        let commit = git.clone().arguments(&["commit"]);
+        work_tree::change_saved(ctx, &activity, risk.clone(), commit).await?;
+    }
+    if !commits_first || Operation::read(&ctx.at.root).await?.is_some() {
+        work_tree::change_saved(ctx, &activity, risk, git.arguments(&[name, option])).await?;
+    }
     Ok(match Operation::read(&ctx.at.root).await? {
         Some(next) => format!("paused at {}", next.title()),
         None => format!("finished the {name}"),
     })
 }
 
+/// Returns the commits whose messages the rest of an operation may edit.
+async fn commits_of(ctx: Context<'_>, operation: &Operation) -> Outcome<Vec<Commit>> {
+    let root = &ctx.at.root;
+    let mut commits = Vec::from_iter(operation.commit.clone());
+    if let (Some(onto), Some(start)) = (&operation.onto, &operation.start) {
+        commits.extend(Commit::list(root, &format!("{onto}..{start}"), LATER_COUNT_MAX).await?);
+        // Git may have moved `onto` over the first steps. While it squashes, HEAD has its comments.
+        let built_on = if operation.commits_itself {
+            onto
+        } else {
+            "HEAD"
+        };
+        commits.push(Commit::find(root, built_on).await?);
+    }
+    Ok(commits)
+}
+
 /// Runs `Git reset`, which keeps the files, unless it is `hard`. A `soft` one keeps the index too.
 pub async fn reset(ctx: Context<'_>, argument: &str) -> Outcome {
-    work_tree::check_no_operation(ctx.at).await?;
+    // At a stop of a rebase, this is how a commit is split.
+    let operation = Operation::read(&ctx.at.root).await?;
+    if operation.is_some_and(|it| it.kind != OperationKind::Rebase) {
+        work_tree::check_no_operation(ctx.at).await?;
+    }
+    rewrite::check_nothing_is_applied(ctx).await?;
     let (mode, revision) = match argument.split_once(' ').unwrap_or((argument, "")) {
         (mode @ ("soft" | "hard"), revision) => (mode, revision.trim()),
         _ => ("mixed", argument),

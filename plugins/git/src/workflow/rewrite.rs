@@ -1,19 +1,23 @@
 //! Changes earlier commits.
 
-use std::collections::BTreeMap;
-
-use super::context::{Context, Outcome, fail, printed};
-use super::settings::{self, Settings};
+use super::context::{Context, Outcome, fail};
 use super::{branches, message, work_tree};
 use crate::operation::Operation;
+use crate::recording::Risk;
 use crate::refs::{Branch, Commit};
 use crate::status::Section;
 use crate::{ask, risk};
 
-/// The most commits that can follow a reworded one.
-const LATER_COUNT_MAX: usize = 1000;
-const AUTOSQUASH: &str = "-c core.editor=: -c sequence.editor=: \
-                          rebase --interactive --autosquash --rebase-merges";
+/// The most commits that can follow one that is changed.
+pub const LATER_COUNT_MAX: usize = 1000;
+const AUTOSQUASH: [&str; 6] = [
+    "-c",
+    "sequence.editor=:",
+    "rebase",
+    "--interactive",
+    "--autosquash",
+    "--rebase-merges",
+];
 
 pub async fn fixup(ctx: Context<'_>, revision: &str) -> Outcome {
     check_nothing_is_applied(ctx).await?;
@@ -21,36 +25,44 @@ pub async fn fixup(ctx: Context<'_>, revision: &str) -> Outcome {
         return message::nothing_staged();
     }
     let commit = target(ctx, revision, "Fix up").await?;
-    let option = format!("--fixup={}", commit.hash);
-    let git = ctx.at.git("commit").arguments(&[&option]);
-    ctx.commit("committing", git).await?;
+    // Git names the commit by its subject, and would later take the oldest one that has it.
+    let all = Commit::list(&ctx.at.root, "HEAD", LATER_COUNT_MAX).await?;
+    let is_namesake = |it: &Commit| it.subject() == commit.subject() && it.hash != commit.hash;
+    let option = if all.iter().any(is_namesake) {
+        format!("--message=fixup! {}", commit.hash)
+    } else {
+        format!("--fixup={}", commit.hash)
+    };
+    let git = ctx.at.hooked("commit").arguments(&[&option]);
+    ctx.commit("committing", git, &format!("fixup {}", commit.hash))
+        .await?;
     Ok(format!("committed a fixup for {commit}"))
 }
 
 pub async fn autosquash(ctx: Context<'_>, revision: &str) -> Outcome {
     work_tree::check_no_operation(ctx.at).await?;
     let commit = target(ctx, revision, "Squash the fixups from").await?;
-    let base = commit.parents.first().map_or("--root", String::as_str);
-    let onto = commit.parents.first().unwrap_or(&commit.hash);
-    let risk = risk::of_replay(ctx.at, onto, &format!("{onto}..HEAD")).await?;
-    work_tree::change(
-        ctx,
-        "rebasing",
-        risk,
-        ctx.at.git(AUTOSQUASH).arguments(&[base]),
-    )
-    .await?;
+    let git = message::keeping_commits(ctx.at, &since(ctx, &commit).await?).await?;
+    let (base, risk) = start_at(ctx, &commit).await?;
+    let git = git.arguments(&AUTOSQUASH).arguments(&[base]);
+    work_tree::change(ctx, "rebasing", risk, git).await?;
     Ok("squashed the fixups".into())
 }
 
 /// Returns a commit of the current branch that the user wants to change.
 pub async fn target(ctx: Context<'_>, revision: &str, title: &str) -> Outcome<Commit> {
+    let commit = on_branch(ctx, revision, title).await?;
+    warn_if_pushed(ctx, &commit).await?;
+    Ok(commit)
+}
+
+/// The same without the warning, for a command that also changes an earlier commit.
+pub async fn on_branch(ctx: Context<'_>, revision: &str, title: &str) -> Outcome<Commit> {
     let commit = branches::commit(ctx, revision, title, "HEAD").await?;
     let range = format!("HEAD..{}", commit.hash);
     if !Commit::list(&ctx.at.root, &range, 1).await?.is_empty() {
         return not_on_branch(&commit);
     }
-    warn_if_pushed(ctx, &commit).await?;
     Ok(commit)
 }
 
@@ -72,74 +84,84 @@ pub async fn warn_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<()> {
 /// While git applies a commit, the index has that commit's changes, and `HEAD` is another one.
 pub async fn check_nothing_is_applied(ctx: Context<'_>) -> Outcome<()> {
     let operation = Operation::read(&ctx.at.root).await?;
-    if operation.is_some_and(|it| it.commit.is_some() || it.commits_itself) {
+    if operation.is_some_and(|it| it.pending().is_some() || it.commits_itself) {
         return work_tree::check_no_operation(ctx.at).await;
     }
     Ok(())
 }
 
-/// Gives a commit before the last one a new message. The later commits are copied with their trees,
-/// so unlike a rebase this touches no file, cannot conflict, and takes effect all at once.
-pub async fn reword(ctx: Context<'_>, settings: &Settings, hash: &str, message: &str) -> Outcome {
+/// Returns the commits from one to the last, each before its parents.
+pub async fn since(ctx: Context<'_>, commit: &Commit) -> Outcome<Vec<Commit>> {
     let root = &ctx.at.root;
-    work_tree::check_no_operation(ctx.at).await?;
-    let head = Commit::find(root, "HEAD").await?.hash;
-    let mut commit = Commit::find(root, hash).await?;
-    let later = Commit::list(root, &format!("{}..{head}", commit.hash), LATER_COUNT_MAX).await?;
-    if later.len() == LATER_COUNT_MAX {
+    let range = format!("{}..HEAD", commit.hash);
+    let mut commits = Commit::list(root, &range, LATER_COUNT_MAX).await?;
+    if commits.len() == LATER_COUNT_MAX {
         return fail("too many commits follow this one; use `git rebase`");
     }
-    let strip = |git| ctx.at.git(git).input(message.as_bytes()).text();
-    commit.message = match settings.cleanup() {
-        Some("verbatim") => message.into(),
-        Some("strip") => strip("stripspace --strip-comments").await? + "\n",
-        _ => strip("stripspace").await? + "\n",
-    };
-    if commit.message.trim().is_empty() {
-        return fail("the message is empty");
-    }
-    let mut copies = BTreeMap::new();
-    for old in std::iter::once(&commit).chain(later.iter().rev()) {
-        if copies.is_empty() || old.parents.iter().any(|it| copies.contains_key(it)) {
-            let new = copy(ctx, settings, old, &copies).await?;
-            copies.insert(old.hash.clone(), new);
-        }
-    }
-    let Some(new_head) = copies.get(&head) else {
-        return not_on_branch(&commit);
-    };
-    let git = ctx.at.git("update-ref -m reword HEAD");
-    let git = git.arguments(&[new_head, &head]);
-    ctx.change("rewording", git).await?;
-    commit.hash = copies[&commit.hash].clone();
-    Ok(commit.to_string())
-}
-
-/// Copies a commit onto the copies of its parents, and returns the new hash.
-async fn copy(
-    ctx: Context<'_>,
-    settings: &Settings,
-    commit: &Commit,
-    copies: &BTreeMap<String, String>,
-) -> Outcome {
-    let git = ctx.at.git("-c i18n.commitEncoding=UTF-8 commit-tree");
-    let mut git = git
-        .arguments(&[&commit.tree])
-        .variables(&commit.authorship());
-    for parent in &commit.parents {
-        git = git.arguments(&["-p", copies.get(parent).unwrap_or(parent)]);
-    }
-    if settings
-        .value("commit.gpgsign")
-        .is_some_and(settings::is_on)
+    // Git hides the parents of such a commit, so its copy would have none.
+    if commit.parents.is_empty()
+        && ctx
+            .at
+            .git("rev-parse --is-shallow-repository")
+            .text()
+            .await?
+            == "true"
     {
-        git = git.arguments(&["--gpg-sign"]);
+        return fail(format!(
+            "this shallow clone ends at {:.7}; run `git fetch --deepen=1` first",
+            commit.hash
+        ));
     }
-    let output = git.input(commit.message.as_bytes()).change().await?;
-    Ok(printed(&output)?.trim().into())
+    commits.push(commit.clone());
+    Ok(commits)
 }
 
-fn not_on_branch<T>(commit: &Commit) -> Outcome<T> {
+/// Returns the commit below one, with the commits from there to the last. Nothing but `commit` may
+/// build on it, and neither may be a merge.
+pub async fn pair(ctx: Context<'_>, commit: &Commit) -> Outcome<(Commit, Vec<Commit>)> {
+    let Some(parent) = commit.parents.first() else {
+        return fail(format!("there is no commit below {:.7}", commit.hash));
+    };
+    let parent = Commit::find(&ctx.at.root, parent).await?;
+    check_no_merge(commit)?;
+    check_no_merge(&parent)?;
+    let commits = since(ctx, &parent).await?;
+    child(&commits, &parent)?;
+    warn_if_pushed(ctx, &parent).await?;
+    Ok((parent, commits))
+}
+
+/// Returns the only one of some commits that builds on `parent`.
+pub fn child<'a>(commits: &'a [Commit], parent: &Commit) -> Outcome<&'a Commit> {
+    let hash = &parent.hash;
+    match Vec::from_iter(commits.iter().filter(|it| it.parents.contains(hash)))[..] {
+        [child] => check_no_merge(child).map(|()| child),
+        [] => fail(format!("there is no commit above {hash:.7}")),
+        _ => fail(format!(
+            "the history forks at {hash:.7}; use `git rebase --interactive`"
+        )),
+    }
+}
+
+pub fn check_no_merge(commit: &Commit) -> Outcome<()> {
+    if commit.parents.len() > 1 {
+        let hash = &commit.hash;
+        return fail(format!(
+            "{hash:.7} is a merge; use `git rebase --interactive`"
+        ));
+    }
+    Ok(())
+}
+
+/// Returns git's argument for a rebase that starts with a commit, and the risk of that.
+pub async fn start_at(ctx: Context<'_>, first: &Commit) -> Outcome<(String, Risk)> {
+    let base = first.parents.first().map_or("--root", String::as_str);
+    let onto = first.parents.first().unwrap_or(&first.hash);
+    let risk = risk::of_replay(ctx.at, onto, &format!("{onto}..HEAD")).await?;
+    Ok((base.into(), risk))
+}
+
+pub fn not_on_branch<T>(commit: &Commit) -> Outcome<T> {
     let hash = &commit.hash;
     fail(format!(
         "{hash:.7} is not on the current branch; switch to its branch first"

@@ -1,4 +1,4 @@
-//! Git's settings for committing, pulling and pushing.
+//! Git's settings for committing, rebasing, pulling and pushing.
 
 use std::collections::BTreeMap;
 
@@ -7,24 +7,33 @@ use apex_sdk::Result;
 use crate::repository::Repository;
 
 /// This leaves out the remotes' URLs, which can contain passwords.
-const LIST: &str = "config -z --get-regexp ^(branch|commit|pull|push)|^remote.+push(default)?$";
+const LIST: &str = "config -z --get-regexp \
+                    ^(branch|commit|gpg|notes|pull|push|rebase)|^remote.+push(default)?$|^user.signingkey";
 
 pub struct Settings(BTreeMap<String, String>);
 
 impl Settings {
     pub async fn read(at: &Repository) -> Result<Self> {
         let output = at.git(LIST).output().await?.stdout;
+        Ok(Self::parse(&String::from_utf8_lossy(&output)))
+    }
+
+    /// Parses the output of `git config -z`.
+    pub fn parse(text: &str) -> Self {
         let parse = |entry: &str| {
             let (key, value) = entry.split_once('\n').unwrap_or((entry, "true"));
             (key.into(), value.into())
         };
-        let text = String::from_utf8_lossy(&output);
-        Ok(Self(text.split_terminator('\0').map(parse).collect()))
+        Self(text.split_terminator('\0').map(parse).collect())
     }
 
     /// The first and last part of `key` are in lower case.
     pub fn value(&self, key: &str) -> Option<&str> {
         self.0.get(key).map(String::as_str)
+    }
+
+    pub fn is_on(&self, key: &str) -> bool {
+        self.value(key).is_some_and(is_on)
     }
 
     pub fn of_branch(&self, branch: &str, key: &str) -> Option<&str> {

@@ -20,10 +20,8 @@ pub async fn push(ctx: Context<'_>, message: &str, with_untracked: bool) -> Outc
         false => "--no-include-untracked",
     };
     let git = ctx.at.git("stash push").arguments(&[untracked, &message]);
-    Ok(work_tree::change(ctx, "stashing", Risk::default(), git)
-        .await?
-        .trim()
-        .into())
+    let printed = work_tree::change(ctx, "stashing", Risk::default(), git).await?;
+    Ok(printed.trim().into())
 }
 
 pub async fn apply(ctx: Context<'_>, number: &str) -> Outcome {

@@ -1,7 +1,10 @@
 //! The subcommands of `Git`, and the lists that offer them.
 
 use super::context::{Context, Outcome, fail};
-use super::{branches, commit, operations, remotes, rewrite, stashes, transfer, undo};
+use super::{
+    branches, commit, copies, operations, pull, push, remotes, replay, rewrite, stashes, transfer,
+    undo,
+};
 use crate::ask;
 use crate::operation::{Operation, OperationKind};
 use crate::refs::Commit;
@@ -9,13 +12,19 @@ use crate::refs::Commit;
 /// A subcommand and its description.
 type Entry = (&'static str, &'static str);
 
-const COMMITS: [Entry; 9] = [
+const COMMITS: [Entry; 15] = [
     ("amend", "add the staged changes to the last commit"),
     ("reword", "change a commit's message"),
     ("fixup", "commit the staged changes as a fixup"),
     ("autosquash", "squash fixups into their commits"),
     ("cherry-pick", "copy a commit to this branch"),
     ("revert", "undo a commit with a new one"),
+    ("squash", "join a commit with the one below"),
+    ("fold", "the same, and drop its message"),
+    ("move-up", "swap a commit with the one above"),
+    ("move-down", "swap a commit with the one below"),
+    ("edit", "stop at a commit, to change or split it"),
+    ("drop", "remove a commit and its changes"),
     ("reset", "move this branch to a commit, and keep the files"),
     ("reset soft", "the same, and keep the index too"),
     ("reset hard", "the same, and discard all changes"),
@@ -41,13 +50,19 @@ const STASHES: [Entry; 5] = [
     ("stash apply", "apply a stash and keep it"),
     ("stash drop", "delete a stash"),
 ];
-const REMOTES: [Entry; 5] = [
+const REMOTES: [Entry; 6] = [
     ("fetch", "download from all remotes"),
     ("pull", "update this branch from its upstream"),
     ("push", "upload this branch"),
+    ("publish", "upload it under its own name, and follow that"),
     ("force-push", "overwrite the remote branch"),
     ("cancel", "stop a fetch, pull or push"),
 ];
+
+/// Returns whether the text after `Git` lacks only a commit, which a row of the log can supply.
+pub fn takes_commit(line: &str) -> bool {
+    line == "commits" || COMMITS[1..].iter().any(|(name, _)| *name == line)
+}
 
 /// Runs the text after `Git`.
 pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
@@ -79,6 +94,13 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("reword", revision) => commit::reword(ctx, revision).await,
         ("fixup", revision) => rewrite::fixup(ctx, revision).await,
         ("autosquash", revision) => rewrite::autosquash(ctx, revision).await,
+        ("squash", revision) => copies::squash(ctx, revision, true).await,
+        ("fold", revision) => copies::squash(ctx, revision, false).await,
+        ("move-up", revision) => replay::move_up(ctx, revision).await,
+        ("move-down", revision) => replay::move_down(ctx, revision).await,
+        ("edit", revision) => replay::stop_at(ctx, revision).await,
+        ("drop", revision) => replay::drop_commit(ctx, revision).await,
+        ("no-verify", rest) => without_hooks(ctx, rest).await,
         ("cherry-pick", revision) => operations::cherry_pick(ctx, revision).await,
         ("revert", revision) => operations::revert(ctx, revision).await,
         ("reset", rest) => operations::reset(ctx, rest).await,
@@ -90,6 +112,7 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("abort", "") => operations::abort(ctx).await,
         ("switch", name) => branches::switch(ctx, name).await,
         ("branch", name) => branches::create(ctx, name).await,
+        ("keep", rest) => branches::keep(ctx, rest).await,
         ("delete-branch", name) => branches::delete(ctx, name).await,
         ("stash", rest) => match split(rest)? {
             ("" | "push", message) => stashes::push(ctx, message, false).await,
@@ -100,11 +123,22 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
             _ => unknown(line),
         },
         ("fetch", remote) => remotes::fetch(ctx, remote).await,
-        ("pull", method) => remotes::pull(ctx, method).await,
-        ("push", remote) => remotes::push(ctx, remote).await,
-        ("force-push", revision) => remotes::force_push(ctx, revision).await,
+        ("pull", method) => pull::pull(ctx, method).await,
+        ("push", remote) => push::push(ctx, remote).await,
+        ("publish", remote) => push::publish(ctx, remote).await,
+        ("force-push", revision) => push::force_push(ctx, revision).await,
         ("cancel", "") => transfer::cancel(ctx),
         _ => unknown(line),
+    }
+}
+
+async fn without_hooks(mut ctx: Context<'_>, line: &str) -> Outcome {
+    ctx.skips_hooks = true;
+    match split(line)? {
+        ("" | "commit", message) => commit::again(ctx, message).await,
+        ("amend", message) if !message.is_empty() => commit::amend(ctx, message).await,
+        ("fixup", revision) => rewrite::fixup(ctx, revision).await,
+        _ => fail("`Git no-verify` takes `commit [MESSAGE]`, `amend MESSAGE` or `fixup [COMMIT]`"),
     }
 }
 

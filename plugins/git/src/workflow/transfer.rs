@@ -2,10 +2,11 @@
 
 use apex_sdk::{process, prompts};
 
-use super::context::{Context, Outcome, Stop, fail, printed};
+use super::context::{Context, Outcome, Stop, fail};
+use crate::output::{Ended, Running};
 use crate::program::Program;
 
-pub async fn run(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome<()> {
+pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ended> {
     let transfers = &ctx.shared.transfers;
     if transfers.borrow().contains_key(ctx.at) {
         return fail("a fetch or push is still running; wait for it, or run `Git cancel`");
@@ -21,7 +22,7 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome<
     show(activity.into());
     let hint = Some("k in the git menu cancels").filter(|_| ctx.call.is_interactive());
     top_row.borrow_mut().notify(hint);
-    let output = process.wait(|stderr| {
+    let output = Running::new(&git, process).wait(|stderr| {
         if let Some(percent) = last_percentage(&String::from_utf8_lossy(stderr)) {
             show(format!("{activity} {percent}%"));
         }
@@ -30,7 +31,7 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome<
     top_row.borrow_mut().set_progress(ctx.at, None);
     top_row.borrow_mut().notify(None);
     match transfers.borrow_mut().remove(ctx.at).flatten() {
-        Some(_) => printed(&output).map(drop),
+        Some(_) => Ok(output),
         None => Err(Stop::Cancelled),
     }
 }

@@ -4,19 +4,16 @@ use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result};
 use serde::Deserialize;
 
-use super::context::{Context, Outcome, fail, printed};
+use super::context::{Context, Outcome, fail};
 use super::step::{self, Step};
 use super::work_tree;
+use crate::output::{self, change};
 use crate::path::Path;
 use crate::recording::{self, Record, UNDO, json};
 use crate::refs::{self, short_name};
-use crate::repository::{Repository, change};
+use crate::repository::Repository;
 use crate::state::{self, Entries, INTENDED, Stash, State};
 use crate::{flags, tasks};
-
-/// Values of `on_conflict`.
-const REFUSE: u32 = 0;
-const OVERWRITE: u32 = 2;
 
 /// A row of the timeline.
 #[derive(Deserialize)]
@@ -77,7 +74,11 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
     let mut reversal = Reversal {
         period: chosen.period,
         paths: Vec::new(),
-        on_conflict: if manner == "force" { OVERWRITE } else { REFUSE },
+        on_conflict: if manner == "force" {
+            Reversal::OVERWRITE
+        } else {
+            Reversal::REFUSE
+        },
         trial: true,
         plan: Plan {
             command: UNDO.into(),
@@ -104,7 +105,7 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
             chosen.title
         ));
     };
-    tidy(at, &step).await?;
+    tidy(at, &step, done.problems.is_empty()).await?;
     let has_kept_stash = drop_new_stashes(at, &step, &done.problems).await?;
     work_tree::reload(at).await;
     let lines = |all: &[Remark], fate: &str| {
@@ -263,7 +264,8 @@ async fn combine(at: &Repository, records: &[Record], is_strict: bool) -> Result
     Ok(all)
 }
 
-async fn committed(at: &Repository, [before, after]: &[State; 2]) -> Result<Entries> {
+/// Returns the files that differ between the commits of two states.
+pub async fn committed(at: &Repository, [before, after]: &[State; 2]) -> Result<Entries> {
     if before.commit == after.commit {
         return Ok(Entries::new());
     }
@@ -288,7 +290,9 @@ async fn restore(at: &Repository, step: &Step, now: &State) -> Outcome<()> {
     restore_refs_and_index(at, step).await?;
     for stash in to_store.unwrap_or_default() {
         let message = format!("--message={}", stash.subject);
-        let mut result = change(at.git("stash store").arguments(&[&message, &stash.hash])).await;
+        let mut result = change(at.git("stash store").arguments(&[&message, &stash.hash]))
+            .await
+            .map(drop);
         if result.is_ok() && now.stashes.contains(&stash) {
             result = drop_stash(at, &stash).await;
         }
@@ -309,7 +313,8 @@ async fn restore_refs_and_index(at: &Repository, step: &Step) -> Outcome<()> {
     Ok(())
 }
 
-async fn write_index(at: &Repository, step: &Step) -> Result {
+/// Gives the index the entries that it had before a step.
+pub async fn write_index(at: &Repository, step: &Step) -> Result {
     if step.index.is_empty() {
         return Ok(());
     }
@@ -319,7 +324,7 @@ async fn write_index(at: &Repository, step: &Step) -> Result {
     flags::keep(
         &at.root,
         &names,
-        change(at.git("update-index -z --index-info").input(&input)),
+        at.git("update-index -z --index-info").input(&input),
     )
     .await
 }
@@ -335,27 +340,28 @@ async fn write_refs(at: &Repository, step: &Step) -> Outcome<()> {
         };
     }
     if !input.is_empty() {
-        printed(
-            &at.git("update-ref -m undo --stdin")
-                .input(input.as_bytes())
-                .change()
-                .await?,
-        )?;
+        change(at.git("update-ref -m undo --stdin").input(input.as_bytes())).await?;
     }
     if let Some([head, _]) = &step.head {
         let git = match head.starts_with("refs/") {
             true => at.git("symbolic-ref -m undo HEAD"),
             false => at.git("update-ref -m undo --no-deref HEAD"),
         };
-        printed(&git.arguments(&[head]).change().await?)?;
+        change(git.arguments(&[head])).await?;
     }
     Ok(())
 }
 
-/// Does the rest, now that the files are back.
-async fn tidy(at: &Repository, step: &Step) -> Result {
+/// Does the rest, now that the files are back: all of them if `is_complete`.
+async fn tidy(at: &Repository, step: &Step, is_complete: bool) -> Result {
     if let Some([None, Some((command, _))]) = &step.operation {
-        change(at.git("-c core.editor=:").arguments(&[command, "--quit"])).await?;
+        let stashes = Stash::list(&at.root).await?;
+        change(at.hooked(command).arguments(&["--quit"])).await?;
+        // Git keeps the changes that it had put aside for the command, but those are back.
+        let saved = Stash::list(&at.root).await?.into_iter().next();
+        if let Some(stash) = saved.filter(|stash| is_complete && !stashes.contains(stash)) {
+            drop_stash(at, &stash).await?;
+        }
     }
     for (name, tips) in &step.branches {
         // A branch works without its upstream, which may be gone.
@@ -387,8 +393,7 @@ async fn tidy(at: &Repository, step: &Step) -> Result {
         change(git.input(&paths)).await.ok();
     }
     // This only saves later commands from reading the files again.
-    at.git("update-index -q --unmerged --refresh")
-        .change()
+    output::run(at.git("update-index -q --unmerged --refresh"))
         .await
         .map(drop)
 }
@@ -427,4 +432,5 @@ async fn drop_stash(at: &Repository, stash: &Stash) -> Result {
             .arguments(&[&format!("refs/stash@{{{index}}}")]),
     )
     .await
+    .map(drop)
 }

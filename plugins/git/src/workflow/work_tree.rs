@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use apex_sdk::proposals::{self, Change};
+use apex_sdk::proposals;
 use apex_sdk::{BufferInfo, Error, Event, Result, editor, files, session};
 
-use super::context::{Context, Outcome, Stop, fail};
+use super::context::{Change, Context, Outcome, Stop, fail};
 use crate::file::File;
 use crate::operation::Operation;
 use crate::path::Path;
-use crate::program::Program;
 use crate::recording::{Reach, Risk};
 use crate::repository::Repository;
 use crate::status::{Section, Status};
@@ -19,7 +18,12 @@ use crate::{ask, risk, tasks};
 const RELOAD_MS: u64 = 3000;
 
 /// Runs a git command that changes files. Buffers are saved before it, and reloaded after it.
-pub async fn change(ctx: Context<'_>, activity: &str, risk: Risk, git: Program<'_>) -> Outcome {
+pub async fn change(
+    ctx: Context<'_>,
+    activity: &str,
+    risk: Risk,
+    git: impl Into<Change>,
+) -> Outcome {
     save(ctx, None).await?;
     change_saved(ctx, activity, risk, git).await
 }
@@ -29,7 +33,7 @@ pub async fn change_saved(
     ctx: Context<'_>,
     activity: &str,
     risk: Risk,
-    git: Program<'_>,
+    git: impl Into<Change>,
 ) -> Outcome {
     let reach = Reach::WorkTree;
     ctx.begin(activity, &Risk { reach, ..risk }).await?;
@@ -74,7 +78,8 @@ pub async fn reload(at: &Repository) {
     let mut waiting = BTreeSet::new();
     for (buffer, _) in buffers(at, false) {
         if is_outdated(&buffer) && files::kind(&buffer.name) == Ok(1) {
-            let reload = proposals::propose(&[Change::GetIfClean((buffer.id, buffer.version))]);
+            let reload =
+                proposals::propose(&[proposals::Change::GetIfClean((buffer.id, buffer.version))]);
             waiting.extend(reload.map(|_| buffer.id));
         }
     }

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use apex_sdk::overlays::{self, Item};
-use apex_sdk::{Error, OverlayEvent, Result, Span};
+use apex_sdk::{Error, Result, Span, ask};
 use futures::future::join_all;
 use lsp_types::CodeActionTriggerKind;
 use lsp_types::request::{
@@ -12,13 +11,11 @@ use lsp_types::request::{
 use serde_json::{Value, json};
 
 use super::context::{Context, Need, report};
-use super::places::picker;
 use crate::document::Document;
 use crate::edit::{Snapshot, Transaction};
 use crate::markup::one_line;
 use crate::protocol::types::WorkspaceEdit;
 use crate::server::{RunningCommand, Server};
-use crate::tasks::{Events, Source};
 
 const METHOD: &str = CodeActionRequest::METHOD;
 const ACTION_COUNT_MAX: usize = 500;
@@ -111,17 +108,12 @@ async fn choose<'a>(
         let lines = numbered.map(|(action, number)| format!("{number}\t{}\n", action.title));
         return call.print(&String::from_iter(lines)).map(|()| None);
     }
-    let items = actions.iter().map(|action| Item {
-        label: action.title.clone(),
-        detail: kind_in_words(action.body["kind"].as_str().unwrap_or_default()).into(),
-        location: None,
+    let items = actions.iter().map(|action| {
+        let kind = action.body["kind"].as_str().unwrap_or_default();
+        ask::item(&action.title, kind_in_words(kind))
     });
-    let id = overlays::pick(call.call, &picker(call, context.project()))?;
-    overlays::add_items(id, 0, &Vec::from_iter(items), true)?;
-    Ok(match Events::of(Source::Overlay(id)).next_overlay().await {
-        OverlayEvent::Picked(choice) => choice.index.and_then(|index| actions.get(index as usize)),
-        _ => None,
-    })
+    let index = ask::pick(call, "Quick fix", &Vec::from_iter(items)).await?;
+    Ok(index.map(|index| &actions[index]))
 }
 
 async fn apply(context: &Context, action: &Action<'_>) -> Result<String> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::pin::pin;
 
 use apex_sdk::overlays::{self, Picker};
-use apex_sdk::{Error, OverlayEvent, Result};
+use apex_sdk::{Error, OverlayEvent, Result, ask};
 use futures::future::{Either, select};
 use lsp_types::request::{
     CallHierarchyIncomingCalls, CallHierarchyOutgoingCalls, CallHierarchyPrepare, Request as _,
@@ -18,7 +18,6 @@ use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, prese
 use crate::markup::one_line;
 use crate::protocol::uri;
 use crate::server::Server;
-use crate::tasks::{Events, Source};
 
 const PREPARE: &str = CallHierarchyPrepare::METHOD;
 const DEPTH_MAX: usize = 10;
@@ -139,9 +138,8 @@ impl Hierarchy<'_> {
                 ..picker(call, project)
             };
             let id = overlays::pick(call.call, &options)?;
-            let mut events = Events::of(Source::Overlay(id));
             let shown = functions.clone();
-            let (rows, closed) = (pin!(self.first_level(&shown)), pin!(events.next_overlay()));
+            let (rows, closed) = (pin!(self.first_level(&shown)), pin!(ask::event(id)));
             let Either::Left((rows, closed)) = select(rows, closed).await else {
                 return Ok(());
             };

@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, OverlayEvent, Result, files};
+use apex_sdk::{Call, OverlayEvent, Result, ask, files};
 use futures::future::{Either, select};
 use lsp_types::Position;
 use ropey::Rope;
@@ -12,7 +12,7 @@ use ropey::Rope;
 use crate::markup::one_line;
 use crate::protocol::uri;
 use crate::server::Server;
-use crate::tasks::{self, Events, Source};
+use crate::tasks;
 use crate::{root, text};
 
 pub const PLACE_COUNT_MAX: usize = 10_000;
@@ -33,7 +33,7 @@ pub struct Place {
 impl Place {
     pub async fn open(&self) -> Result {
         let address = format!("{}:{}:{}", self.path, self.line, self.column);
-        tasks::propose(&[Change::Open(address)]).await
+        tasks::propose(&[Change::Open(address)]).await.map(drop)
     }
 }
 
@@ -121,8 +121,7 @@ pub async fn present(
         ..picker(call, project)
     };
     let id = overlays::pick(call.call, &options)?;
-    let mut events = Events::of(Source::Overlay(id));
-    let (places, closed) = (pin!(places), pin!(events.next_overlay()));
+    let (places, closed) = (pin!(places), pin!(ask::event(id)));
     let Either::Left((places, closed)) = select(places, closed).await else {
         return Ok(());
     };
@@ -210,27 +209,14 @@ impl Places {
 }
 
 /// Lets the user pick a row, and returns its index.
-pub async fn choose(call: &Call, options: &Picker, labels: &[String]) -> Result<Option<usize>> {
-    let items = labels.iter().map(|label| Item {
-        label: label.clone(),
-        detail: String::new(),
-        location: None,
-    });
-    let id = overlays::pick(call.call, options)?;
-    overlays::add_items(id, 0, &Vec::from_iter(items), true)?;
-    Ok(match Events::of(Source::Overlay(id)).next_overlay().await {
-        OverlayEvent::Picked(choice) => choice
-            .index
-            .map(|index| index as usize)
-            .filter(|index| *index < labels.len()),
-        _ => None,
-    })
+pub async fn choose(call: &Call, title: &str, labels: &[String]) -> Result<Option<usize>> {
+    let items = Vec::from_iter(labels.iter().map(|label| ask::item(label, "")));
+    ask::pick(call, title, &items).await
 }
 
 /// Returns the options of a plain picker that is named after its command.
 pub fn picker(call: &Call, project: &str) -> Picker {
     let title = match call.name() {
-        "Actions" => "Quick fix",
         "AllSymbols" => "Project symbols",
         "Def" => "Definitions",
         "Diagnostics" => "Problems",

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use apex_sdk::{Call, Error, Progress, Result};
 
-use super::places::{choose, picker};
+use super::places::choose;
 use crate::markup::one_line;
 use crate::server::Server;
 use crate::server::questions::Question;
@@ -50,9 +50,7 @@ async fn ask(call: &Call, server: &Server, question: &Rc<Question>) -> Result {
         let found = numbered.position(|(title, n)| title == wanted || wanted.parse() == Ok(n));
         found.ok_or_else(|| Error::failed(format!("no answer {wanted:?}; `Answer` lists them")))?
     } else if call.is_interactive() {
-        let mut options = picker(call, &server.project);
-        options.title = question.text.clone();
-        let Some(index) = choose(call, &options, &titles).await? else {
+        let Some(index) = choose(call, &question.text, &titles).await? else {
             return Ok(());
         };
         index

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_sdk::{Error, ErrorKind, OverlayEvent, Result, Span, overlays};
+use apex_sdk::{Error, ErrorKind, Result, Span, ask};
 use lsp_types::PrepareRenameResponse;
 use lsp_types::request::{PrepareRenameRequest, Rename, Request as _};
 
@@ -10,7 +10,7 @@ use super::context::{Context, Need, position_params, report};
 use super::moves;
 use crate::edit::Transaction;
 use crate::protocol::types::WorkspaceEdit;
-use crate::tasks::{self, Events, Source};
+use crate::tasks;
 use crate::text;
 
 const NOTHING: &str = "there is nothing to rename here";
@@ -61,15 +61,8 @@ async fn new_name(context: &Context) -> Result<Option<String>> {
             text::word_at(context.base.text(), call.body_selection.q0),
         ),
     };
-    let prompt = overlays::prompt(call.call, "Rename to", &old)?;
-    Ok(
-        match Events::of(Source::Overlay(prompt)).next_overlay().await {
-            OverlayEvent::Submitted(name) if !["", &old].contains(&name.trim()) => {
-                Some(name.trim().into())
-            }
-            _ => None,
-        },
-    )
+    let name = ask::text(call, "Rename to", &old).await?;
+    Ok(name.filter(|name| !name.is_empty() && *name != old))
 }
 
 /// Returns the name to offer or why there is none, or `None` if the server has no opinion.

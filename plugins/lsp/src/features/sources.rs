@@ -25,7 +25,7 @@ pub async fn show_document(server: &Server, params: &Value) -> Result {
     let at = serde_json::from_value::<Position>(params["selection"]["start"].clone()).ok();
     match (uri::to_path(uri), at) {
         (Some(path), Some(at)) => Locator::new(server).place(&path, at).open().await,
-        (Some(path), None) => tasks::propose(&[Change::Open(path)]).await,
+        (Some(path), None) => tasks::propose(&[Change::Open(path)]).await.map(drop),
         (None, _) if params["external"] == true || uri.starts_with("http") => {
             server.log.borrow_mut().add(uri);
             notice(
@@ -50,7 +50,7 @@ pub(super) async fn visit(context: &Context, server: &Server, found: &[Location]
             )
         };
         let labels = Vec::from_iter(found.iter().take(CHOICE_COUNT_MAX).map(label));
-        match choose(call, &picker(call, context.project()), &labels).await? {
+        match choose(call, &picker(call, context.project()).title, &labels).await? {
             Some(chosen) => index = chosen,
             None => return Ok(()),
         }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_sdk::overlays::{self, Picker};
-use apex_sdk::{OverlayEvent, Result};
+use apex_sdk::{OverlayEvent, Result, ask};
 use lsp_types::request::{DocumentSymbolRequest, Request as _, WorkspaceSymbolRequest};
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ use crate::markup::one_line;
 use crate::protocol::message::List;
 use crate::protocol::types::Symbol;
 use crate::protocol::uri;
-use crate::tasks::{self, Events, Slot, Source};
+use crate::tasks::{self, Slot};
 
 const QUERY_DELAY: Duration = Duration::from_millis(40);
 
@@ -41,15 +41,15 @@ pub async fn run(context: &Rc<Context>) -> Result {
         ..picker(call, context.project())
     };
     let id = overlays::pick(call.call, &options)?;
-    let (mut events, latest, mut generation) =
-        (Events::of(Source::Overlay(id)), Slot::default(), 0);
+    let latest = Slot::default();
+    let mut generation = 0;
     loop {
         let context = Rc::clone(context);
         latest.start(async move {
             tasks::sleep(QUERY_DELAY).await;
             fill(id, generation, &search(&context, &query).await)
         });
-        (generation, query) = match events.next_overlay().await {
+        (generation, query) = match ask::event(id).await {
             OverlayEvent::QueryChanged { generation, query } => (generation, query),
             _ => return Ok(()),
         };

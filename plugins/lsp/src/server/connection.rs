@@ -1,10 +1,9 @@
 //! JSON-RPC over the standard input of one server process.
 
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::RefCell;
 
+use apex_sdk::requests::Replies;
 use apex_sdk::{Child, Error, ErrorKind, Result, frame};
-use futures::channel::oneshot;
 use lsp_types::error_codes::{CONTENT_MODIFIED, SERVER_CANCELLED};
 use lsp_types::notification::{Cancel, Notification};
 use serde_json::{Value, json};
@@ -17,8 +16,7 @@ const BACKLOG_LEN_MAX: usize = 32 << 20;
 #[derive(Default)]
 pub struct Connection {
     child: RefCell<Option<Child>>,
-    last_id: Cell<u64>,
-    pending: RefCell<BTreeMap<u64, oneshot::Sender<Result<Json>>>>,
+    replies: Replies<Json>,
 }
 
 impl Connection {
@@ -50,19 +48,13 @@ impl Connection {
 
     /// Sends a request. Dropping the future cancels it.
     pub async fn request(&self, method: &str, params: Value) -> Result<Json> {
-        self.last_id.update(|id| id + 1);
-        let guard = CancelOnDrop {
-            connection: self,
-            id: self.last_id.get(),
+        let send = |id: u64| {
+            let mut message = call(method, params);
+            message["id"] = id.into();
+            self.send(message);
         };
-        let (sender, receiver) = oneshot::channel();
-        self.pending.borrow_mut().insert(guard.id, sender);
-        let mut message = call(method, params);
-        message["id"] = guard.id.into();
-        self.send(message);
-        receiver
-            .await
-            .unwrap_or_else(|_| Err(Error::failed("the connection was closed")))
+        let cancel = |id| self.notify::<Cancel>(json!({"id": id}));
+        self.replies.request(send, cancel).await
     }
 
     pub fn respond(&self, id: &Value, result: Result<Value, ResponseError>) {
@@ -74,8 +66,7 @@ impl Connection {
 
     /// Completes the request that a response belongs to, unless it was cancelled.
     pub fn receive(&self, response: Message) {
-        let id = response.id.as_ref().and_then(Value::as_u64);
-        let Some(sender) = id.and_then(|id| self.pending.borrow_mut().remove(&id)) else {
+        let Some(id) = response.id.as_ref().and_then(Value::as_u64) else {
             return;
         };
         let result = response.error.map_or(Ok(response.result), |error| {
@@ -85,13 +76,11 @@ impl Connection {
             };
             Err(Error::new(kind, crate::markup::one_line(&error.message)))
         });
-        sender.send(result).ok();
+        self.replies.answer(id, result);
     }
 
     pub fn fail_pending(&self, reason: &str) {
-        for sender in self.pending.take().into_values() {
-            sender.send(Err(Error::failed(reason))).ok();
-        }
+        self.replies.fail_all(reason);
     }
 
     fn send(&self, mut message: Value) {
@@ -110,23 +99,4 @@ fn call(method: &str, params: Value) -> Value {
         message["params"] = params;
     }
     message
-}
-
-struct CancelOnDrop<'a> {
-    connection: &'a Connection,
-    id: u64,
-}
-
-impl Drop for CancelOnDrop<'_> {
-    fn drop(&mut self) {
-        if self
-            .connection
-            .pending
-            .borrow_mut()
-            .remove(&self.id)
-            .is_some()
-        {
-            self.connection.notify::<Cancel>(json!({"id": self.id}));
-        }
-    }
 }

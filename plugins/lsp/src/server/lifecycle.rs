@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use apex_sdk::frame::{Decoder, Frame, MESSAGE_LEN_MAX};
-use apex_sdk::{Child, ChildEvent, Error, Event, ExitStatus, Result};
+use apex_sdk::{Child, ChildEvent, Error, ExitStatus, Result, program};
 use futures::future;
 use lsp_types::notification::{DidChangeConfiguration, Exit, Initialized};
 use lsp_types::request::{Initialize, Request as _, Shutdown};
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::{Server, Status, incoming, vue};
 use crate::markup::one_line;
 use crate::protocol::{capabilities, uri};
-use crate::tasks::{self, Events, Source};
+use crate::tasks;
 use crate::text::Encoding;
 
 const RESTART_COUNT_MAX: u32 = 3;
@@ -130,7 +130,7 @@ fn start_failure(server: &Server, reason: &str) -> String {
 
 /// Serves one process, and returns why it ended.
 async fn run(server: &Rc<Server>, child: Child) -> String {
-    let events = Events::of(Source::Child(child.id()));
+    let process = child.id();
     server.connection.open(child);
     let initializing = async {
         match initialize(server).await {
@@ -138,7 +138,7 @@ async fn run(server: &Rc<Server>, child: Child) -> String {
             Err(error) => error.message,
         }
     };
-    future::select(pin!(initializing), pin!(read(server, events)))
+    future::select(pin!(initializing), pin!(read(server, process)))
         .await
         .factor_first()
         .0
@@ -185,13 +185,10 @@ async fn initialize(server: &Rc<Server>) -> Result {
     Ok(())
 }
 
-async fn read(server: &Rc<Server>, mut events: Events) -> String {
+async fn read(server: &Rc<Server>, process: u64) -> String {
     let mut decoder = Decoder::default();
     loop {
-        let Some(Event::Child(_, event)) = events.next().await else {
-            return "its output was closed".into();
-        };
-        match event {
+        match program::event(process).await {
             ChildEvent::Stdout(bytes) => {
                 let mut input = &bytes[..];
                 while let Some(frame) = decoder.next(&mut input) {

@@ -4,14 +4,14 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use apex_sdk::{Child, ChildEvent, Event, ExitStatus, files, programs};
+use apex_sdk::program::Program;
+use apex_sdk::{files, programs};
 use lsp_types::notification::Notification;
 use lsp_types::request::{ExecuteCommand, Request as _};
 use serde_json::{Value, json};
 
 use super::Server;
 use crate::config::{TYPESCRIPT, VUE};
-use crate::tasks::{Events, Source};
 
 const PLUGIN: &str = "@vue/typescript-plugin";
 
@@ -56,19 +56,7 @@ async fn locate(server: &Server) -> Option<String> {
 }
 
 async fn output(command: &[&str], directory: &str) -> Option<String> {
-    let child = Child::spawn(command, directory).ok()?;
-    let mut events = Events::of(Source::Child(child.id()));
-    let mut printed = Vec::new();
-    loop {
-        match events.next().await? {
-            Event::Child(_, ChildEvent::Stdout(bytes)) => printed.extend(bytes),
-            Event::Child(_, ChildEvent::Exited(status)) => {
-                let line = String::from_utf8(printed).ok()?;
-                return (status == ExitStatus::Code(0)).then(|| line.trim_end().into());
-            }
-            _ => {}
-        }
-    }
+    Program::new(command, directory).text().await.ok()
 }
 
 /// Answers `[id, command, arguments]`, with null after a failure, because Vue would wait for ever.

@@ -1,11 +1,10 @@
-//! Asks the user who ran a command. An answer is none if the user cancels.
+//! The values that a launch needs from the user. Each is none if the user cancels.
 
-use apex_sdk::overlays::{self, Item};
-use apex_sdk::{Call, Error, Result, tasks};
+use apex_sdk::program::Program;
+use apex_sdk::{Call, Error, Result, ask};
 use serde_json::Value;
 
 use super::configuration::{list, text};
-use super::workspace::Command;
 
 /// Offers rows of a label, a detail and the value to return.
 pub async fn pick<T>(
@@ -14,25 +13,17 @@ pub async fn pick<T>(
     rows: Vec<(String, String, T)>,
 ) -> Result<Option<T>> {
     check_interactive(call)?;
-    let split = |(label, detail, value)| {
-        (
-            Item {
-                label,
-                detail,
-                location: None,
-            },
-            value,
-        )
-    };
-    let (items, values): (Vec<Item>, Vec<T>) = rows.into_iter().map(split).unzip();
-    let index = tasks::pick(call, title, &items).await?;
-    Ok(index.and_then(|index| values.into_iter().nth(index)))
+    let items = rows
+        .iter()
+        .map(|(label, detail, _)| ask::item(label, detail));
+    let index = ask::pick(call, title, &Vec::from_iter(items)).await?;
+    Ok(index.and_then(|index| Some(rows.into_iter().nth(index)?.2)))
 }
 
 /// Offers the user's processes, highest id first.
 pub async fn process(call: &Call, folder: &str) -> Result<Option<u32>> {
     let words = ["ps", "xww", "-o", "pid=", "-o", "args="];
-    let listing = Command::new(&words, folder).output().await?;
+    let listing = Program::new(&words, folder).text().await?;
     let others = listing
         .lines()
         .rev()
@@ -65,12 +56,10 @@ pub async fn input(call: &Call, input: &Value) -> Result<Option<String>> {
         return pick(call, &title, rows).await;
     }
     check_interactive(call)?;
-    let prompt = if input["password"] == true {
-        apex_sdk::prompts::ask_secret(call.call, &title)?
-    } else {
-        overlays::prompt(call.call, &title, &default)?
-    };
-    Ok(tasks::submitted(prompt).await)
+    if input["password"] == true {
+        return ask::secret(call, &title).await;
+    }
+    ask::line(call, &title, &default).await
 }
 
 fn check_interactive(call: &Call) -> Result {

@@ -1,0 +1,334 @@
+//! Runs the commands that change a repository, and lists them with their output in `+Git`.
+//!
+//! They have no time limit, because a killed git leaves its lock behind, and a killed hook may not
+//! restore the changes that it has stashed.
+
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
+
+use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::program::Process;
+use apex_sdk::{Call, ChildEvent, Error, ExitStatus, Result};
+
+use crate::keys;
+use crate::program::{self, Program};
+use crate::transcript::{self, Line, Segments, Transcript};
+
+pub const SUFFIX: &str = "/+Git";
+/// The start of the error for a command that has failed.
+pub const REFUSED: &str = "git refused: ";
+const ENTRY_COUNT_MAX: usize = 200;
+const BOTTOM: u32 = 2;
+
+thread_local! {
+    /// Oldest first, for all repositories.
+    static ENTRIES: RefCell<VecDeque<Entry>> = const { RefCell::new(VecDeque::new()) };
+    static LAST_NUMBER: Cell<u64> = const { Cell::new(0) };
+}
+
+/// A command that has ended.
+struct Entry {
+    number: u64,
+    root: String,
+    command: String,
+    status: ExitStatus,
+    transcript: Transcript,
+    /// The label of the next step, and its text after `Git`.
+    offer: Option<(String, String)>,
+}
+
+/// A command that is running.
+pub struct Running {
+    pub process: Process,
+    root: String,
+    command: String,
+    transcript: Transcript,
+    stdout: Vec<u8>,
+}
+
+pub struct Ended {
+    pub status: ExitStatus,
+    pub stdout: String,
+    /// The lines of both streams.
+    pub lines: Vec<String>,
+    end: String,
+}
+
+/// Runs a command, and fails with the end of its output unless it succeeds.
+pub async fn change(git: Program) -> Result<String> {
+    run(git).await?.success()
+}
+
+pub async fn run(git: Program) -> Result<Ended> {
+    Ok(Running::new(&git, git.start()?).wait(|_| {}).await)
+}
+
+impl Running {
+    pub fn new(program: &Program, process: Process) -> Self {
+        Self {
+            process,
+            root: program.directory.clone(),
+            command: format!("{:.300}", program::essence(program).join(" ")),
+            transcript: Transcript::default(),
+            stdout: Vec::new(),
+        }
+    }
+
+    /// Reads a text that the command prints between two NULs, and leaves it out of the log. Returns
+    /// the exit status instead if that comes first.
+    pub async fn read_request(&mut self) -> Result<Vec<u8>, ExitStatus> {
+        let mut request = Vec::new();
+        let mut mark_count = 0;
+        while mark_count < 2 {
+            match self.process.event().await {
+                ChildEvent::Stdout(bytes) => {
+                    for (index, piece) in bytes.split(|byte| *byte == 0).enumerate() {
+                        mark_count += usize::from(index > 0);
+                        if mark_count == 1 {
+                            request.extend(piece);
+                        } else {
+                            self.transcript.add(false, piece);
+                        }
+                    }
+                }
+                ChildEvent::Stderr(bytes) => self.transcript.add(true, &bytes),
+                ChildEvent::Writable => {}
+                ChildEvent::Exited(status) => return Err(status),
+            }
+        }
+        Ok(request)
+    }
+
+    /// Waits for its end, and shows each piece of standard error to `observe`.
+    pub async fn wait(mut self, observe: impl Fn(&[u8])) -> Ended {
+        loop {
+            match self.process.event().await {
+                ChildEvent::Stdout(bytes) => {
+                    self.transcript.add(false, &bytes);
+                    self.stdout.extend(bytes);
+                    self.stdout.truncate(transcript::LEN_MAX);
+                }
+                ChildEvent::Stderr(bytes) => {
+                    observe(&bytes);
+                    self.transcript.add(true, &bytes);
+                }
+                ChildEvent::Writable => {}
+                ChildEvent::Exited(status) => return self.end(status),
+            }
+        }
+    }
+
+    pub fn end(mut self, status: ExitStatus) -> Ended {
+        self.transcript.finish();
+        let end = self.transcript.end();
+        let lines = self.transcript.lines.iter().map(Line::text).collect();
+        LAST_NUMBER.set(LAST_NUMBER.get() + 1);
+        add(Entry {
+            number: LAST_NUMBER.get(),
+            root: self.root,
+            command: self.command,
+            status,
+            transcript: self.transcript,
+            offer: None,
+        });
+        Ended {
+            status,
+            stdout: String::from_utf8_lossy(&self.stdout).into(),
+            lines,
+            end,
+        }
+    }
+}
+
+impl Ended {
+    /// Returns standard output if the command has succeeded.
+    pub fn success(self) -> Result<String> {
+        match (self.status, self.end.as_str()) {
+            (ExitStatus::Code(0), _) => Ok(self.stdout),
+            (_, "") => Err(Error::failed(format!(
+                "{REFUSED}a hook failed without a message"
+            ))),
+            (_, end) => Err(Error::failed(format!("{REFUSED}{end}"))),
+        }
+    }
+}
+
+fn add(entry: Entry) {
+    let root = entry.root.clone();
+    ENTRIES.with_borrow_mut(|entries| {
+        entries.push_back(entry);
+        let mut len = 0;
+        let mut line_count = 0;
+        let fitting = entries.iter().rev().take(ENTRY_COUNT_MAX);
+        let fitting = fitting.take_while(|entry| {
+            len += entry.transcript.len;
+            line_count += entry.transcript.lines.len();
+            len <= transcript::LEN_MAX && line_count <= transcript::LINE_COUNT_MAX
+        });
+        let count = fitting.count();
+        entries.drain(..entries.len() - count);
+    });
+    repaint(&root);
+}
+
+/// Adds a warning of the tool's own to a repository's last command.
+pub fn warn(root: &str, warning: &str) {
+    let text = format!("warning: {warning}\n");
+    amend(root, |entry| entry.transcript.add(true, text.as_bytes()));
+}
+
+/// Offers a step after a repository's last command. `line` is its text after `Git`.
+pub fn offer(root: &str, label: &str, line: &str) {
+    amend(root, |entry| {
+        entry.offer = Some((label.into(), line.into()))
+    });
+}
+
+fn amend(root: &str, change: impl FnOnce(&mut Entry)) {
+    ENTRIES.with_borrow_mut(|entries| entries.iter_mut().rfind(|it| it.root == root).map(change));
+    repaint(root);
+}
+
+pub fn is_on_offer(call: &Call) -> bool {
+    panels::row_of(call.call).is_some_and(|id| id.starts_with("offer:"))
+}
+
+/// Returns the step that is offered in a command's row, or else the latest one.
+pub fn offered(root: &str, call: &Call) -> Result<String> {
+    let row = panels::row_of(call.call);
+    let number = row.and_then(|id| id.strip_prefix("offer:")?.parse().ok());
+    let offer = ENTRIES.with_borrow(|entries| {
+        let mut own = entries.iter().filter(|entry| entry.root == root);
+        let entry = own.rfind(|entry| number.is_none_or(|number: u64| number == entry.number))?;
+        entry.offer.clone()
+    });
+    let missing = || Error::failed("git's last command has no next step; `Git output` shows it");
+    Ok(offer.ok_or_else(missing)?.1)
+}
+
+/// Returns the line of output in a command's row.
+pub fn line_at(call: &Call) -> Option<String> {
+    let id = panels::row_of(call.call)?;
+    let (number, index) = id.strip_prefix("line:")?.split_once(':')?;
+    ENTRIES.with_borrow(|entries| {
+        let entry = entries.iter().find(|it| number.parse() == Ok(it.number))?;
+        Some(entry.transcript.lines.get(index.parse().ok()?)?.text())
+    })
+}
+
+/// The commands that end after this moment.
+pub struct Since(u64);
+
+impl Since {
+    pub fn now() -> Self {
+        Self(LAST_NUMBER.get())
+    }
+
+    /// Shows the output if it has the reason for a failure, a warning or an offer. The error then
+    /// needs only one line.
+    pub fn present(&self, call: &Call, root: &str, result: Result) -> Result {
+        let refusal = (result.as_ref().err()).and_then(|it| it.message.strip_prefix(REFUSED));
+        let (is_notable, reason) = ENTRIES.with_borrow(|entries| {
+            let own = entries
+                .iter()
+                .filter(|it| it.number > self.0 && it.root == root);
+            let failure = own.clone().rfind(|entry| !entry.has_succeeded());
+            (
+                own.clone().any(Entry::is_notable),
+                failure.and_then(|entry| entry.transcript.reason()),
+            )
+        });
+        if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, None).is_err() {
+            return result;
+        }
+        match refusal.and(reason) {
+            Some(reason) => Err(Error::failed(format!("{REFUSED}{reason:.120}"))),
+            None => result,
+        }
+    }
+}
+
+/// `Git output`
+pub fn command(call: &Call, root: &str) -> Result {
+    if call.is_interactive() {
+        return show(root, Some(call));
+    }
+    let lines = rows(root)
+        .into_iter()
+        .map(|row| String::from_iter(row.segments.into_iter().map(|segment| segment.text)) + "\n");
+    call.print(&String::from_iter(lines))
+}
+
+fn show(root: &str, focus: Option<&Call>) -> Result {
+    let options = Panel {
+        name: format!("{root}{SUFFIX}"),
+        side: BOTTOM,
+        size: 0,
+        activate: "GitOpen".into(),
+        toggle: String::new(),
+    };
+    keys::bind(&options.name, keys::OUTPUT);
+    let rows = rows(root);
+    let last = rows.last().map(|row| row.id.as_str());
+    panels::show(&options, &rows, last, focus.map(|call| call.call))
+}
+
+fn repaint(root: &str) {
+    let name = format!("{root}{SUFFIX}");
+    if panels::window_of(&name).is_some() {
+        let rows = rows(root);
+        let last = rows.last().map(|row| row.id.as_str());
+        apex_sdk::tasks::logged(panels::update(&name, &rows, last));
+    }
+}
+
+fn rows(root: &str) -> Vec<Row> {
+    let mut rows = ENTRIES.with_borrow(|entries| {
+        let own = entries.iter().filter(|entry| entry.root == root);
+        Vec::from_iter(own.flat_map(Entry::rows))
+    });
+    if rows.is_empty() {
+        rows.push(Row::new("empty", 0).text("No command has changed anything yet", "ui.virtual"));
+    }
+    rows
+}
+
+impl Entry {
+    fn has_succeeded(&self) -> bool {
+        self.status == ExitStatus::Code(0)
+    }
+
+    /// The tool expects some failures, and reports the others.
+    fn is_notable(&self) -> bool {
+        self.offer.is_some() || self.has_succeeded() && self.transcript.is_notable()
+    }
+
+    fn rows(&self) -> Vec<Row> {
+        let number = self.number;
+        let row = |kind: &str| Row::new(format!("{kind}:{number}"), 0);
+        let status = match self.status {
+            ExitStatus::Code(0) => String::new(),
+            ExitStatus::Code(code) => format!(" (exit code {code})"),
+            ExitStatus::Signal(signal) => format!(" (signal {signal})"),
+        };
+        let title = row("command").text(format!("$ {}", self.command), "keyword");
+        let mut rows = vec![title.text(status, "error")];
+        if let count @ 1.. = self.transcript.dropped_count {
+            let note = format!("{count} earlier lines are not kept");
+            rows.push(row("dropped").text(note, "ui.virtual"));
+        }
+        for (index, line) in self.transcript.lines.iter().enumerate() {
+            let row = Row::new(format!("line:{number}:{index}"), 0);
+            rows.push(styled(row, &line.segments));
+        }
+        if let Some((label, _)) = &self.offer {
+            let offer = row("offer").text(format!("→ {label}"), "markup.link");
+            rows.push(offer.text("  click, or N in the git menu", "ui.virtual"));
+        }
+        rows
+    }
+}
+
+fn styled(row: Row, segments: &Segments) -> Row {
+    (segments.iter()).fold(row, |row, (text, style)| row.text(text, style))
+}

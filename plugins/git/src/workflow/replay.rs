@@ -1,0 +1,123 @@
+//! Moves, drops and stops at commits, each with one interactive rebase.
+
+use super::context::{Change, Context, Outcome, fail};
+use super::step::Step;
+use super::todo::{self, Edit};
+use super::{rewrite, undo, work_tree};
+use crate::ask;
+use crate::refs::Commit;
+use crate::state::{Entry, State};
+
+/// Prints git's steps between two NULs, and replaces them with its input. Git cancels the rebase if
+/// that is empty, as it is if the tool has stopped.
+const EDITOR: &str = r#"sequence.editor=printf '\0'; cat "$1"; printf '\0'; cat >"#;
+const REBASE: [&str; 4] = ["rebase", "--interactive", "--no-autosquash", "--autostash"];
+
+pub async fn move_down(ctx: Context<'_>, revision: &str) -> Outcome {
+    work_tree::check_no_operation(ctx.at).await?;
+    let commit = rewrite::on_branch(ctx, revision, "Move down").await?;
+    let (parent, commits) = rewrite::pair(ctx, &commit).await?;
+    run(
+        ctx,
+        &commits,
+        Edit::Before(commit.hash.clone(), parent.hash),
+    )
+    .await?;
+    Ok(format!("moved {commit} down"))
+}
+
+pub async fn move_up(ctx: Context<'_>, revision: &str) -> Outcome {
+    let (commit, commits) = target(ctx, revision, "Move up").await?;
+    let child = rewrite::child(&commits, &commit)?.hash.clone();
+    rewrite::warn_if_pushed(ctx, &commit).await?;
+    run(ctx, &commits, Edit::After(commit.hash.clone(), child)).await?;
+    Ok(format!("moved {commit} up"))
+}
+
+pub async fn drop_commit(ctx: Context<'_>, revision: &str) -> Outcome {
+    let (commit, commits) = target(ctx, revision, "Drop").await?;
+    if commit.parents.is_empty() && commits.len() == 1 {
+        return fail("the only commit cannot be dropped; `Git amend` changes it");
+    }
+    rewrite::warn_if_pushed(ctx, &commit).await?;
+    run(ctx, &commits, Edit::Drop(commit.hash.clone())).await?;
+    Ok(format!("dropped {commit}"))
+}
+
+pub async fn stop_at(ctx: Context<'_>, revision: &str) -> Outcome {
+    let (commit, commits) = target(ctx, revision, "Stop to edit").await?;
+    rewrite::warn_if_pushed(ctx, &commit).await?;
+    run(ctx, &commits, Edit::Stop(commit.hash.clone())).await?;
+    Ok(format!(
+        "stopped at {:.7}; `Git continue` goes on",
+        commit.hash
+    ))
+}
+
+async fn target(ctx: Context<'_>, revision: &str, title: &str) -> Outcome<(Commit, Vec<Commit>)> {
+    work_tree::check_no_operation(ctx.at).await?;
+    let commit = rewrite::on_branch(ctx, revision, title).await?;
+    rewrite::check_no_merge(&commit)?;
+    let commits = rewrite::since(ctx, &commit).await?;
+    Ok((commit, commits))
+}
+
+/// Rebases the result of [`rewrite::since`]. Uncommitted changes are stashed until the rebase ends.
+async fn run(ctx: Context<'_>, commits: &[Commit], edit: Edit) -> Outcome<()> {
+    let mut git = ctx.at.hooked("-c").arguments(&[EDITOR]).arguments(&REBASE);
+    if let Some(merge) = commits.iter().find(|it| it.parents.len() > 1) {
+        let warning = format!("the merge {:.7} has to be made again", merge.hash);
+        let step = ask::item("Make it again", "without any changes that were made in it");
+        ctx.warn(&warning, step).await?;
+        git = git.arguments(&["--rebase-merges"]);
+    }
+    work_tree::save(ctx, None).await?;
+    let (base, risk) = rewrite::start_at(ctx, &commits[commits.len() - 1]).await?;
+    let before = State::read(&ctx.at.root).await?;
+    if before.commit.as_ref() != Some(&commits[0].hash) {
+        return fail("the branch moved meanwhile; check the log and try again");
+    }
+    if !before.staged.is_empty() {
+        let status = ctx.at.status().await?;
+        // The stash has them too, so this is not worth a question.
+        ctx.at
+            .store_staged(&status, None, "before rebase")
+            .await
+            .ok();
+    }
+    let change = Change {
+        git: git.arguments(&[base]),
+        respond: Some(Box::new(move |steps| {
+            todo::edit(steps, &edit).unwrap_or_default()
+        })),
+    };
+    let outcome = work_tree::change_saved(ctx, "rebasing", risk, change).await;
+    restage(ctx, before).await?;
+    outcome.map(drop)
+}
+
+/// Git applies its stash without the index. This stages again what was staged, in the files that the
+/// rebase has left alone.
+async fn restage(ctx: Context<'_>, before: State) -> Outcome<()> {
+    if before.staged.is_empty() {
+        return Ok(());
+    }
+    let after = State::read(&ctx.at.root).await?;
+    if after.operation.is_some() {
+        return Ok(());
+    }
+    let states = [before, after];
+    let changed = undo::committed(ctx.at, &states).await?;
+    let [before, _] = states;
+    let unchanged = before
+        .staged
+        .into_iter()
+        .filter(|(path, _)| !changed.contains_key(path));
+    let step = Step {
+        index: unchanged
+            .map(|(path, [_, staged])| (path, [staged, Entry::new()]))
+            .collect(),
+        ..Step::default()
+    };
+    Ok(undo::write_index(ctx.at, &step).await?)
+}
