@@ -11,7 +11,7 @@ use crate::toolchain;
 
 /// The programs that `test` hides from its tests, so that a test which needs one fails on every
 /// machine until it is listed in [`NEEDS`].
-const HIDDEN: &str = "chromium fish go gofmt less make node npm npx openssl python python3 rg \
+const HIDDEN: &str = "chromium fish go gofmt gpg less make node npm npx openssl python python3 rg \
                       shellcheck ssh ssh-keygen top vi vim xdotool xterm Xvfb";
 
 /// Something that some integration and installation tests need.
@@ -78,6 +78,12 @@ pub(crate) const NEEDS: &[Need] = &[
             "e2e::win::fish_",
         ],
         programs: "fish less setpriv top vim",
+        install: || Ok(()),
+    },
+    Need {
+        what: "programs that sign commits",
+        tests: &["tools::git::signing::"],
+        programs: "gpg ssh-keygen",
         install: || Ok(()),
     },
     Need {

@@ -25,9 +25,10 @@ pub const STATUS: &[Key] = &[
     ("q", "Status"),
     ("Enter", "GitOpen"),
     ("l", "Log"),
-    // With vim keys, `l` expands a section.
+    // With vim keys, `l` and `L` are motions.
     ("g l", "Log"),
     ("Shift-L", "Git log"),
+    ("g Shift-L", "Git log"),
     ("o", "Ours"),
     ("t", "Theirs"),
 ];

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 use apex_sdk::panels::{self, Panel, Row};
 use apex_sdk::program::Process;
-use apex_sdk::{Call, ChildEvent, Error, ExitStatus, Result};
+use apex_sdk::{Call, ChildEvent, Error, ExitStatus, Result, tasks};
 
 use crate::keys;
 use crate::program::{self, Program};
@@ -18,6 +18,8 @@ pub const SUFFIX: &str = "/+Git";
 /// The start of the error for a command that has failed.
 pub const REFUSED: &str = "git refused: ";
 const ENTRY_COUNT_MAX: usize = 200;
+/// The empty last row. It is the current one, so that a stray Enter takes no offered step.
+const END: &str = "end";
 const BOTTOM: u32 = 2;
 
 thread_local! {
@@ -225,8 +227,8 @@ impl Since {
     }
 
     /// Shows the output if it has the reason for a failure, a warning or an offer. The error then
-    /// needs only one line.
-    pub fn present(&self, call: &Call, root: &str, result: Result) -> Result {
+    /// needs only one line. If `is_covered` by another tab, a failure takes the keyboard to be seen.
+    pub fn present(&self, call: &Call, root: &str, is_covered: bool, result: Result) -> Result {
         let refusal = (result.as_ref().err()).and_then(|it| it.message.strip_prefix(REFUSED));
         let (is_notable, reason) = ENTRIES.with_borrow(|entries| {
             let own = entries
@@ -238,7 +240,9 @@ impl Since {
                 failure.and_then(|entry| entry.transcript.reason()),
             )
         });
-        if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, None).is_err() {
+        let focus = (is_covered && refusal.is_some()).then_some(call);
+        if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, focus).is_err()
+        {
             return result;
         }
         match refusal.and(reason) {
@@ -255,6 +259,7 @@ pub fn command(call: &Call, root: &str) -> Result {
     }
     let lines = rows(root)
         .into_iter()
+        .filter(|row| row.id != END)
         .map(|row| String::from_iter(row.segments.into_iter().map(|segment| segment.text)) + "\n");
     call.print(&String::from_iter(lines))
 }
@@ -268,17 +273,18 @@ fn show(root: &str, focus: Option<&Call>) -> Result {
         toggle: String::new(),
     };
     keys::bind(&options.name, keys::OUTPUT);
-    let rows = rows(root);
-    let last = rows.last().map(|row| row.id.as_str());
-    panels::show(&options, &rows, last, focus.map(|call| call.call))
+    panels::show(
+        &options,
+        &rows(root),
+        Some(END),
+        focus.map(|call| call.call),
+    )
 }
 
 fn repaint(root: &str) {
     let name = format!("{root}{SUFFIX}");
     if panels::window_of(&name).is_some() {
-        let rows = rows(root);
-        let last = rows.last().map(|row| row.id.as_str());
-        apex_sdk::tasks::logged(panels::update(&name, &rows, last));
+        tasks::logged(panels::update(&name, &rows(root), Some(END)));
     }
 }
 
@@ -290,6 +296,7 @@ fn rows(root: &str) -> Vec<Row> {
     if rows.is_empty() {
         rows.push(Row::new("empty", 0).text("No command has changed anything yet", "ui.virtual"));
     }
+    rows.push(Row::new(END, 0));
     rows
 }
 

@@ -124,12 +124,12 @@ impl State {
     async fn run_and_present(&self, call: &Call) -> Result {
         let since = output::Since::now();
         // A commit closes the window that says which repository it is for.
-        let at = locate(call);
+        let Ok((at, _)) = locate(call) else {
+            return self.run(call).await;
+        };
+        let is_in_log = self.browser.logs.row(call, &at).is_some();
         let result = self.run(call).await;
-        match at {
-            Ok((at, _)) => since.present(call, &at.root, result),
-            Err(_) => result,
-        }
+        since.present(call, &at.root, is_in_log || has_message(&at), result)
     }
 
     async fn run(&self, call: &Call) -> Result {

@@ -35,6 +35,11 @@ pub async fn squash(ctx: Context<'_>, revision: &str, keeps_message: bool) -> Ou
     work_tree::check_no_operation(ctx.at).await?;
     let commit = rewrite::on_branch(ctx, revision, "Squash").await?;
     let (mut joined, commits) = rewrite::pair(ctx, &commit).await?;
+    if let Some(below) = joined.parents.first()
+        && Commit::find(&ctx.at.root, below).await?.tree == commit.tree
+    {
+        return fail("together these two commits change nothing; drop them instead");
+    }
     if keeps_message {
         joined.message = join_messages(&joined.message, &commit.message);
     }

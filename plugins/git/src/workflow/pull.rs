@@ -120,12 +120,9 @@ async fn fetched(ctx: Context<'_>) -> Outcome<Option<String>> {
 
 /// As `git pull` does, leaves out the commits that the upstream once had, and has dropped since.
 async fn rebase_onto(ctx: Context<'_>, fetched: &str, keeps_merges: bool) -> Outcome<()> {
-    let fork = ctx
-        .at
-        .git("merge-base --fork-point @{upstream}")
-        .text()
-        .await;
-    let fork = fork.unwrap_or_else(|_| fetched.into());
+    let fork = ctx.at.git("merge-base --fork-point @{upstream}");
+    let fork = fork.output().await?.success().unwrap_or(fetched.into());
+    let fork = String::from_utf8_lossy(&fork).trim().to_owned();
     let mut git = ctx.at.hooked("rebase");
     if keeps_merges {
         git = git.arguments(&["--rebase-merges"]);

@@ -43,10 +43,8 @@ async fn unlock_gpg(call: &Call, at: &Repository, settings: &Settings) -> Result
     let process = Program::new(&words, &at.root).start()?;
     prompts::authenticate(process.id(), call.call)?;
     let failed = |why: Error| {
-        let why = why.message;
-        Error::failed(format!(
-            "cannot unlock the signing key, so git was not run: {why}"
-        ))
+        let why = why.message.lines().next().unwrap_or_default();
+        Error::failed(format!("cannot unlock the signing key: {why}"))
     };
     process.wait().await?.success().map(drop).map_err(failed)
 }

@@ -354,14 +354,11 @@ async fn write_refs(at: &Repository, step: &Step) -> Outcome<()> {
 
 /// Does the rest, now that the files are back: all of them if `is_complete`.
 async fn tidy(at: &Repository, step: &Step, is_complete: bool) -> Result {
-    if let Some([None, Some((command, _))]) = &step.operation {
-        let stashes = Stash::list(&at.root).await?;
-        change(at.hooked(command).arguments(&["--quit"])).await?;
-        // Git keeps the changes that it had put aside for the command, but those are back.
-        let saved = Stash::list(&at.root).await?.into_iter().next();
-        if let Some(stash) = saved.filter(|stash| is_complete && !stashes.contains(stash)) {
-            drop_stash(at, &stash).await?;
-        }
+    if let Some([None, Some((command, _))]) = &step.operation
+        && let Some(stash) = work_tree::quit(at, command).await?
+        && is_complete
+    {
+        drop_stash(at, &stash).await?;
     }
     for (name, tips) in &step.branches {
         // A branch works without its upstream, which may be gone.

@@ -11,8 +11,9 @@ use crate::operation::Operation;
 use crate::path::Path;
 use crate::recording::{Reach, Risk};
 use crate::repository::Repository;
+use crate::state::Stash;
 use crate::status::{Section, Status};
-use crate::{ask, risk, tasks};
+use crate::{ask, output, program, risk, tasks};
 
 /// How long keys wait for a reload. One that fails has no event, and apex reports it.
 const RELOAD_MS: u64 = 3000;
@@ -38,7 +39,12 @@ pub async fn change_saved(
     let reach = Reach::WorkTree;
     ctx.begin(activity, &Risk { reach, ..risk }).await?;
     let before = ctx.at.status().await?;
-    let outcome = ctx.change(activity, git).await;
+    let change = git.into();
+    let is_rebase = program::essence(&change.git)[1] == "rebase";
+    let outcome = ctx.change(activity, change).await;
+    if is_rebase && outcome.as_ref().is_err_and(Stop::is_refusal) {
+        recover_autostash(ctx.at).await?;
+    }
     reload(ctx.at).await;
     // Even a command that succeeds can leave conflicts, when it applies an automatic stash.
     let after = ctx.at.status().await?;
@@ -47,6 +53,24 @@ pub async fn change_saved(
         return outcome;
     }
     Err(Stop::Conflicts)
+}
+
+/// If a hook refuses a rebase, git 2.39 leaves the uncommitted changes in its automatic stash.
+async fn recover_autostash(at: &Repository) -> Result {
+    if Operation::read(&at.root).await?.is_none()
+        && quit(at, "rebase").await.is_ok_and(|stash| stash.is_some())
+    {
+        output::change(at.git("stash pop --index --quiet")).await?;
+    }
+    Ok(())
+}
+
+/// Has git forget an operation. Returns the stash that it then makes of its automatic one.
+pub async fn quit(at: &Repository, command: &str) -> Result<Option<Stash>> {
+    let before = Stash::list(&at.root).await?;
+    at.hooked(command).arguments(&["--quit"]).read().await?;
+    let newest = Stash::list(&at.root).await?.into_iter().next();
+    Ok(newest.filter(|stash| !before.contains(stash)))
 }
 
 /// Saves the unsaved buffers of the repository, or of some of its files, if the user agrees.

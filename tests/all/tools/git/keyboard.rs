@@ -85,7 +85,10 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
 
     write_hook(&editor.home, "echo lint failed; exit 1");
     editor.ui.keys(&format!("c#1 Rename it{PUT}"));
-    editor.ui.wait_for("lint failed");
+    editor.ui.wait_for("refused: lint failed");
+    editor.ui.wait_for("Commit without hooks");
+    editor.ui.keys("\rq");
+    editor.ui.wait_for("#1 Rename it");
     editor.command("Del");
     editor.ui.wait_gone("#1 Rename it");
     editor.restart_tool();

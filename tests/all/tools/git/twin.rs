@@ -5,27 +5,58 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
 
-use super::staging::{open, set_identity};
+use super::staging::{open, run, set_identity};
 use super::workflow::{exec_in, sh, try_sh};
 
 const SETUP: &str = r"
 git init -q; git checkout -qb main; printf '\0' >image; seq 9 | tee a b fixed; git add .
 git commit -qm base; echo >>b; git commit -qam second
 git clone -q --bare . ../remote; git remote add origin ../remote
+git clone -q --bare . ../fork; git remote add fork ../fork
 for name in one two; do
     git checkout -qb $name main; sed -i 1s/^/$name/ a; git commit -qam a --author='Al <al@a.org>'
     echo $name >>image; git commit -qam image --author='Cy <cy@a.org>'
 done
 git push -qu origin --all; git clone -q ../remote ../peer; cd ../peer; git checkout -q two
 echo peer >>b; git commit -qam peer; git push -q";
+/// Each twin has one line of each list.
+const SET_UPS: &[&[&str]] = &[
+    &[
+        "",
+        "git config push.default current",
+        "git config push.default upstream",
+        "git config push.default matching",
+        "git config push.default nothing",
+    ],
+    &["", "git config rebase.updateRefs true"],
+    &[
+        "",
+        "git config rebase.abbreviateCommands true",
+        "git config rebase.autoSquash true",
+        "git config merge.ff false",
+        "git config commit.verbose true",
+    ],
+    &[
+        "",
+        "git config remote.pushDefault fork",
+        "git remote set-branches origin main; git branch -dr origin/one origin/two",
+        "git fetch -q --depth=2 file://$PWD/../remote one two",
+    ],
+];
+/// The part of [`STATE`] that `Git undo` restores.
+const LOCAL: &str = "
+git for-each-ref refs/heads; git rev-parse HEAD --symbolic-full-name HEAD; git stash list --format=%H
+git ls-files --stage; cksum *; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
 /// Equal hashes mean equal messages, authors and contents.
 const STATE: &str = "
 git for-each-ref --format='%(refname) %(objectname) %(upstream)'; git -C ../remote for-each-ref
+git -C ../fork for-each-ref
+[ $(git log -3 --format=%P | grep -cx '[0-9a-f]\\+') = 3 ] && echo linear
 git log -3 --format='%H %an %B'; git stash list --format=%H; git ls-files --stage; cksum *
 git --no-optional-locks status -sb; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
 
 /// The tool's command and git's. Without the first, both twins run the second. `NAME`, `FILE`,
-/// `NUMBER` and `OPERATION` are replaced.
+/// `NUMBER`, `OPERATION`, `BRANCH` and `REMOTE` are replaced.
 type Step = (&'static str, &'static str);
 
 const CHANGES: &[Step] = &[
@@ -61,12 +92,53 @@ const CLEAN: &[Step] = &[
     ("Git fetch", "git fetch --all"),
     (
         "Git pull merge",
-        "git rev-parse @{u}; git pull --no-rebase --no-edit",
+        "git config branch.BRANCH.merge; git pull --no-rebase --no-edit",
     ),
-    ("Git pull rebase", "git rev-parse @{u}; git pull --rebase"),
-    ("Git push", "git push -u origin HEAD"),
-    ("Git force-push @{u}", "git push --force-with-lease"),
+    (
+        "Git pull rebase",
+        "git config branch.BRANCH.merge; git pull --rebase",
+    ),
+    ("", "git switch -c newNUMBER origin/main"),
+    (
+        "Git push REMOTE",
+        "if git config branch.BRANCH.merge; then git push REMOTE; else git push -u REMOTE HEAD; fi",
+    ),
+    ("Git publish REMOTE", "git push -u REMOTE BRANCH:BRANCH"),
+    (
+        "Git force-push @{u}",
+        "to=$(git config remote.pushDefault || git config branch.BRANCH.remote); name=BRANCH
+        if [ $(git config push.default)$to = upstream$(git config branch.BRANCH.remote) ]; then
+            name=$(git config branch.BRANCH.merge)
+        fi; git push --force-with-lease=$name:$(git rev-parse @{u}) $to HEAD:$name",
+    ),
 ];
+/// These need three commits that are no merges. `rebase` is [`REBASE`].
+const EDITS: &[Step] = &[
+    ("Git move-up HEAD~", "rebase '1{h;d};/^p/G'"),
+    (
+        "Git move-down HEAD",
+        "rebase -n '1{h;d};/^p/{G;:a;p;n;ba};H'",
+    ),
+    ("Git drop HEAD~", "rebase '1s/^[a-z]*/drop/'"),
+    ("Git edit HEAD~", "rebase '1s/^[a-z]*/edit/'"),
+    (
+        "Git reword HEAD~",
+        "GIT_EDITOR='echo new >' rebase '1s/^[a-z]*/reword/'",
+    ),
+    (
+        "Git squash HEAD",
+        "git diff --quiet HEAD~2 HEAD || GIT_EDITOR=: rebase '1!s/^p[a-z]*/squash/'",
+    ),
+    (
+        "Git fold HEAD",
+        "git diff --quiet HEAD~2 HEAD || rebase '1!s/^p[a-z]*/fixup/'",
+    ),
+    ("Git reset HEAD~", "git reset HEAD~"),
+];
+/// Edits the steps for the last two commits with sed.
+const REBASE: &str = r#"#!/bin/sh
+export GIT_SEQUENCE_EDITOR="sed -i $(printf "'%s' " "$@")"
+exec git rebase --interactive --no-autosquash --autostash HEAD~2"#;
 const STARTS: &[Step] = &[
     ("Git merge NAME", "git merge --no-edit NAME"),
     ("Git rebase NAME", "git rebase NAME"),
@@ -100,13 +172,26 @@ const STOPPED: &[Step] = &[
     ("Git abort", "git OPERATION --abort"),
 ];
 
+const OPERATIONS: [(&str, &str); 4] = [
+    ("rebase-", "rebase"),
+    ("MERGE_HEAD", "merge"),
+    ("CHERRY_PICK_HEAD", "cherry-pick"),
+    ("REVERT_HEAD", "revert"),
+];
+
 #[test]
 fn random_operations_agree_with_the_command_line() {
     let mut conflict_count = 0;
-    for seed in 0..of_run((1, 20)) {
+    let mut undo_count = 0;
+    for seed in 0..of_run((2, 30)) {
         let random = &mut StdRng::seed_from_u64(seed);
-        let twin = repository();
-        let home = repository();
+        let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());
+        let set_up = Vec::from_iter(set_up).join("\n");
+        println!("seed {seed}: {set_up}");
+        let twin = repository(&set_up);
+        // This is how git itself keeps a subject that starts with `#`.
+        sh(&twin, "git config core.commentChar ';'");
+        let home = repository(&set_up);
         home.ok(&["trust"]);
         let path = home.files().join("fixed");
         let mut editor = Editor::open(home, "git", &path);
@@ -117,6 +202,15 @@ fn random_operations_agree_with_the_command_line() {
             let expected = try_sh(&twin, &script);
             if let Some((preparation, _)) = script.split_once("&&") {
                 sh(&editor.home, preparation);
+            }
+            if is_undoable(&command, &state) && random.random_bool(0.4) {
+                let before = sh(&editor.home, LOCAL);
+                perform(&mut editor, &file, &command);
+                if sh(&editor.home, LOCAL) != before {
+                    run(&editor, "0", "Git undo");
+                    assert_eq!(sh(&editor.home, LOCAL), before);
+                    undo_count += 1;
+                }
             }
             let actual = match command.as_str() {
                 "" => try_sh(&editor.home, &script),
@@ -133,11 +227,21 @@ fn random_operations_agree_with_the_command_line() {
             conflict_count += state.matches("\nUU ").count();
         }
     }
-    assert!(conflict_count > 0);
+    assert!(conflict_count > 0 && undo_count > 0);
+}
+
+/// Git cannot return to the middle of an operation, and a push is never taken back.
+fn is_undoable(command: &str, state: &str) -> bool {
+    let is_stopped = OPERATIONS.iter().any(|(file, _)| state.contains(file));
+    let is_local = !command.contains("push") && !command.contains("publish");
+    (command.starts_with("Git ") || command.starts_with("Commit"))
+        && is_local
+        && !is_stopped
+        && !state.contains("\nUU ")
 }
 
 /// Returns a repository in which time stands still.
-fn repository() -> Home {
+fn repository(set_up: &str) -> Home {
     let home = Home::new();
     let git = sh(&home, "command -v git");
     let date = "2020-01-01T00:00:00Z";
@@ -147,7 +251,9 @@ fn repository() -> Home {
         &format!("#!/bin/sh\nexport {dates}\nexec '{git}' \"$@\"\n"),
     );
     set_identity(&home);
+    home.add_program("rebase", REBASE);
     sh(&home, SETUP);
+    sh(&home, set_up);
     home
 }
 
@@ -156,20 +262,15 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
     let file_with = |mark| state.lines().find_map(|line| line.strip_prefix(mark));
     let conflict = file_with("UU ");
     let changed = [" M ", "MM ", "M  "].into_iter().find_map(file_with);
-    let operations = [
-        ("rebase-", "rebase"),
-        ("MERGE_HEAD", "merge"),
-        ("CHERRY_PICK_HEAD", "cherry-pick"),
-        ("REVERT_HEAD", "revert"),
-    ];
-    let operation = operations.iter().find(|(file, _)| state.contains(file));
+    let operation = OPERATIONS.iter().find(|(file, _)| state.contains(file));
     let is_resolved_first = operation.is_none() || random.random_bool(0.8);
     let steps = match conflict.filter(|_| is_resolved_first) {
         Some("image") => BINARY_CONFLICTS,
         Some(_) => CONFLICTS,
         None if operation.is_some() => STOPPED,
         None if changed.is_some() => CHANGES,
-        None if random.random_bool(0.25) => STARTS,
+        None if state.contains("\nlinear\n") && random.random_bool(0.25) => EDITS,
+        None if random.random_bool(0.2) => STARTS,
         None if random.random_bool(0.25) => LINES,
         None => CLEAN,
     };
@@ -180,7 +281,12 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
     let mut names = vec!["main", "one", "two"];
     names.retain(|name| command.is_empty() || !state.contains(&format!("## {name}")));
     let name = names.choose(random).unwrap();
+    let branch = file_with("## ").and_then(|line| line.split(['.', ' ']).next());
+    let remote = ["origin", "origin", "fork"].choose(random).unwrap();
     let fill = |text: &str| {
+        let text = text
+            .replace("BRANCH", branch.unwrap())
+            .replace("REMOTE", remote);
         let text = text.replace("OPERATION", operation.map_or("", |it| it.1));
         let text = text.replace("INSERT", r"sed -i '1ixNUMBER\nyNUMBER\nzNUMBER' FILE");
         let text = text.replace("NUMBER", &number.to_string());

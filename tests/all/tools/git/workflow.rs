@@ -10,7 +10,7 @@ use crate::e2e::PUT;
 
 const BASE: &str =
     "git init -q; git checkout -qb main; echo base >a; git add .; git commit -m base";
-const REMOTE: &str = "git clone --bare . ../remote; git remote add origin ../remote
+pub(super) const REMOTE: &str = "git clone --bare . ../remote; git remote add origin ../remote
     git push -u origin --all; git clone ../remote ../peer";
 /// Leaves `topic` checked out, with a commit by Al that conflicts with `main`.
 const DIVERGE: &str = "git branch topic; echo ours >a; git commit -am ours; git checkout topic

@@ -515,8 +515,17 @@ fn with_leader(binding: &Binding, scope: &Scope, keymap: &Keymap) -> Option<Bind
 }
 
 fn without_motions(layer: &Layer, is_in_list: bool) -> Layer {
+    // A binding has a capital letter as the small one with Shift.
+    let character = |key: &Key| {
+        let text = key.text()?;
+        Some(if key.shift {
+            text.to_ascii_uppercase()
+        } else {
+            text
+        })
+    };
     let is_free = |binding: &&Binding| {
-        let typed: Option<String> = binding.keys.iter().map(|key| key.text()).collect();
+        let typed: Option<String> = binding.keys.iter().map(character).collect();
         typed.is_none_or(|keys| !table::hides_motion(&keys, is_in_list))
     };
     layer.iter().filter(is_free).cloned().collect()

@@ -1,0 +1,156 @@
+//! Editing commits in the log, and the stops of a rebase.
+
+use super::keyboard::menu;
+use super::staging::{refuse, run};
+use super::workflow::{answer, sh, start, wait_output};
+use crate::e2e::{PUT, TO_END};
+
+const DOWN: &str = "\x1b[B";
+/// Three commits with two files each.
+const THREE: &str =
+    "for n in x y z; do echo $n | tee $n ${n}2; git add .; git commit -m \"# $n\"; done";
+const SUBJECTS: &str = "git log --format=%s | xargs";
+
+#[test]
+fn keys_that_are_typed_ahead_reorder_and_squash_and_keep_what_is_staged() {
+    for keymap in ["default", "vim"] {
+        let mut editor = start(&[THREE, "echo staged >a; git add a; echo changed >a"]);
+        editor.take_over_slowly();
+        if keymap == "vim" {
+            editor.home.ok(&["set", "keys", "vim"]);
+            editor.ui.wait_for("NORMAL");
+        }
+        editor.command("Git log");
+        answer(&mut editor, "(main) # z", "JJKs");
+        wait_output(&editor, "git log -1 --format=%B HEAD~", "# x\n\n# z");
+        editor.ui.keys("ZZ");
+        wait_output(&editor, SUBJECTS, "# y # x # z base");
+        editor.ui.keys("d");
+        wait_output(&editor, SUBJECTS, "# y # z base");
+        wait_output(
+            &editor,
+            "git show :a; cat a; git stash list",
+            "staged\nchanged",
+        );
+    }
+}
+
+#[test]
+fn a_commit_is_split_at_a_stop() {
+    let mut editor = start(&[THREE]);
+    menu(&mut editor, "L");
+    answer(&mut editor, "(main) # z", &format!("{DOWN}e{DOWN}x"));
+    answer(&mut editor, "Untracked 2", &format!("scone{PUT}"));
+    wait_output(&editor, SUBJECTS, "one # x base");
+    answer(&mut editor, "Untracked 1", &format!("sctwo{PUT}"));
+    answer(&mut editor, "No changes", "m\r");
+    wait_output(
+        &editor,
+        "git log --format=%s main | xargs",
+        "# z two one # x base",
+    );
+}
+
+#[test]
+fn a_message_that_looks_like_a_comment_survives_every_stop() {
+    let editor = start(&[
+        "git branch topic; echo ours >a; git commit -am ours; git checkout topic; echo theirs >a
+        git commit -am '# one' -m '#2 why' --author='Al <al@a.org>'; git branch pick",
+    ]);
+    let last = || sh(&editor.home, "git log -1 --format=%an:%B");
+    let resolve = |text: &str| sh(&editor.home, &format!("echo {text} >a; git add a"));
+    for (start, text) in [
+        ("rebase main", 1),
+        ("edit HEAD", 2),
+        ("cherry-pick pick", 3),
+    ] {
+        editor.window(&["exec", &format!("Git {start}")]);
+        resolve(&text.to_string());
+        run(&editor, "0", "Git continue");
+        assert_eq!(last(), "Al:# one\n\n#2 why", "{start}");
+    }
+    // The last two commits have the same subject.
+    resolve("4");
+    run(&editor, "0", "Git fixup HEAD");
+    run(&editor, "0", "Git autosquash HEAD~2");
+    assert_eq!(last(), "Al:# one\n\n#2 why");
+    assert_eq!(sh(&editor.home, "git show HEAD~:a HEAD:a"), "2\n4");
+
+    editor.window(&["exec", "Git drop HEAD~"]);
+    resolve("5");
+    run(&editor, "0", "Commit resolved");
+    assert_eq!(last(), "Al:resolved");
+    resolve("6");
+    refuse(&editor, "0", "Git continue", "more changes are staged");
+    run(&editor, "0", "Commit mine");
+    assert_eq!(last(), "Bea:mine");
+}
+
+#[test]
+fn an_edit_that_would_lose_history_or_a_merge_is_refused() {
+    let editor = start(&[
+        THREE,
+        "git switch -c side HEAD~; echo >s; git add s; git commit -m s; git switch main
+        git merge --no-edit side",
+    ]);
+    let refs = || sh(&editor.home, "git for-each-ref; git status -s");
+    let before = refs();
+    for (command, reason) in [
+        ("Git squash HEAD", "is a merge"),
+        ("Git move-up HEAD~", "is a merge"),
+        ("Git move-down HEAD~", "forks"),
+        ("Git drop HEAD~3", "has to be made again"),
+        ("Git fold HEAD~4", "no commit below"),
+    ] {
+        refuse(&editor, "0", command, reason);
+    }
+    sh(&editor.home, "git rev-parse HEAD~3 >.git/shallow");
+    for command in [
+        "Git edit HEAD~3",
+        "Git squash HEAD~2",
+        "Git autosquash HEAD~3",
+    ] {
+        refuse(&editor, "0", command, "shallow clone");
+    }
+    assert_eq!(refs(), before);
+}
+
+#[test]
+fn a_rebase_that_fails_or_stops_gives_the_uncommitted_changes_back() {
+    let editor = start(&[THREE, "echo staged >a; git add a; echo changed >a"]);
+    let state = || {
+        sh(
+            &editor.home,
+            "git for-each-ref; git show :a; cat a; ls; git status -sb",
+        )
+    };
+    let before = state();
+    run(&editor, "0", "Git edit HEAD~");
+    run(&editor, "0", "Git undo");
+    assert_eq!(state(), before);
+    editor
+        .home
+        .add_program("pre-rebase", "#!/bin/sh\necho not today; exit 1");
+    sh(
+        &editor.home,
+        "git config core.hooksPath $(dirname $(command -v pre-rebase))",
+    );
+    refuse(&editor, "0", "Git drop HEAD~", "not today");
+    assert_eq!(state(), before);
+}
+
+#[test]
+fn scrolling_loads_more_commits_and_the_panel_names_a_bisection() {
+    let mut editor = start(&[
+        r"for n in $(seq 700); do printf 'commit refs/heads/long\ncommitter A <a> %s +0000\n' $n
+            printf 'data <<.\nnumber %s!\n.\n' $n
+        done | git fast-import; git reset long; git bisect start HEAD HEAD~4",
+    ]);
+    menu(&mut editor, "g");
+    answer(&mut editor, "bisect in progress", "L");
+    answer(&mut editor, "number 698!", TO_END);
+    editor.ui.wait_for("number 199!");
+    editor.ui.wait_gone("Reading older");
+    editor.ui.keys(TO_END);
+    editor.ui.wait_for("number 1!");
+}
