@@ -10,7 +10,7 @@ use crate::refs::{self, Branch, Commit};
 use crate::tasks;
 
 /// In the order of the manifest's permission.
-const FILES: [&str; 15] = [
+const FILES: [&str; 16] = [
     "rebase-merge/head-name",
     "rebase-merge/orig-head",
     "rebase-merge/onto",
@@ -18,6 +18,7 @@ const FILES: [&str; 15] = [
     "rebase-merge/end",
     "rebase-merge/amend",
     "rebase-merge/current-fixups",
+    "rebase-merge/autostash",
     "rebase-apply/head-name",
     "rebase-apply/orig-head",
     "rebase-apply/onto",
@@ -67,6 +68,8 @@ pub struct Operation {
     pub start: Option<String>,
     /// The commit on which a rebase builds.
     pub onto: Option<String>,
+    /// Whether git has stashed the uncommitted changes for a rebase.
+    has_stash: bool,
 }
 
 /// The lines of those [`FILES`] that exist, each with its file's name without the directory.
@@ -140,6 +143,7 @@ impl Operation {
             theirs,
             commit,
             is_committed,
+            has_stash: state.value("autostash").is_some(),
             commits_itself,
             onto: state.value("onto").map(String::from),
             start: state.value("orig-head").map(String::from),
@@ -165,6 +169,9 @@ impl Operation {
         let mut lines = Vec::from_iter(self.commit.iter().map(Commit::to_string));
         lines.push(format!("ours: {}", self.ours));
         lines.push(format!("theirs: {}", self.theirs));
+        if self.has_stash {
+            lines.push("your changes are stashed".into());
+        }
         lines
     }
 }

@@ -126,6 +126,7 @@ fn a_rebase_that_fails_or_stops_gives_the_uncommitted_changes_back() {
     };
     let before = state();
     run(&editor, "0", "Git edit HEAD~");
+    assert!(run(&editor, "0", "Status").contains("your changes are stashed"));
     run(&editor, "0", "Git undo");
     assert_eq!(state(), before);
     editor
