@@ -227,7 +227,7 @@ impl Since {
     }
 
     /// Shows the output if it has the reason for a failure, a warning or an offer. The error then
-    /// needs only one line. If `is_covered` by another tab, a failure takes the keyboard to be seen.
+    /// needs only one line. If `is_covered` by another tab, a failure takes the keyboard.
     pub fn present(&self, call: &Call, root: &str, is_covered: bool, result: Result) -> Result {
         let refusal = (result.as_ref().err()).and_then(|it| it.message.strip_prefix(REFUSED));
         let (is_notable, reason) = ENTRIES.with_borrow(|entries| {

@@ -1,5 +1,5 @@
-//! Rewords and squashes commits. The later ones are copied with their trees, so unlike a rebase this
-//! touches no file, cannot conflict, keeps merges as they are, and takes effect all at once.
+//! Rewords and squashes commits. The later ones are copied with their trees, so unlike a rebase
+//! this touches no file, cannot conflict, keeps merges as they are, and takes effect all at once.
 
 use std::collections::BTreeMap;
 

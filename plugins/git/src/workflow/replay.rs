@@ -96,8 +96,8 @@ async fn run(ctx: Context<'_>, commits: &[Commit], edit: Edit) -> Outcome<()> {
     outcome.map(drop)
 }
 
-/// Git applies its stash without the index. This stages again what was staged, in the files that the
-/// rebase has left alone.
+/// Git applies its stash without the index. This stages again what was staged, in the files that
+/// the rebase has left alone.
 async fn restage(ctx: Context<'_>, before: State) -> Outcome<()> {
     if before.staged.is_empty() {
         return Ok(());

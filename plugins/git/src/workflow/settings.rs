@@ -8,7 +8,8 @@ use crate::repository::Repository;
 
 /// This leaves out the remotes' URLs, which can contain passwords.
 const LIST: &str = "config -z --get-regexp \
-                    ^(branch|commit|gpg|notes|pull|push|rebase)|^remote.+push(default)?$|^user.signingkey";
+                    ^(branch|commit|gpg|notes|pull|push|rebase)|\
+                    ^remote.+push(default)?$|^user.signingkey";
 
 pub struct Settings(BTreeMap<String, String>);
 

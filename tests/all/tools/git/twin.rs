@@ -45,7 +45,8 @@ const SET_UPS: &[&[&str]] = &[
 ];
 /// The part of [`STATE`] that `Git undo` restores.
 const LOCAL: &str = "
-git for-each-ref refs/heads; git rev-parse HEAD --symbolic-full-name HEAD; git stash list --format=%H
+git for-each-ref refs/heads; git rev-parse HEAD --symbolic-full-name HEAD
+git stash list --format=%H
 git ls-files --stage; cksum *; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
 /// Equal hashes mean equal messages, authors and contents.
 const STATE: &str = "
@@ -64,7 +65,7 @@ const CHANGES: &[Step] = &[
     ("Stage", "git add FILE"),
     ("Commit #NUMBER é", "git commit -m '#NUMBER é'"),
     ("Git amend NUMBER", "git commit --amend -m NUMBER"),
-    ("Git fixup HEAD", "git commit --fixup=HEAD"),
+    ("Git fixup HEAD", FIXUP),
     ("Unstage", "git reset -q FILE"),
     ("Git discard", "git restore FILE"),
     ("Git stash", "git stash"),
@@ -135,6 +136,9 @@ const EDITS: &[Step] = &[
     ),
     ("Git reset HEAD~", "git reset HEAD~"),
 ];
+/// A commit whose subject is not unique is named by its hash.
+const FIXUP: &str = r#"if [ $(git log --format=%s | grep -cxF -- "$(git log -1 --format=%s)") = 1 ]
+then git commit --fixup=HEAD; else git commit -m "fixup! $(git rev-parse HEAD)"; fi"#;
 /// Edits the steps for the last two commits with sed.
 const REBASE: &str = r#"#!/bin/sh
 export GIT_SEQUENCE_EDITOR="sed -i $(printf "'%s' " "$@")"
