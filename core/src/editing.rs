@@ -63,6 +63,8 @@ pub mod vi;
 mod tests;
 
 pub use self::context::Context;
+#[doc(hidden)]
+pub use self::context::{Kept, Shelf};
 pub use self::plan::{Plan, PlanError};
 pub use self::selection::{Selection, Selections};
 pub use self::settings::BufferSettings;

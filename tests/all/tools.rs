@@ -38,6 +38,7 @@ mod plumbing;
 mod project;
 mod project_access;
 mod rehearsal;
+mod resources;
 mod runnable;
 mod scripted;
 mod scripts;

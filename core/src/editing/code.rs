@@ -1,24 +1,27 @@
 //! The text around the selections, divided into code, strings and comments.
 //!
-//! There is no parser, and nothing is kept between keys. The text is read from its start or, in a
-//! long file, from a line that looks like the start of a top-level item. The result is thus the
-//! same in every UI and macro, and no key waits for a tool.
+//! There is no parser. The text is read from its start or, in a long file, from a line that looks
+//! like the start of a top-level item. The result depends on nothing else, so it is the same in
+//! every UI and macro, and no key waits for a tool.
 
 mod finger;
 
 mod brackets;
 mod lexer;
+mod scan;
 
 use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::ops::Range;
+use core::ops::{Deref, Range};
 
 use memchr::{memchr, memmem, memrchr};
 
-use self::brackets::Brackets;
 use self::finger::Finger;
 use self::lexer::Lexer;
 pub(super) use self::lexer::{Class, Region, is_word_byte};
+use self::scan::Scan;
+pub(super) use self::scan::narrow;
 use super::context::Context;
 use super::syntax::{LOOKBEHIND_COUNT, Syntax};
 use crate::text::Span;
@@ -31,16 +34,33 @@ const BRACKET_REACH: u64 = 1_000_000;
 pub(super) const LOOKAHEAD_COUNT: u64 = 65_536;
 /// A longer line has no structure, so that many cursors on it take linear time.
 const LINE_LEN_MAX: usize = 4096;
+/// The steps in which the start of the scan follows the cursor through a long text.
+const STRIDE_COUNT: u64 = 65_536;
 
-/// A part of a text with one byte for each character. Any that is not ASCII is a letter.
+/// A scan, with the questions that editing asks of it.
 pub(super) struct Code {
-    start: u64,
-    pub(super) bytes: Vec<u8>,
-    regions: Vec<Region>,
+    scan: Arc<Scan>,
     finger: Finger,
-    pub(super) brackets: Brackets,
     /// The indentation that lines are about to get, by the index of their start.
     pub(super) new_margins: BTreeMap<usize, Vec<u8>>,
+}
+
+impl Deref for Code {
+    type Target = Scan;
+
+    fn deref(&self) -> &Scan {
+        &self.scan
+    }
+}
+
+impl From<Arc<Scan>> for Code {
+    fn from(scan: Arc<Scan>) -> Self {
+        Self {
+            scan,
+            finger: Finger::default(),
+            new_margins: BTreeMap::new(),
+        }
+    }
 }
 
 impl Code {
@@ -60,7 +80,7 @@ impl Code {
         let code = Self::new(cx, syntax, span);
         let primary = code.index(cx.selections.primary().span().q0);
         match primary.and_then(|at| code.region_around(at)) {
-            Some(_) => Self::scan(code.start, code.bytes, None),
+            Some(_) => Arc::new(code.without_syntax()).into(),
             None => code,
         }
     }
@@ -68,58 +88,23 @@ impl Code {
     /// Reads a span, the text before it and the rest of its last line.
     fn new(cx: &Context<'_>, syntax: Option<Syntax<'_>>, span: Span) -> Self {
         let floor = syntax.map_or(0, |it| it.start);
-        let mut start = span.q0.saturating_sub(LOOKBEHIND_COUNT).max(floor);
+        let from = span.q0.saturating_sub(LOOKBEHIND_COUNT) / STRIDE_COUNT * STRIDE_COUNT;
+        let mut start = floor;
+        if from > floor {
+            let mut head = Vec::new();
+            let chunks = cx.text.chunks_of(Span::new(from, from + STRIDE_COUNT));
+            chunks.for_each(|chunk| scan::push_narrow(&mut head, chunk));
+            start = from + item_start(&head) as u64;
+        }
         let end = cx.text.line_end(span.q1.min(cx.text.len()));
-        let end = end.min(span.q1 + LINE_LEN_MAX as u64);
-        let mut bytes = Vec::new();
-        for chunk in cx.text.chunks_of(Span::new(start, end.max(start))) {
-            if chunk.is_ascii() {
-                bytes.extend_from_slice(chunk.as_bytes());
-            } else {
-                bytes.extend(chunk.chars().map(narrow));
-            }
+        let span = Span::new(start, end.min(span.q1 + LINE_LEN_MAX as u64).max(start));
+        let kept = cx.shelf.and_then(|it| it.swap(None)?.downcast().ok());
+        let mut scan: Arc<Scan> = kept.unwrap_or_default();
+        Arc::make_mut(&mut scan).update(&cx.text, span, syntax.map(Lexer::new).as_ref());
+        if let Some(shelf) = cx.shelf {
+            shelf.swap(Some(scan.clone()));
         }
-        if start > floor {
-            let skipped = item_start(&bytes[..bytes.len().min(index_of(span.q0 - start))]);
-            bytes.drain(..skipped);
-            start += skipped as u64;
-        }
-        Self::scan(start, bytes, syntax.map(Lexer::new).as_ref())
-    }
-
-    fn scan(start: u64, bytes: Vec<u8>, lexer: Option<&Lexer<'_>>) -> Self {
-        let mut stops = lexer.map_or([false; 256], |it| it.starts);
-        for bracket in b"()[]{}" {
-            stops[usize::from(*bracket)] = true;
-        }
-        let (mut regions, mut brackets) = (Vec::new(), Brackets::default());
-        // A here-document starts after the rest of the line that announces it.
-        let (mut announced, mut at) = (None::<Region>, 0);
-        while let Some(distance) = bytes[at..].iter().position(|it| stops[usize::from(*it)]) {
-            at += distance;
-            let due = announced
-                .take_if(|it| it.start <= at)
-                .filter(|it| it.start == at);
-            match due.or_else(|| lexer?.region(&bytes, at)) {
-                Some(region) if region.start == at => {
-                    regions.push(region);
-                    at = region.end;
-                }
-                later => {
-                    announced = announced.or(later);
-                    brackets.add(&bytes, at);
-                    at += 1;
-                }
-            }
-        }
-        Self {
-            start,
-            bytes,
-            regions,
-            finger: Finger::default(),
-            brackets,
-            new_margins: BTreeMap::new(),
-        }
+        scan.into()
     }
 
     /// Returns the index of a position, if the text up to there was read.
@@ -127,7 +112,7 @@ impl Code {
         Some(index_of(q.checked_sub(self.start)?)).filter(|at| *at <= self.bytes.len())
     }
 
-    pub(super) const fn position(&self, at: usize) -> u64 {
+    pub(super) fn position(&self, at: usize) -> u64 {
         self.start + at as u64
     }
 
@@ -243,11 +228,6 @@ impl Code {
             }
         }
     }
-}
-
-/// Returns the byte that stands for a character in [`Code`].
-pub(super) fn narrow(c: char) -> u8 {
-    u8::try_from(c).ok().filter(u8::is_ascii).unwrap_or(b'x')
 }
 
 /// Returns the span from the first selection to the last.

@@ -1,6 +1,9 @@
 //! The inputs of an edit: a text, its selections and the settings that apply to it.
 
+use alloc::sync::Arc;
+use core::any::Any;
 use core::cell::OnceCell;
+use core::fmt::Debug;
 use core::iter::successors;
 use core::ops::Range;
 
@@ -19,6 +22,17 @@ use crate::text::lines::LineEnding;
 use crate::text::reader::Reader;
 use crate::text::{Span, Text};
 
+/// Internal: a place where editing functions keep what they have read, for the next key.
+#[doc(hidden)]
+pub trait Shelf: Debug + Sync {
+    /// Replaces its contents, and returns the old ones.
+    fn swap(&self, new: Option<Kept>) -> Option<Kept>;
+}
+
+/// Internal: the contents of a [`Shelf`].
+#[doc(hidden)]
+pub type Kept = Arc<dyn Any + Send + Sync>;
+
 /// Everything that an editing function reads.
 #[derive(Clone, Debug)]
 pub struct Context<'a> {
@@ -31,6 +45,7 @@ pub struct Context<'a> {
     pub(super) is_terminal: bool,
     pub(super) settings: BufferSettings<'a>,
     pub(super) markdown: Option<Parser>,
+    pub(super) shelf: Option<&'a dyn Shelf>,
     folds: &'a [Span],
     // Detecting it reads the text, so it is done at most once and only on demand.
     indent: OnceCell<Indent>,
@@ -47,6 +62,7 @@ impl<'a> Context<'a> {
             selections: selections.aligned(buffer.text()),
             is_terminal: false,
             markdown: None,
+            shelf: None,
             folds: &[],
             indent: OnceCell::new(),
             settings: BufferSettings::new(state, buffer),
@@ -75,6 +91,14 @@ impl<'a> Context<'a> {
     #[must_use]
     pub const fn with_markdown(mut self, parser: Parser) -> Self {
         self.markdown = Some(parser);
+        self
+    }
+
+    /// Internal: saves reading the same code for every key. It never changes a result.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_shelf(mut self, shelf: &'a dyn Shelf) -> Self {
+        self.shelf = Some(shelf);
         self
     }
 

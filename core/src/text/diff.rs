@@ -41,9 +41,20 @@ pub struct ChangedLines {
 /// Returns the lines that differ, without comparing their words.
 #[must_use]
 pub fn changed_lines(old: &str, new: &str) -> Vec<ChangedLines> {
+    changed_lines_while(old, new, &|_| true)
+}
+
+/// Like [`changed_lines`], but tells `goes_on` how many bytes of `old` are done. Once that returns
+/// false, the rest is compared roughly: its changes may include equal lines.
+#[must_use]
+pub fn changed_lines_while(
+    old: &str,
+    new: &str,
+    goes_on: &dyn Fn(usize) -> bool,
+) -> Vec<ChangedLines> {
     let mut changes = Vec::new();
     let mut at = ChangedLines::default();
-    for lines in Matcher::new(Unit::Line).align(Pair { old, new }) {
+    for lines in Matcher::new(Unit::Line).align_while(Pair { old, new }, goes_on) {
         at.old = at.old.end..at.old.end + lines.old.len();
         at.new = at.new.end..at.new.end + lines.new.len();
         if lines.old != lines.new {

@@ -842,7 +842,11 @@ fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
 /// Returns how soon the journal needs the entries that an event may cause.
 fn urgency(event: &Event) -> Urgency {
     match event {
-        Event::Terminals(event) if event.is_frame() => Urgency::Soon,
+        Event::Terminals(event) => match event.frame() {
+            Some(frame) if frame.scrolled.is_empty() && frame.recalled == 0 => Urgency::Later,
+            Some(_) => Urgency::Soon,
+            None => Urgency::Now,
+        },
         Event::Input(queued) => match &queued.input {
             Input::Request(
                 _,

@@ -35,7 +35,7 @@ use apex_core::protocol::v2::Run;
 use apex_core::protocol::v2::extension::terminal::Activity;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, Interval, MissedTickBehavior, sleep_until};
+use tokio::time::{Instant, sleep_until};
 
 use self::activity::{Foreground, Throttle};
 pub use self::error::TerminalError;
@@ -64,9 +64,11 @@ const FLOOD_FRAME_MS: u64 = 16;
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
 const PAUSE_MS: u64 = 2;
-/// How often the echo mode and jobs are read after output. The kernel does not report changes.
+/// How often the echo mode and jobs are read while someone types. The kernel reports no changes.
 const ECHO_POLL: Duration = Duration::from_millis(25);
-/// For how long after output. UIs stop predicting after a shorter pause, until the next echo.
+/// Otherwise they are read with each frame, that soon after output begins, and this often after it.
+const SLOW_POLL: Duration = Duration::from_millis(250);
+/// For how long after a key or output. UIs stop predicting after a shorter pause.
 const ECHO_POLL_SPAN: Duration = Duration::from_secs(3);
 /// Bytes that are read before anything else is looked at.
 const READ_LEN_MAX: usize = 64 << 10;
@@ -122,8 +124,8 @@ pub struct Terminal {
     observer: Option<Mailbox<Activity>>,
     foreground: Foreground,
     notifications: Throttle,
-    poll: Interval,
-    /// When a line was last entered.
+    polled_at: Instant,
+    /// When input was last written.
     entered_at: Instant,
     /// Whether there is something that was not told.
     is_changed: bool,
@@ -139,6 +141,8 @@ pub struct Terminal {
     burst_len: usize,
     /// When something was read last.
     read_at: Instant,
+    /// When something was last read after a pause of [`SLOW_POLL`].
+    resumed_at: Instant,
     /// When the last frame was told, and the last one with what scrolled off.
     told_at: Instant,
     scrolled_at: Instant,
@@ -220,8 +224,6 @@ impl Terminal {
         );
         let now = Instant::now();
         let long_ago = now.checked_sub(Duration::from_secs(1)).unwrap_or(now);
-        let mut poll = tokio::time::interval(ECHO_POLL);
-        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut terminal = Self {
             program,
             screen,
@@ -232,7 +234,7 @@ impl Terminal {
             observer: None,
             foreground: Foreground::new(shown.modes),
             notifications: Throttle::default(),
-            poll,
+            polled_at: now,
             entered_at: now,
             directory: None,
             is_changed: false,
@@ -241,6 +243,7 @@ impl Terminal {
             needs_inspection: false,
             burst_len: 0,
             read_at: long_ago,
+            resumed_at: long_ago,
             told_at: long_ago,
             scrolled_at: long_ago,
         };
@@ -330,7 +333,10 @@ impl Terminal {
                 }
                 Wake::Readable => self.read(READ_LEN_MAX, false),
                 Wake::Written => self.entered_at = Instant::now(),
-                Wake::EchoPoll => self.inspect(),
+                Wake::EchoPoll => {
+                    self.polled_at = Instant::now();
+                    self.inspect();
+                }
                 Wake::Exited(code) => return self.finish(code, permit, &report).await,
                 Wake::Due => {
                     self.is_changed = true;
@@ -373,8 +379,7 @@ impl Terminal {
                 None => std::future::pending().await,
             }
         };
-        let is_polling = self.read_at.max(self.entered_at).elapsed() < ECHO_POLL_SPAN
-            || self.foreground.is_settling();
+        let poll = self.next_poll();
         tokio::select! {
             biased;
             control = controls.recv() => Wake::Control(control),
@@ -383,7 +388,18 @@ impl Terminal {
             code = self.parent.wait(self.program.pid) => Wake::Exited(code),
             () = self.program.keys.flush() => Wake::Written,
             () = self.program.readable() => Wake::Readable,
-            _ = self.poll.tick(), if is_polling => Wake::EchoPoll,
+            () = sleep_until(poll.unwrap_or(self.polled_at)), if poll.is_some() => Wake::EchoPoll,
+        }
+    }
+
+    fn next_poll(&self) -> Option<Instant> {
+        let (last, is_settling) = (self.polled_at, self.foreground.is_settling());
+        if last < self.entered_at + ECHO_POLL_SPAN || is_settling {
+            Some(last + ECHO_POLL)
+        } else if last < self.resumed_at {
+            Some(self.resumed_at + ECHO_POLL)
+        } else {
+            (last < self.read_at + ECHO_POLL_SPAN).then(|| last.max(self.read_at) + SLOW_POLL)
         }
     }
 
@@ -406,6 +422,9 @@ impl Terminal {
         let now = Instant::now();
         if now > self.read_at + Duration::from_millis(PAUSE_MS) {
             self.burst_len = 0;
+        }
+        if now > self.read_at + SLOW_POLL {
+            self.resumed_at = now;
         }
         self.burst_len += len;
         self.is_flooding = self.burst_len >= READ_LEN_MAX;
@@ -477,6 +496,9 @@ impl Terminal {
     fn is_due(&mut self) -> bool {
         let is_echo = self.program.keys.take_typed();
         self.needs_inspection |= !is_echo;
+        if is_echo {
+            self.entered_at = Instant::now();
+        }
         is_echo || Instant::now() >= self.next_frame()
     }
 

@@ -62,7 +62,7 @@ const ADDITIONS: &[(Version, &[&str])] = &[
             "streams",
         ],
     ),
-    ((1, 4), &["timeline"]),
+    ((1, 4), &["resources", "timeline"]),
 ];
 
 /// Returns the additions that a component can use. Imports are static, so newer ones are left out.
@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
         assert_eq!(count("apex:tool/desk@1.3.0"), Some(36));
-        assert_eq!(count("apex:tool/desk@1.4.0"), Some(37));
+        assert_eq!(count("apex:tool/desk@1.4.0"), Some(38));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

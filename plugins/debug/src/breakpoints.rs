@@ -179,6 +179,11 @@ impl Breakpoints {
         }
     }
 
+    pub fn follows(&self, buffer: apex_sdk::BufferId) -> bool {
+        let mut buffers = self.files.values().filter_map(|file| file.buffer.as_ref());
+        buffers.any(|it| it.0 == buffer)
+    }
+
     pub fn handle(&mut self, event: &Event) -> Result {
         let id = match event {
             Event::Reset(id) | Event::Closed(id) => *id,

@@ -69,6 +69,11 @@ impl Tool for DebugTool {
         Ok(Progress::Pending)
     }
 
+    fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {
+        let debugger = self.debugger.borrow();
+        debugger.run.is_some() || debugger.workspace.breakpoints.follows(buffer)
+    }
+
     fn event(&mut self, event: Event) -> Result {
         let event = Rc::new(event);
         let finished = self

@@ -68,6 +68,10 @@ impl Tool for Fmt {
         Ok(Progress::Pending)
     }
 
+    fn wants_edits(&self, _buffer: apex_sdk::BufferId) -> bool {
+        false
+    }
+
     fn event(&mut self, event: Event) -> Result {
         self.collect_output(&event);
         match event {

@@ -68,6 +68,8 @@ struct Shown {
     length: u64,
     /// Whether each of [`LAYERS`] has items.
     has_layer: [bool; LAYERS.len()],
+    /// Whether any ever had.
+    was_marked: bool,
 }
 
 #[derive(Default)]
@@ -120,6 +122,12 @@ impl Marks {
         for buffer in visible {
             self.shown.entry(buffer).or_default();
         }
+    }
+
+    /// Outside a repository, only the conflicts that a file was found with are kept up to date.
+    pub fn wants_edits(&self, buffer: BufferId) -> bool {
+        let shown = self.shown.get(&buffer);
+        shown.is_some_and(|it| it.baseline.is_some() || it.was_marked)
     }
 
     pub fn handle(&mut self, event: &Rc<Event>) -> Result {
@@ -266,7 +274,9 @@ impl Shown {
             return Ok(());
         }
         let layers = self.layers(&buffer, extras).unwrap_or_default();
-        self.show(id, buffer.version, layers)
+        self.show(id, buffer.version, layers)?;
+        self.was_marked |= self.has_layer.contains(&true);
+        Ok(())
     }
 
     /// Returns the contents of [`LAYERS`], unless the buffer is too large to have any.

@@ -114,6 +114,10 @@ impl Tool for Git {
         result
     }
 
+    fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {
+        self.state.marks.borrow().wants_edits(buffer) || self.state.workflow.has_draft(buffer)
+    }
+
     fn flush(&mut self) -> Result {
         let marks = self.state.marks.borrow_mut().flush();
         marks.and(self.state.browser.flush())

@@ -143,6 +143,10 @@ impl Tool for Lsp {
         Ok(Progress::Pending)
     }
 
+    fn wants_edits(&self, buffer: apex_sdk::BufferId) -> bool {
+        self.workspace.served().contains_key(&buffer)
+    }
+
     fn event(&mut self, event: Event) -> Result {
         self.switches.event(&event);
         self.highlights.event(&event);

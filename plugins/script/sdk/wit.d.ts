@@ -2222,6 +2222,26 @@ declare module "apex:tool/timeline@1.4.0" {
   export function takeBack(reversal: Reversal): RequestId;
 }
 
+/** Ways for a tool to cost less. Since 1.4. They need no permission. */
+declare module "apex:tool/resources@1.4.0" {
+  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+  /**
+   * Stops or resumes the `edited` and `selected` events of a buffer, from the next call on.
+   *
+   * Skipped events are never delivered, so read the text again after resuming.
+   */
+  export function skipEdits(buffer: BufferId, isSkipped: boolean): void;
+  /**
+   * Returns the memory that holds `block` to the system. The block stays allocated, and its
+   * contents become arbitrary.
+   *
+   * Linear memory never shrinks. A tool whose memory has grown much therefore gets an `other`
+   * event of kind `release-memory` when it has been idle for a few seconds. It can then allocate
+   * its free memory, pass that here and free it again, as the Rust SDK does.
+   */
+  export function releaseMemory(block: Uint8Array): void;
+}
+
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
 declare module "apex:tool/lifecycle@1.4.0" {
   export type Error = import("apex:tool/types@1.4.0").Error;
@@ -2797,6 +2817,12 @@ declare module "apex:tool/timeline@1.2.0" {
 }
 declare module "apex:tool/timeline@1.3.0" {
   export * from "apex:tool/timeline@1.4.0";
+}
+declare module "apex:tool/resources@1.2.0" {
+  export * from "apex:tool/resources@1.4.0";
+}
+declare module "apex:tool/resources@1.3.0" {
+  export * from "apex:tool/resources@1.4.0";
 }
 declare module "apex:tool/lifecycle@1.2.0" {
   export * from "apex:tool/lifecycle@1.4.0";

@@ -56,6 +56,7 @@ pub mod runtime;
 mod save;
 #[doc(hidden)]
 pub mod tasks;
+mod thrift;
 mod tool;
 
 pub use bindings::apex::tool::types::{BufferId, BufferInfo, Error, Span, Splice, WindowId};

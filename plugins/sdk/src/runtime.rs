@@ -11,7 +11,7 @@ use crate::types::Entry;
 use crate::{
     Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, HttpResponse,
     Landed, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, ServiceCall,
-    Span, StyledSpan, Tool, event, log, tasks,
+    Span, StyledSpan, Tool, event, log, tasks, thrift,
 };
 
 /// Makes a type that implements [`Tool`] the tool of this component.
@@ -53,6 +53,7 @@ impl<I: Instance> Exports<I> {
             let result = action(tool);
             logged(tool.flush());
             tasks::run();
+            thrift::review(tool);
             result
         })
     }
@@ -63,6 +64,9 @@ impl<I: Instance> Exports<I> {
 }
 
 fn deliver(tool: &mut impl Tool, event: Event) {
+    if thrift::intercept(tool, &event) {
+        return;
+    }
     tasks::deliver(&event);
     logged(tool.event(event));
 }

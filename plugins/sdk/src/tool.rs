@@ -43,6 +43,13 @@ pub trait Tool: Default + 'static {
         Ok(())
     }
 
+    /// Internal: returns whether the tool can use a buffer's edits and selections now. It is asked
+    /// again after every call, and those in between are never delivered.
+    #[doc(hidden)]
+    fn wants_edits(&self, _buffer: BufferId) -> bool {
+        true
+    }
+
     /// Called before a save, if [`crate::editor::hook_put`] asked for that. An error is logged.
     fn before_put(&mut self, _put: u64, _buffer: BufferId) -> Result<Progress> {
         Ok(Progress::Done)

@@ -46,6 +46,10 @@ impl Grammars for Bundled {
         self.fallback.runs(buffer, chars)
     }
 
+    fn wants_edits(&self, buffer: BufferId) -> bool {
+        self.fallback.colours(buffer)
+    }
+
     fn event(&mut self, event: &Event) {
         self.fallback.event(event);
     }

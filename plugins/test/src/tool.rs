@@ -61,6 +61,10 @@ impl Tool for Tests {
         Ok(Progress::Done)
     }
 
+    fn wants_edits(&self, _buffer: apex_sdk::BufferId) -> bool {
+        self.0.values().any(|it| !it.suites().is_empty())
+    }
+
     fn event(&mut self, event: Event) -> Result {
         let event = Rc::new(event);
         self.0.values_mut().for_each(|it| it.handle(&event));

@@ -41,6 +41,10 @@ impl Tool for Tidy {
         Ok(Progress::Done)
     }
 
+    fn wants_edits(&self, _buffer: apex_sdk::BufferId) -> bool {
+        false
+    }
+
     fn event(&mut self, event: Event) -> Result {
         match event {
             Event::Saved(saved) => {

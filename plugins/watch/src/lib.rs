@@ -42,6 +42,10 @@ impl Tool for Watch {
         Ok(())
     }
 
+    fn wants_edits(&self, _buffer: BufferId) -> bool {
+        false
+    }
+
     fn event(&mut self, event: Event) -> Result {
         match event {
             Event::FileChanged(file) if file.exists => self.reload(file.buffer),

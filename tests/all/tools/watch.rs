@@ -85,3 +85,44 @@ fn the_window_of_a_directory_follows_it_and_keeps_what_is_typed_there() {
     pty.wait_for("a note");
     pty.wait_for("c.txt");
 }
+
+#[test]
+fn a_change_at_the_start_of_a_growing_file_is_neither_overwritten_nor_missed() {
+    use std::os::unix::fs::FileExt as _;
+
+    let home = Home::new();
+    let path = home.file("a.log", "a line\n".repeat(300_000).as_bytes());
+    let _pty = screen(&home, &path);
+    home.add_tool("watch");
+    home.wait_tool("watch", |tool| tool["state"] == "running");
+    let (mut peer, file) = (
+        Peer::follow(&home),
+        fs::File::options().write(true).open(&path),
+    );
+    let (file, window) = (file.unwrap(), home.window_id("a.log"));
+    wait_end(&mut peer, &path, "a line\n");
+    peer.wait_buffer(&path, |buffer| buffer.saved().is_some());
+    let append = |bytes: &[u8]| {
+        file.write_all_at(bytes, file.metadata().unwrap().len())
+            .unwrap();
+    };
+    // A character and a line ending can arrive in two writes.
+    for (bytes, end) in [
+        (&b"1\n"[..], "1\n"),
+        (b"2\r", "2\r"),
+        (b"\n3\xc3", ""),
+        (b"\xa9", "2\r\n3é"),
+    ] {
+        append(bytes);
+        wait_end(&mut peer, &path, end);
+    }
+    for (start, end) in [("a", "4\n"), ("a", "5\n"), ("B", "6\n")] {
+        file.write_all_at(start.as_bytes(), 0).unwrap();
+        append(end.as_bytes());
+        wait_end(&mut peer, &path, end);
+    }
+    // This either is refused, or finds that the file has been read again.
+    home.run(&["window", "-w", &window, "exec", "Put"]);
+    assert!(fs::read(&path).unwrap().starts_with(b"B line"));
+    peer.wait_buffer(&path, |buffer| buffer.text().char_at(0) == Some('B'));
+}

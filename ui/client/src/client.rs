@@ -16,6 +16,7 @@ use std::time::Duration;
 use apex_core::ids::Millis;
 use apex_core::protocol::v2::Hello;
 use apex_ui_model::layout::Size;
+use apex_ui_model::progress::Progress;
 use apex_ui_model::shutdown::{Cleanup, Shutdown};
 use apex_ui_model::{Effect, Event, Model, Opening};
 use rustix::time::{ClockId, clock_gettime};
@@ -98,6 +99,10 @@ impl Driver {
         driver.handle(Event::ClipboardProgram(has_program));
         driver.hear(Heard::Connected);
         driver
+    }
+
+    pub(crate) fn report_to(&mut self, progress: Progress) {
+        self.model.report_to(progress);
     }
 
     pub(crate) fn handle(&mut self, event: Event) -> bool {

@@ -1,15 +1,19 @@
 //! The terminal front end. It turns the terminal's bytes and signals into the model's events, and
 //! frames into escape sequences.
 
+mod busy;
 pub mod convert;
 pub mod decode;
 pub(crate) mod terminal;
 
+use std::cell::RefCell;
 use std::os::fd::BorrowedFd;
 use std::pin::Pin;
+use std::rc::Rc;
 use std::time::Duration;
 use std::{env, io};
 
+use apex_ui_model::progress::Progress;
 use apex_ui_model::theme::{Depth, Surroundings, Theme, rgb};
 use apex_ui_model::{Effect, Event, TERMINAL_COPY_LEN_MAX};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -21,6 +25,7 @@ use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep_until};
 
+use self::busy::{Busy, Reaction};
 use self::convert::Converter;
 use self::decode::Decoder;
 use self::terminal::Terminal;
@@ -82,6 +87,15 @@ pub(crate) async fn show(start: Start) -> Outcome {
     let mut tui = Tui::enter()?;
     let mut driver = Driver::new(start, Terminal::size()?);
     driver.handle(surroundings(None));
+    let busy = tui.busy.clone();
+    driver.report_to(Progress::new(move |work, stage| {
+        let reaction = busy.borrow_mut().report(work, stage, read_waiting);
+        if let Reaction::Show(text) = &reaction {
+            // The event loop reports a terminal that has failed.
+            drop(Terminal::cover_last_row(text));
+        }
+        reaction == Reaction::Cancel
+    }));
     let ending = Box::pin(driver.run(&mut tui)).await;
     match (ending.message, tui.error) {
         (Ok(message), _) => Ok((message, ending.next_session)),
@@ -102,6 +116,7 @@ struct Tui {
     /// While this is caught, a file that outgrows the user's limit is an error instead of the end.
     _file_too_large: Signal,
     bytes: Box<[u8]>,
+    busy: Rc<RefCell<Busy>>,
     decoder: Decoder,
     converter: Converter,
     read_at: Instant,
@@ -143,6 +158,7 @@ impl Tui {
             decoder: Decoder::default()
                 .marking_backspace(may_backspace_be_ctrl_h())
                 .expecting_escapes(true),
+            busy: Rc::default(),
             converter: Converter::default(),
             read_at: Instant::now(),
             awaits_frame: false,
@@ -155,6 +171,10 @@ impl Tui {
     async fn wait(&mut self) -> io::Result<Vec<Event>> {
         if std::mem::take(&mut self.must_suspend) {
             return self.suspend_job();
+        }
+        let typed = std::mem::take(&mut self.busy.borrow_mut().typed);
+        if !typed.is_empty() {
+            return Ok(self.decode(&typed));
         }
         loop {
             let Some(input) = &self.input else {
@@ -218,16 +238,23 @@ impl Tui {
             Err(Errno::INTR | Errno::AGAIN) => return Ok(Vec::new()),
             Err(error) => return Err(error.into()),
         };
+        let bytes = std::mem::take(&mut self.bytes);
+        let events = self.decode(&bytes[..len]);
+        self.bytes = bytes;
+        Ok(events)
+    }
+
+    fn decode(&mut self, bytes: &[u8]) -> Vec<Event> {
         (self.read_at, self.awaits_frame) = (Instant::now(), true);
         let (mut decoded, mut events) = (Vec::new(), Vec::new());
-        self.decoder.push(&self.bytes[..len], &mut decoded);
+        self.decoder.push(bytes, &mut decoded);
         if let Some(report) = self.decoder.take_background() {
             self.terminal.set_background(rgb::from_report(&report));
             events.push(surroundings(Some(&report)));
         }
         events.extend(self.decoder.take_clipboard().map(Event::Clipboard));
         events.extend(self.convert(decoded));
-        Ok(events)
+        events
     }
 
     fn convert(&mut self, decoded: Vec<crossterm::event::Event>) -> impl Iterator<Item = Event> {
@@ -240,6 +267,9 @@ impl Tui {
             Effect::Paint(grid, scheme) => {
                 if let Some(scheme) = scheme {
                     self.terminal.set_scheme(&scheme);
+                }
+                if self.busy.borrow_mut().finish() {
+                    self.terminal.forget();
                 }
                 self.is_answering =
                     self.terminal.show(grid)? && std::mem::take(&mut self.awaits_frame);
@@ -303,6 +333,18 @@ fn surroundings(report: Option<&str>) -> Event {
         .or_else(|| rgb::from_variable(&env::var("COLORFGBG").ok()?))
         .unwrap_or_default();
     Event::Surroundings(Surroundings::new(depth(), background, themes::FILES))
+}
+
+/// Appends the input that has arrived, and gives an escape sequence time to be complete.
+fn read_waiting(typed: &mut Vec<u8>) {
+    let (mut bytes, mut wait_ns) = ([0; 1024], 0);
+    while typed.len() < READ_LEN
+        && wait_for_input(wait_ns).is_ok_and(|may_have_some| may_have_some)
+        && let Ok(len @ 1..) = rustix::io::read(stdin(), &mut bytes)
+    {
+        typed.extend_from_slice(&bytes[..len]);
+        wait_ns = i64::from(typed.ends_with(b"\x1b")) * ESCAPE_MS.cast_signed() * 1_000_000;
+    }
 }
 
 /// Waits for input for less than a second. Returns whether there may be some.

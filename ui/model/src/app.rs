@@ -98,6 +98,7 @@ use self::workspace::delivery::Transport;
 pub use self::workspace::geometry::catalog::STDIN_WINDOW;
 use crate::input::Input;
 use crate::layout::Size;
+use crate::progress::Progress;
 use crate::spool::{HeldTexts, Stranded};
 use crate::theme::Theme;
 use crate::theme::scheme::Scheme;
@@ -160,6 +161,10 @@ impl App {
     /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
         self.router.use_workers();
+    }
+
+    pub(crate) fn report_to(&mut self, progress: Progress) {
+        self.ws.session.progress = progress;
     }
 
     /// Handles an event.

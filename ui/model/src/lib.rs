@@ -19,6 +19,9 @@ pub mod backoff;
 
 pub mod shutdown;
 
+#[doc(hidden)]
+pub mod progress;
+
 pub mod layout;
 
 pub mod theme;

@@ -11,6 +11,7 @@ use apex_core::timeouts::Deadline;
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;
 use crate::layout::Size;
+use crate::progress::Progress;
 use crate::shutdown::Shutdown;
 use crate::spool::Recorder;
 use crate::view::Status;
@@ -74,6 +75,12 @@ impl Model {
             phase: Phase::Running,
             now: Millis::new(0),
         }
+    }
+
+    /// Internal: has long work inside [`Self::handle`] report to the front end.
+    #[doc(hidden)]
+    pub fn report_to(&mut self, progress: Progress) {
+        self.app.report_to(progress);
     }
 
     /// Handles an event, which may also come between two effects. `now` is monotonic. Returns

@@ -20,6 +20,7 @@ mod glyphs;
 pub mod grid;
 mod guides;
 mod indicators;
+mod lines;
 mod looks;
 mod margins;
 pub(crate) mod metrics;
@@ -31,6 +32,7 @@ mod preferences;
 mod project;
 mod roles;
 mod scene;
+mod strips;
 mod tags;
 mod text;
 

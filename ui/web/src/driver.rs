@@ -110,10 +110,13 @@ impl Driver {
                 }
                 Effect::Paint(grid, scheme) => {
                     let embeds = self.previews.place(model.embeds(&grid));
-                    self.outputs
-                        .extend(embeds.map(|embeds| Output::Embeds { embeds }));
                     let frame = self.encoder.encode(grid, scheme, model);
-                    self.outputs.push_back(Output::Frame(frame));
+                    // The page places media when it paints.
+                    if embeds.is_some() || !frame.changes_nothing {
+                        self.outputs
+                            .extend(embeds.map(|embeds| Output::Embeds { embeds }));
+                        self.outputs.push_back(Output::Frame(frame));
+                    }
                 }
                 // Reading the clipboard can make the browser ask for permission.
                 Effect::AskClipboard { .. } if !model.awaits_clipboard() => {}

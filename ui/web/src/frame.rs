@@ -36,6 +36,16 @@ pub(crate) struct Frame {
     /// The styles that are used for the first time. They are numbered in this order.
     styles: Vec<Style>,
     rows: Vec<(u16, Vec<Run>)>,
+    #[serde(flatten)]
+    details: Details,
+    #[serde(skip)]
+    pub(crate) changes_nothing: bool,
+}
+
+/// The parts of a frame that are always sent whole.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Details {
     cursor: Option<(u16, u16)>,
     cursor_shape: u8,
     regions: Vec<Body>,
@@ -61,7 +71,7 @@ struct Style {
     is_selected: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Body {
     window: String,
@@ -73,7 +83,7 @@ struct Body {
     is_panel: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Area {
     x: u16,
     y: u16,
@@ -90,6 +100,7 @@ pub(crate) struct Encoder {
     /// The numbers of the roles' styles, by the number of the look.
     numbers: Vec<Vec<(Role, usize)>>,
     style_count: usize,
+    details: Details,
 }
 
 impl Encoder {
@@ -114,12 +125,15 @@ impl Encoder {
             is_fresh,
             styles: Vec::new(),
             rows: Vec::new(),
-            cursor: grid.cursor,
-            cursor_shape: grid.cursor_shape,
-            regions: model.regions().into_iter().map(Body::from).collect(),
-            status: model.status().text,
-            font: ["browser.font", "browser.font-size"]
-                .map(|key| model.state()?.meta().settings.get(key).cloned()),
+            changes_nothing: false,
+            details: Details {
+                cursor: grid.cursor,
+                cursor_shape: grid.cursor_shape,
+                regions: model.regions().into_iter().map(Body::from).collect(),
+                status: model.status().text,
+                font: ["browser.font", "browser.font-size"]
+                    .map(|key| model.state()?.meta().settings.get(key).cloned()),
+            },
         };
         if is_fresh {
             *self = Self::default();
@@ -141,6 +155,8 @@ impl Encoder {
         let style = |role| Style::new(role, &grid.looks, &scheme);
         frame.styles = added.into_iter().map(style).collect();
         (self.grid, self.scheme) = (grid, Some(scheme));
+        let old = std::mem::replace(&mut self.details, frame.details.clone());
+        frame.changes_nothing = !is_fresh && frame.rows.is_empty() && old == frame.details;
         frame
     }
 

@@ -13,10 +13,11 @@ use apex_core::protocol::v2::{
 };
 use apex_core::protocol::wire::WireError;
 use apex_ui_model::layout::Size;
+use apex_ui_model::progress::{Progress, Stage};
 use apex_ui_model::spool::Recording;
 use apex_ui_model::{Event, Model, Opening};
 
-use crate::imports::now;
+use crate::imports::{self, now};
 use crate::input::Start;
 use crate::output::Output;
 
@@ -134,6 +135,10 @@ impl Startup {
             resume: None,
         };
         let mut model = Model::new(hello, opening, Size::default(), start.seed);
+        model.report_to(Progress::new(|_, stage| match stage {
+            Stage::Percent(percent) => imports::is_cancelled(percent),
+            Stage::Uninterruptible => imports::is_cancelled(0),
+        }));
         for event in [Event::ClipboardProgram(true)]
             .into_iter()
             .chain(self.events)

@@ -238,21 +238,14 @@ function prose(sentence: string): string {
 async function drawing(browser: Browser, user: User): Promise<void> {
   const text = "the sample of ordinary english writing that editors should display without delays";
   const other = "это пример обычного русского текста который должен работать быстро и без задержек";
-  const bare = await browser.newPage({ viewport: VIEWPORT });
-  await bare.setContent('<textarea autofocus style="width: 95vw; height: 95vh"></textarea>');
-  const key = await cpuTime(browser, () => bare.keyboard.press("a"));
-  await bare.close();
   await user.apex("open", user.write("en.txt", prose(text)));
   const { page } = await visit(browser, await user.link(), "#screen", text);
   const english = await cpuTime(browser, () => page.keyboard.press("PageDown"));
-  await page.mouse.move(VIEWPORT.width / 2, VIEWPORT.height / 2);
-  const wheel = await cpuTime(browser, () => page.mouse.wheel(0, 120));
   await command(new Tab(page), `New ${user.write("ru.txt", prose(other))}`);
   await page.locator("#screen", { hasText: other }).waitFor();
   const russian = await cpuTime(browser, () => page.keyboard.press("PageDown"));
   const compare = (ours: number, peer: number) =>
     `${ours.toFixed(1)} ms, ${(ours / peer).toFixed(2)}x`;
-  console.log(`CPU for a wheel step: ${compare(wheel, key)} a key in a text area (target: 1x)`);
   console.log(`CPU for a page of Russian: ${compare(russian, english)} English (target: 1.3x)`);
 }
 

@@ -7,7 +7,7 @@ use super::finger::Finger;
 /// How many brackets inside a pair may lack their closer.
 const UNCLOSED_COUNT_MAX: usize = 3;
 
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub(in crate::editing) struct Brackets {
     /// In the order of the text, without the closers that close nothing.
     all: Vec<Bracket>,
@@ -16,7 +16,7 @@ pub(in crate::editing) struct Brackets {
     finger: Finger,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 struct Bracket {
     at: usize,
     partner: Option<usize>,
@@ -58,6 +58,19 @@ impl Brackets {
                 enclosing,
             });
         }
+    }
+
+    /// Forgets the brackets from an index on.
+    pub(super) fn truncate(&mut self, at: usize) {
+        self.all.truncate(self.all.partition_point(|it| it.at < at));
+        self.open.clear();
+        let mut count = self.all.len();
+        while let Some(opener) = self.all[..count].last().and_then(|it| it.enclosing) {
+            count = self.all[..count].partition_point(|it| it.at < opener);
+            self.all[count].partner = None;
+            self.open.push(count);
+        }
+        self.open.reverse();
     }
 
     /// Returns the bracket that matches the one at an index.

@@ -110,6 +110,37 @@ impl<'a> Lexer<'a> {
         }
     }
 
+    /// Returns bytes that are equal only for lexers that find the same regions.
+    pub(super) fn rules(&self) -> Vec<u8> {
+        let flags = [
+            self.has_char_literals,
+            self.has_regex_literals,
+            self.has_heredocs,
+        ];
+        let mut rules = [&flags.map(u8::from), self.prefixes].concat();
+        for form in &self.forms {
+            let flags = [
+                form.class as u8,
+                form.spans_lines.into(),
+                form.has_escapes.into(),
+            ];
+            for part in [&flags, form.open, form.close] {
+                rules.push(b'\n');
+                rules.extend(part);
+            }
+        }
+        rules
+    }
+
+    /// Returns how far beyond the end of a line the text can decide what is in it.
+    pub(super) const fn reach(&self) -> usize {
+        if self.has_heredocs {
+            HEREDOC_LEN_MAX + 2
+        } else {
+            "'\n'".len()
+        }
+    }
+
     /// Returns the string or comment that starts at an index in code, if one does, or the
     /// here-document that is announced there.
     pub(super) fn region(&self, text: &[u8], start: usize) -> Option<Region> {

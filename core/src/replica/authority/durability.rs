@@ -140,6 +140,10 @@ impl Durability {
         core::mem::take(&mut self.items)
     }
 
+    pub(super) fn has_replies(&self) -> bool {
+        !self.replies.is_empty()
+    }
+
     /// Sends replies, in order, once every item so far is synced.
     pub(super) fn send_when_synced(
         &mut self,

@@ -60,6 +60,13 @@ impl Authority {
         self.durability.take_items()
     }
 
+    /// Internal: returns whether a reply waits for the journal to be synced.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn awaits_sync(&self) -> bool {
+        self.durability.has_replies()
+    }
+
     /// Records how far the journal is written and synced, and sends what was waiting for that.
     pub fn note_journal_progress(&mut self, marks: Marks, out: &mut Vec<Output>) {
         self.reservations.note_synced(marks.synced);

@@ -70,6 +70,15 @@ impl Matcher {
 
     /// Cuts the texts into parts that differ and parts that are equal, in turn.
     pub(super) fn align<'a>(&mut self, texts: Pair<'a>) -> Vec<Pair<'a>> {
+        self.align_while(texts, &|_| true)
+    }
+
+    /// Like [`Self::align`], but acts as if its work were used up once `goes_on` returns false.
+    pub(super) fn align_while<'a>(
+        &mut self,
+        texts: Pair<'a>,
+        goes_on: &dyn Fn(usize) -> bool,
+    ) -> Vec<Pair<'a>> {
         let end = Point {
             old: texts.old.len(),
             new: texts.new.len(),
@@ -77,7 +86,7 @@ impl Matcher {
         let mut start = Point::default();
         let anchors = anchors(self.unit, texts, self.context.as_deref());
         for next in anchors.into_iter().chain([end]) {
-            self.match_between(texts, start, next);
+            self.match_between(texts, [start, next], goes_on);
             start = next;
         }
         let cuts = iter::once(Point::default()).chain(self.runs.drain(..).flatten());
@@ -85,7 +94,12 @@ impl Matcher {
         cuts.windows(2).map(|it| texts.part(it[0], it[1])).collect()
     }
 
-    fn match_between(&mut self, texts: Pair<'_>, mut at: Point, end: Point) {
+    fn match_between(
+        &mut self,
+        texts: Pair<'_>,
+        [mut at, end]: [Point; 2],
+        goes_on: &dyn Fn(usize) -> bool,
+    ) {
         loop {
             let rest = texts.part(at, end);
             let tokens = self.unit.split(rest.old).zip(self.unit.split(rest.new));
@@ -96,6 +110,9 @@ impl Matcher {
                 return;
             }
             at = self.match_window(rest, at);
+            if !goes_on(at.old) {
+                self.work = WORK_MAX + 1;
+            }
         }
     }
 

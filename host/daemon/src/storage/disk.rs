@@ -1,6 +1,8 @@
 //! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
 pub(crate) mod backup;
+#[doc(hidden)]
+pub mod hashed;
 pub(crate) mod save;
 pub(crate) mod sudo;
 pub(crate) mod temporary;

@@ -8,6 +8,7 @@ pub mod known;
 pub mod paths;
 
 use std::ffi::OsString;
+use std::fs::FileType;
 use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::{Path, PathBuf};
 
@@ -15,6 +16,7 @@ use apex_core::limits;
 use apex_core::text::{Decoder, Text, encode};
 
 use crate::config::HASH_ALWAYS_LEN_MAX;
+use crate::storage::disk::hashed::Hashed;
 use crate::storage::disk::{self, Digest, DiskError, Source, Stamp};
 
 /// The bytes of a file that become one piece. An invalid byte becomes four bytes of UTF-8.
@@ -135,7 +137,9 @@ fn listing(path: &Path) -> Result<String, DiskError> {
         let entry = entry.map_err(fail)?;
         let mut name = decode(entry.file_name().as_bytes());
         // Follows links, as a click on the name will.
-        if std::fs::metadata(entry.path()).is_ok_and(|metadata| metadata.is_dir()) {
+        let is_directory =
+            |kind: FileType| kind.is_dir() || kind.is_symlink() && entry.path().is_dir();
+        if entry.file_type().is_ok_and(is_directory) {
             name.push('/');
         }
         names.push(format!("{}\n", apex_core::text::name::one_line(&name)));
@@ -186,6 +190,24 @@ impl Reader {
             digest,
             stamp: self.stamp,
         }))
+    }
+
+    /// Returns the text after the `known` contents, if the file still starts with those.
+    pub(crate) fn read_growth(
+        &self,
+        known: &Known,
+        earlier: Option<Hashed>,
+    ) -> Option<(String, Hashed)> {
+        let earlier = earlier.filter(|it| it.digest() == known.digest);
+        let len = (known.stamp.map(|it| it.len)).or(earlier.as_ref().map(Hashed::len));
+        // The buffer of an empty file can have a byte order mark that the file lacks.
+        let len = len.filter(|len| (1..self.stamp.len).contains(len))?;
+        let hashed = Hashed::new(&self.file, self.stamp, len, earlier).ok();
+        let mut hashed = hashed.filter(|it| it.digest() == known.digest)?;
+        let (mut decoder, mut text) = (Decoder::default(), String::new());
+        let take = |bytes: &[u8]| text += &decoder.decode(bytes);
+        hashed.extend(&self.file, self.stamp.len, take).ok()?;
+        Some((text + &decoder.finish(), hashed))
     }
 
     /// Reads the whole text.

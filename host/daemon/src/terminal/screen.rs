@@ -9,6 +9,7 @@ mod cells;
 mod checkpoint;
 mod events;
 mod heard;
+mod kept;
 mod lines;
 mod mended;
 mod notifications;
@@ -36,6 +37,7 @@ use vte::ansi::{CursorShape, Processor};
 use self::alternate::Alternate;
 use self::events::Said;
 use self::heard::{Heard, Listener};
+use self::kept::KeptRows;
 use self::lines::line_of;
 use self::mended::{Mended, Tracked};
 use self::scrolled::Scrolled;
@@ -75,6 +77,7 @@ impl Dimensions for Size {
 pub struct Screen {
     term: Term<Said>,
     tracked: Tracked,
+    kept: KeptRows,
     parser: Processor,
     soft_resets: SoftResets,
     unfinished: Unfinished,
@@ -129,6 +132,7 @@ impl Screen {
         Self {
             term: Term::new(config, &Size(size), said.clone()),
             tracked: Tracked::default(),
+            kept: KeptRows::default(),
             parser: Processor::new(),
             soft_resets: SoftResets::default(),
             unfinished: Unfinished::default(),
@@ -160,6 +164,7 @@ impl Screen {
 
     /// Changes the number of columns and rows, and wraps the emulator's lines again.
     pub fn resize(&mut self, size: (u16, u16)) {
+        self.kept.clear();
         self.term.resize(Size(size));
         // The alternate screen is cut off instead of wrapped.
         for row in 0..=self.term.bottommost_line().0 {
@@ -173,6 +178,11 @@ impl Screen {
 
     /// Takes what the program prints.
     pub fn feed(&mut self, bytes: &[u8]) {
+        if self.unfinished.bytes().is_empty() && self.update_end().is_none() {
+            self.kept.expect(self.term.grid(), bytes);
+        } else {
+            self.kept.clear();
+        }
         self.unfinished.push(bytes);
         let mut rest = bytes;
         while let Some((end, heard)) = self.listener.next(rest) {
@@ -239,6 +249,7 @@ impl Screen {
     pub(super) fn flush_update(&mut self) -> bool {
         let is_pending = self.update_end().is_some();
         if is_pending {
+            self.kept.clear();
             self.parser
                 .stop_sync(&mut Mended::new(&mut self.term, &mut self.tracked));
             self.take_scrolled();
@@ -276,14 +287,13 @@ impl Screen {
         let oldest = self.reported.end.saturating_sub(self.line_count as u64);
         self.reported.start = self.reported.start.max(oldest);
         let grid = self.term.grid();
-        let rows = i32::try_from(grid.screen_lines()).unwrap_or(i32::MAX);
         let cursor = grid.cursor.point;
         let is_visible = self.term.mode().contains(TermMode::SHOW_CURSOR);
         let number = |number: usize| u16::try_from(number).unwrap_or(u16::MAX);
         let row = usize::try_from(cursor.line.0).unwrap_or(0);
         Frame {
             columns: number(grid.columns()),
-            rows: (0..rows).map(|row| line_of(&grid[Line(row)])).collect(),
+            rows: self.kept.lines(grid),
             recalled: take(&mut self.recalled),
             scrolled: if has_scrolled {
                 self.scrolled.take(self.line_count)

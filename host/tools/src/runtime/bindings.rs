@@ -1,5 +1,8 @@
 //! The Rust bindings of `wit/`, its error codes, and conversions from and to the model's types.
 
+#[expect(unreachable_pub, reason = "the generated bindings export it again")]
+pub mod resources;
+
 use std::sync::Arc;
 
 use apex_core::ids::{AttachmentId, SERVER, Seq, Shard};
@@ -12,6 +15,8 @@ mod generated {
         // wasmtime matches compatible versions, so these bindings also serve older components.
         path: "../../wit/1.4",
         world: "full-tool",
+        // Generated code would copy a block instead of naming its place.
+        with: { "apex:tool/resources": crate::runtime::bindings::resources },
         // Imports never wait. Slow work starts after the call has returned.
         exports: { default: async },
     });

@@ -1,7 +1,7 @@
 //! The clock of epochs: it interrupts guests, and stands still while none runs.
 //!
-//! It is an OS thread, so that a busy runtime cannot stop it. It goes on for a while after a call,
-//! because most calls come in bursts and waking a thread for each would cost more than the call.
+//! It is an OS thread, so that a busy runtime cannot stop it. It stops at the first tick at
+//! which no call runs, so a burst of short calls wakes it once.
 
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
@@ -27,22 +27,15 @@ struct Shared {
 struct Calls {
     /// Calls that run now.
     running: u64,
-    /// Ticks since one ran.
-    idle_ticks: u64,
+    is_ticking: bool,
     is_ended: bool,
 }
 
 impl Calls {
-    const fn is_still(&self) -> bool {
-        self.running == 0 && self.idle_ticks >= limits::IDLE_TICK_COUNT
-    }
-
     /// Counts one more call; returns whether the clock stood still.
     const fn begin(&mut self) -> bool {
-        let was_still = self.is_still();
         self.running += 1;
-        self.idle_ticks = 0;
-        was_still
+        !std::mem::replace(&mut self.is_ticking, true)
     }
 
     const fn end(&mut self) {
@@ -50,9 +43,7 @@ impl Calls {
     }
 
     const fn tick(&mut self) {
-        if self.running == 0 {
-            self.idle_ticks += 1;
-        }
+        self.is_ticking = self.running > 0;
     }
 }
 
@@ -100,7 +91,7 @@ impl Shared {
     fn run(&self, engine: &EngineWeak) {
         let tick = Duration::from_millis(limits::TICK_MS);
         loop {
-            let is_still = |calls: &mut Calls| calls.is_still() && !calls.is_ended;
+            let is_still = |calls: &mut Calls| !calls.is_ticking && !calls.is_ended;
             let calls = self.changed.wait_while(lock(&self.calls), is_still);
             let calls = calls.unwrap_or_else(PoisonError::into_inner);
             let ticked = self
@@ -125,22 +116,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_clock_stands_still_a_while_after_the_last_call() {
+    fn the_clock_ticks_only_while_a_call_runs() {
         let mut calls = Calls::default();
-        assert!(!calls.begin(), "it begins as if a call had just ended");
-        for _ in 0..2 * limits::IDLE_TICK_COUNT {
-            calls.tick();
-        }
-        assert!(!calls.is_still(), "a long call is interrupted to its end");
-        assert!(!calls.begin(), "nobody need be woken");
+        assert!(calls.begin(), "the first call wakes it");
+        calls.tick();
+        assert!(calls.is_ticking, "a long call is interrupted to its end");
         calls.end();
+        assert!(!calls.begin(), "a call before the next tick wakes nobody");
         calls.end();
-        for _ in 0..limits::IDLE_TICK_COUNT {
-            assert!(!calls.is_still());
-            calls.tick();
-        }
-        assert!(calls.is_still());
-        assert!(calls.begin(), "the next call wakes it");
-        assert!(!calls.is_still());
+        calls.tick();
+        assert!(!calls.is_ticking);
+        assert!(calls.begin());
     }
 }

@@ -231,6 +231,11 @@ impl ToolEvent {
     }
 }
 
+pub(super) fn release_memory() -> Arc<Entry> {
+    let event = Event::other("release-memory", &serde_json::json!({}));
+    Entry::unlogged(Shard::Meta, event)
+}
+
 /// An `edited` event without its splices.
 #[derive(Clone, Copy, Debug)]
 struct Edit {

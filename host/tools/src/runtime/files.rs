@@ -19,6 +19,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::{Bookmark, State};
 use apex_daemon::storage::disk::Digest;
+use apex_daemon::storage::disk::hashed::Hashed;
 use apex_daemon::storage::files::known::KnownFiles;
 use apex_daemon::storage::files::{self, Known};
 use apex_daemon::tasks;
@@ -89,6 +90,7 @@ struct Watched {
     /// The digest in the buffer's log, if it has been read or written under this name.
     saved: Option<Digest>,
     on_disk: OnDisk,
+    hashed: Option<Hashed>,
     /// Distinguishes a new file from one that is still loading.
     was_missing: bool,
     watch: Watch,
@@ -126,7 +128,8 @@ impl Files {
                 && buffer.name().starts_with('/')
         };
         for id in state.changed_buffers(&mut self.bookmark, self.watched.keys().copied()) {
-            let before = self.watched.remove(&id);
+            let mut before = self.watched.remove(&id);
+            let hashed = before.as_mut().and_then(|old| old.hashed.take());
             let Some(buffer) = state.buffer(id).filter(is_on_disk) else {
                 self.reports.remove(&id);
                 continue;
@@ -144,7 +147,7 @@ impl Files {
                     ..Watched::default()
                 }
             });
-            self.watched.insert(id, watched);
+            self.watched.insert(id, Watched { hashed, ..watched });
         }
     }
 
@@ -192,6 +195,10 @@ impl Files {
                 continue;
             }
             if let Some(status) = self.compare(id, buffer, own()) {
+                let hashed = self.watched.get(&id).and_then(|it| it.hashed.as_ref());
+                if hashed.is_some_and(|it| it.expiry().is_some()) && !buffer.is_modified() {
+                    known.assume_growth(id);
+                }
                 changed.push(Changed {
                     buffer: id,
                     path: buffer.name().to_owned(),
@@ -229,23 +236,32 @@ impl Files {
         let cached = watched.on_disk.known().or(own);
         let cached = cached.filter(|_| due.first_event.is_none());
         let is_loading = !is_directory && watched.saved.is_none() && !watched.was_missing;
-        let watcher = self.watcher.clone();
+        let (watcher, mut hashed) = (self.watcher.clone(), watched.hashed.take());
         let read = move || {
             let watch = watcher.path(id, &path, Depth::Entries);
             if is_loading && path.exists() {
-                return (watch, OnDisk::Unknown);
+                return (watch, OnDisk::Unknown, None);
             }
-            (watch, OnDisk::read(&path, is_directory, cached))
+            let on_disk = OnDisk::read(&path, is_directory, cached, &mut hashed);
+            (watch, on_disk, hashed)
         };
-        let Ok((watch, on_disk)) = tasks::run_blocking(read).await else {
+        let Ok((watch, on_disk, hashed)) = tasks::run_blocking(read).await else {
             return;
         };
-        watched.on_disk = on_disk;
+        let is_assumed = on_disk.known().is_some_and(|it| it.stamp.is_none());
+        let expiry = hashed
+            .as_ref()
+            .filter(|_| is_assumed)
+            .and_then(Hashed::expiry);
+        (watched.on_disk, watched.hashed) = (on_disk, hashed);
         watched.was_missing |= on_disk == OnDisk::Missing;
         self.is_limited |= watch.is_limited();
         watched.watch = watch;
         if watched.watch.check().is_err() {
             self.schedule(id, Instant::now() + POLL);
+        }
+        if let Some(at) = expiry {
+            self.schedule(id, at);
         }
     }
 

@@ -1,6 +1,6 @@
 //! The state in one instance's store: its view of the session, and the effects of the current call.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -123,6 +123,16 @@ pub struct Guest {
     pub(super) overlays: Overlays,
     pub(super) askpass: Askpass,
     pub(super) segments: Segments,
+    /// The buffers whose edits and selections the instance does not want.
+    pub(super) skipped: BTreeSet<BufferId>,
+}
+
+impl super::bindings::resources::Host for Guest {
+    fn skip_edits(&mut self, buffer: u64, is_skipped: bool) {
+        let (buffer, state) = (BufferId::new(buffer), &self.state);
+        self.skipped.insert(buffer);
+        (self.skipped).retain(|id| state.buffer(*id).is_some() && (is_skipped || *id != buffer));
+    }
 }
 
 impl Guest {
@@ -132,6 +142,7 @@ impl Guest {
             meter,
             state,
             effects: Vec::new(),
+            skipped: BTreeSet::new(),
             warning: None,
             lack_of_trust: None,
             undecided: 0,

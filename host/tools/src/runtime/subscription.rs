@@ -1,9 +1,9 @@
 //! The shards that a tool follows: those that match both its patterns and its permissions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, Shard};
+use apex_core::ids::{AttachmentId, BufferId, Shard};
 use apex_core::model::state::State;
 
 use super::bindings::{Entry, Event};
@@ -60,7 +60,13 @@ impl Subscription {
     }
 
     /// Tracks new, renamed and deleted shards, and adds what the tool may see to a batch.
-    pub(super) fn filter(&mut self, event: &ToolEvent, batch: &mut Vec<Arc<Entry>>) {
+    /// Edits and selections in the `skipped` buffers are left out.
+    pub(super) fn filter(
+        &mut self,
+        event: &ToolEvent,
+        skipped: &BTreeSet<BufferId>,
+        batch: &mut Vec<Arc<Entry>>,
+    ) {
         let shard = event.shard();
         let followed = self.shards.get(&shard).cloned();
         let mut is_granted = true;
@@ -75,7 +81,10 @@ impl Subscription {
             }
         }
         if let Some(name) = followed {
-            let entries = event.entries(&name);
+            let is_skipped = matches!(shard, Shard::Buffer(id) if skipped.contains(&id));
+            let entries = event.entries(&name).filter(|entry| {
+                !(is_skipped && matches!(entry.event, Event::Edited(_) | Event::Selected(_)))
+            });
             batch.extend(entries.map(|entry| if is_granted { entry } else { unnamed(entry) }));
         }
         if event.changes_languages() {
@@ -136,7 +145,7 @@ mod tests {
     fn receive(pattern: &str, scope: &str, script: &mut Script) -> (Vec<&'static str>, bool) {
         let (mut subscription, mut batch) = (subscribe(pattern, scope, &State::new()), Vec::new());
         for event in script.take_events() {
-            subscription.filter(&event, &mut batch);
+            subscription.filter(&event, &BTreeSet::new(), &mut batch);
         }
         assert!(batch.iter().all(|entry| &*entry.shard == "buffer/7"));
         let kinds = batch.iter().map(|entry| match &entry.event {

@@ -66,6 +66,10 @@ impl Workflow {
         self.top_row.borrow_mut().refresh();
     }
 
+    pub fn has_draft(&self, buffer: apex_sdk::BufferId) -> bool {
+        self.drafts.borrow().contains(buffer)
+    }
+
     pub fn handle(&self, event: &Rc<Event>) {
         self.drafts.borrow_mut().handle(event);
         self.top_row.borrow_mut().handle(event);

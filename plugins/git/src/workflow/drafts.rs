@@ -158,6 +158,10 @@ impl Drafts {
         }
     }
 
+    pub fn contains(&self, id: BufferId) -> bool {
+        self.drafts.contains_key(&id)
+    }
+
     pub fn handle(&mut self, event: &Rc<Event>) {
         match &**event {
             Event::Reset(id) => self.adopt(*id),

@@ -50,6 +50,11 @@ impl Buffers {
         self.entries.remove(&buffer);
     }
 
+    pub fn is_loaded(&self, buffer: BufferId) -> bool {
+        let entry = self.entries.get(&buffer);
+        entry.is_some_and(|entry| entry.document.is_ok())
+    }
+
     /// Returns a buffer's document if it is loaded.
     pub fn get(&mut self, buffer: BufferId) -> Option<&mut Document> {
         self.entries.get_mut(&buffer)?.document.as_mut().ok()

@@ -22,6 +22,8 @@ const STEP_REPORT_COUNT: usize = 50;
 const QUERY_DEPTH_MAX: u32 = 512;
 const OPEN_MATCH_COUNT_MAX: u32 = 256;
 const QUERY_TIME_MAX: Duration = Duration::from_secs(2);
+/// Editing a tree takes time in its width, so more splices than this are told to it as one.
+const SPLICE_COUNT_MAX: usize = 32;
 /// No keyword is longer.
 const WORD_COUNT_MAX: usize = 32;
 
@@ -95,8 +97,16 @@ impl Document {
 
     pub fn edit(&mut self, edit: &Edited) -> Result {
         let (old_version, old_len) = (self.mirror.version(), self.mirror.text().len_chars());
+        let mut merged = None;
+        let is_merged = edit.splices.len() > SPLICE_COUNT_MAX;
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
+            let splice = match is_merged {
+                // The first call has the text before all splices.
+                true if merged.is_some() => return,
+                true => &*merged.insert(merge(text, &edit.splices)),
+                false => splice,
+            };
             if let Some(tree) = &mut self.tree {
                 let edit = input_edit(text, splice);
                 tree.edit(&edit);
@@ -304,6 +314,21 @@ fn lengthens_word(grammar: &tree_sitter::Language, text: &Rope, splice: &Splice)
         && !old.is_empty()
         && !is_keyword(&old)
         && !is_keyword(&(old + &splice.text))
+}
+
+/// Returns one splice with the effect of several, which are in order.
+fn merge(text: &Rope, splices: &[Splice]) -> Splice {
+    let start = splices.first().map_or(0, |first| first.at.range().start);
+    let (mut end, mut new) = (start, String::new());
+    for splice in splices {
+        new.extend(text.slice(end..splice.at.range().start).chunks());
+        new.push_str(&splice.text);
+        end = splice.at.range().end;
+    }
+    Splice {
+        at: (start..end).into(),
+        text: new,
+    }
 }
 
 fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {

@@ -49,6 +49,12 @@ pub trait Grammars: Default + 'static {
         None
     }
 
+    /// Internal: returns whether [`Self::event`] needs the edits of a buffer without a grammar.
+    #[doc(hidden)]
+    fn wants_edits(&self, _buffer: BufferId) -> bool {
+        true
+    }
+
     /// Receives every event of the tool.
     fn event(&mut self, _event: &Event) {}
 

@@ -147,6 +147,10 @@ impl<G: Grammars> Tool for Syntax<G> {
         runs.into_iter().flatten().map(styled).collect()
     }
 
+    fn wants_edits(&self, buffer: BufferId) -> bool {
+        self.buffers.is_loaded(buffer) || self.grammars.wants_edits(buffer)
+    }
+
     fn event(&mut self, event: Event) -> Result {
         self.expansion.selector.handle(&event);
         self.grammars.event(&event);

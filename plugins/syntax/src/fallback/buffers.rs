@@ -62,6 +62,11 @@ impl Buffers {
         }
     }
 
+    pub fn colours(&self, buffer: BufferId) -> bool {
+        let entry = self.entries.get(&buffer);
+        entry.is_some_and(|entry| entry.segments.is_some())
+    }
+
     pub fn flush(&mut self, visible: &BTreeMap<BufferId, Vec<Range<usize>>>) -> Result {
         let mut result = Ok(());
         for (id, views) in visible {

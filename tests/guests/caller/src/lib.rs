@@ -65,6 +65,7 @@ impl Caller {
             ["buffer", id] => drop(session::buffer(id.parse().unwrap())?),
             ["unload", buffer] => files::unload(buffer.parse().unwrap()),
             ["panel", ref rest @ ..] => return panel::call(call, rest).map(Reply::Text),
+            ["peak", len] => drop(std::hint::black_box(vec![1_u8; number(len) as usize])),
             ["release"] => editor::release_lease(body.id),
             ["set", key, value] => editor::set_buffer_setting(body.id, key, Some(&expand(value)))?,
             ["print", text] => call.print(&expand(text))?,

@@ -2,6 +2,7 @@
 //!
 //! A frame is the difference between two grids, written with one system call.
 
+mod scroll;
 mod styles;
 
 use std::io;
@@ -14,6 +15,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
 
+use self::scroll::Scroll;
 use self::styles::Styles;
 use apex_ui_model::layout::Size;
 use apex_ui_model::theme::rgb::Rgb;
@@ -203,6 +205,14 @@ impl Terminal {
         write_all(&self.frame).map(|()| true)
     }
 
+    /// Writes ASCII over the last row. The next frame must start from nothing.
+    pub(crate) fn cover_last_row(text: &str) -> io::Result<()> {
+        let Size { width, height } = Self::size()?;
+        // Writing the last cell would scroll some terminals.
+        let width = usize::from(width).saturating_sub(2);
+        write_all(format!("\x1b[{height}H\x1b[0;7m {text:width$.width$}\x1b[0m").as_bytes())
+    }
+
     /// Rings.
     ///
     /// # Errors
@@ -323,8 +333,14 @@ impl Pen<'_> {
         let (old, new) = self.grids;
         let is_moved = (old.cursor, old.cursor_shape) != (new.cursor, new.cursor_shape);
         let start = self.frame.len();
-        for y in 0..new.size.height {
-            self.row(y);
+        let changed = Vec::from_iter((0..new.size.height).filter(|y| !new.has_same_row(old, *y)));
+        if let Some(scroll) = Scroll::find(old, new, &changed) {
+            self.frame.extend_from_slice(scroll.sequence().as_bytes());
+            for y in 0..new.size.height {
+                self.row(y, scroll.source(y));
+            }
+        } else {
+            changed.into_iter().for_each(|y| self.row(y, Some(y)));
         }
         if self.frame.len() == start && !is_moved {
             return;
@@ -354,12 +370,10 @@ impl Pen<'_> {
         }
     }
 
-    fn row(&mut self, y: u16) {
+    /// Writes row `y`, where the terminal shows the old grid's row `source`.
+    fn row(&mut self, y: u16, source: Option<u16>) {
         let (old_grid, new_grid) = self.grids;
-        if new_grid.has_same_row(old_grid, y) {
-            return;
-        }
-        let (old, new) = (old_grid.row(y), new_grid.row(y));
+        let (old, new) = (source.map_or(&[][..], |y| old_grid.row(y)), new_grid.row(y));
         let is_same = |x: usize| {
             old.get(x)
                 .is_some_and(|cell| new_grid.looks_like(new[x], old_grid, *cell))
@@ -454,15 +468,19 @@ mod tests {
             width: 12,
             height: 1,
         });
-        let row = Rect {
-            x: 0,
-            y: 0,
-            width: 12,
-            height: 1,
-        };
-        grid.words(row, words, Role::plain(Surface::Body));
+        grid.words(row(&grid, 0), words, Role::plain(Surface::Body));
         grid.cursor = cursor;
         grid
+    }
+
+    fn row(grid: &Grid, y: u16) -> Rect {
+        let (x, width, height) = (0, grid.size.width, 1);
+        Rect {
+            x,
+            y,
+            width,
+            height,
+        }
     }
 
     fn check(old: &Grid, new: &Grid, expect: &str) {
@@ -471,6 +489,10 @@ mod tests {
 
     /// Checks the frame for a terminal that writes in a role.
     fn check_in(role: Option<Role>, old: &Grid, new: &Grid, expect: &str) {
+        assert_eq!(frame(role, old, new).replace('\x1b', "^"), expect);
+    }
+
+    fn frame(role: Option<Role>, old: &Grid, new: &Grid) -> String {
         let (depth, theme) = (Depth::Mono, Theme::default());
         let mut frame = Vec::new();
         let mut pen = Pen {
@@ -481,7 +503,7 @@ mod tests {
             frame: &mut frame,
         };
         pen.difference();
-        assert_eq!(String::from_utf8_lossy(&frame).replace('\x1b', "^"), expect);
+        String::from_utf8(frame).unwrap()
     }
 
     #[test]
@@ -536,6 +558,72 @@ mod tests {
         check(&old, &grid("hello", None), "^[?25l");
         check(&old, &grid("hexlx", Some((5, 0))), "^[1;3H^[0mxlx");
         check(&old, &grid("hell漢x", Some((7, 0))), "^[1;5H^[0m漢^[1;7Hx");
+    }
+
+    #[test]
+    fn rows_that_move_are_scrolled_instead_of_written() {
+        let page = |first: u16| {
+            let (width, height) = (40, 12);
+            let mut grid = Grid::new(Size { width, height });
+            for y in 1..height - 1 {
+                let letter = char::from(b'a' + u8::try_from(first + y).unwrap());
+                let (row, text) = (row(&grid, y), letter.to_string().repeat(40));
+                grid.words(row, &text, Role::plain(Surface::Body));
+            }
+            grid
+        };
+        let down = format!("^[2;11r^[2H^[1M^[r^[11;1H^[0m{}", "l".repeat(40));
+        check(&page(0), &page(1), &down);
+        let [b, c] = ["b", "c"].map(|letter| letter.repeat(40));
+        let up = format!("^[2;11r^[2H^[2L^[r^[2;1H^[0m{b}^[3;1H{c}");
+        check(&page(2), &page(0), &up);
+    }
+
+    #[test]
+    fn a_terminal_shows_every_grid_however_its_rows_have_moved() {
+        use alacritty_terminal::index::{Column, Line};
+        use alacritty_terminal::term::test::TermSize;
+        use alacritty_terminal::vte::ansi::Processor;
+        use alacritty_terminal::{Term, event, term};
+        use rand::prelude::*;
+
+        let (size, random) = (
+            Size {
+                width: 90,
+                height: 14,
+            },
+            &mut StdRng::seed_from_u64(1),
+        );
+        let mut term = Term::new(
+            term::Config::default(),
+            &TermSize::new(90, 14),
+            event::VoidListener,
+        );
+        let (mut parser, mut old, mut scroll_count) = (<Processor>::new(), Grid::default(), 0);
+        let mut lines = vec![String::new(); 14];
+        for _ in 0..2000 {
+            let [from, to] = [0..7, 7..15].map(|range| random.random_range(range));
+            let count = random.random_range(0..to - from);
+            lines[from..to].rotate_left(count);
+            let word = format!("{}漢 ", random.random_range(0..40));
+            lines[random.random_range(0..14)] = word.repeat(random.random_range(0..25));
+            let mut new = Grid::new(size);
+            for (y, line) in (0..).zip(&lines) {
+                new.words(row(&new, y), line, Role::plain(Surface::Body));
+            }
+            let frame = frame(None, &old, &new);
+            scroll_count += frame.matches("\x1b[r").count();
+            parser.advance(&mut term, frame.as_bytes());
+            for y in 0..size.height {
+                for (x, cell) in new.row(y).iter().enumerate() {
+                    if let Content::Char(c) = new.content(*cell) {
+                        assert_eq!(term.grid()[Line(y.into())][Column(x)].c, c, "{frame:?}");
+                    }
+                }
+            }
+            old = new;
+        }
+        assert!(scroll_count > 100);
     }
 
     #[test]

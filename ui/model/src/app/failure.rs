@@ -5,6 +5,7 @@ use apex_core::ids::BufferId;
 use apex_core::replica::node::NodeError;
 
 use super::target::Target;
+use crate::progress::Cancelled;
 
 pub(crate) type Result<T = (), E = Failure> = std::result::Result<T, E>;
 
@@ -46,6 +47,12 @@ impl From<String> for Failure {
 impl From<&str> for Failure {
     fn from(message: &str) -> Self {
         Self::Error(message.into())
+    }
+}
+
+impl From<Cancelled> for Failure {
+    fn from(cancelled: Cancelled) -> Self {
+        Self::Miss(cancelled.into())
     }
 }
 

@@ -56,7 +56,12 @@ impl Table {
 
     /// Returns the row for an input. Of several, one that is meant for this window comes first.
     pub(crate) fn row_for(&self, ws: &Workspace, input: &Input) -> Option<&Row> {
-        let mut rows = self.rows.iter().filter(|row| row.is_for(input));
+        // Frames ask this, and equivalence would look up the command of every row.
+        let is_same = match input.as_clipboard_key() {
+            Some(_) => Input::is_equivalent,
+            None => Input::eq,
+        };
+        let mut rows = self.rows.iter().filter(|row| row.matches(input, is_same));
         let is_meant = |row: &&Row| !row.listing.when.0.is_empty() && row.applies(ws);
         rows.clone().find(is_meant).or_else(|| rows.next())
     }

@@ -20,9 +20,10 @@ pub(super) mod titles;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::rc::Rc;
+use std::sync::Mutex;
 
 use apex_config::settings;
-use apex_core::editing::{Context, Plan, Selections};
+use apex_core::editing::{Context, Kept, Plan, Selections, Shelf};
 use apex_core::exec;
 use apex_core::exec::causes::Causes;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
@@ -96,6 +97,7 @@ pub(super) struct Workspace {
     pub(super) binaries: Permits,
     pub(super) home: Option<Home>,
     pub(super) peers: Peers,
+    scanned: ScannedCode,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -131,6 +133,16 @@ pub(super) struct Workspace {
     pub(super) exit: Option<Exit>,
 }
 
+/// The code that was last read for indentation and pairs.
+#[derive(Debug, Default)]
+struct ScannedCode(Mutex<Option<Kept>>);
+
+impl Shelf for ScannedCode {
+    fn swap(&self, new: Option<Kept>) -> Option<Kept> {
+        std::mem::replace(&mut *self.0.lock().ok()?, new)
+    }
+}
+
 impl Workspace {
     pub(super) fn new(hello: Hello, size: Size) -> Self {
         let mut geometry = Geometry::default();
@@ -149,6 +161,7 @@ impl Workspace {
             binaries: Permits::default(),
             home: None,
             peers: Peers::default(),
+            scanned: ScannedCode::default(),
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,
@@ -376,7 +389,9 @@ impl Workspace {
     pub(super) fn editing(&self, view: ViewId) -> Option<Context<'_>> {
         let cx = Context::new(self.state(), self.text(view)?.1, &self.selections(view));
         let cx = cx.with_folds(self.decor(view).hidden);
-        let cx = cx.with_markdown(crate::markdown::prose);
+        let cx = cx
+            .with_markdown(crate::markdown::prose)
+            .with_shelf(&self.scanned);
         Some(cx.in_terminal(self.terminal(view).is_some()))
     }
 

@@ -9,6 +9,7 @@ use apex_core::sort::Sort;
 use apex_core::text::{Span, Text, diff};
 
 use super::folds::Fold;
+use crate::progress::Progress;
 
 /// The indices of the two sides.
 pub(crate) const BEFORE: usize = 0;
@@ -33,6 +34,7 @@ pub(crate) struct Differences {
     pub(crate) changes: Vec<Lines>,
     /// The code points of the longest change so far.
     pub(crate) longest: u64,
+    progress: Progress,
 }
 
 pub(crate) const fn other(side: usize) -> usize {
@@ -44,19 +46,23 @@ pub(crate) const fn count(lines: &Range<u64>) -> u64 {
 }
 
 impl Differences {
-    pub(crate) fn new(texts: [Text; 2]) -> Self {
+    pub(crate) fn new(texts: [Text; 2], progress: Progress) -> Self {
         let all = texts.each_ref().map(|text| 0..text.line_count());
-        let mut new = Self::unknown(texts);
+        let mut new = Self {
+            progress,
+            ..Self::unknown(texts)
+        };
         new.changes = new.compare(&all);
         new
     }
 
     /// Holds texts that are not worth comparing yet. It has no changes, and must not be edited.
-    pub(crate) const fn unknown(texts: [Text; 2]) -> Self {
+    pub(crate) fn unknown(texts: [Text; 2]) -> Self {
         Self {
             texts,
             changes: Vec::new(),
             longest: 0,
+            progress: Progress::default(),
         }
     }
 
@@ -126,7 +132,9 @@ impl Differences {
             *line
         };
         let mut changes = Vec::new();
-        for found in diff::changed_lines(&texts[BEFORE], &texts[AFTER]) {
+        let len = texts[BEFORE].len() as u64;
+        let goes_on = |done| self.progress.report("comparing", done as u64, len).is_ok();
+        for found in diff::changed_lines_while(&texts[BEFORE], &texts[AFTER], &goes_on) {
             let bytes = [found.old, found.new];
             let parts = SIDES.map(|side| &texts[side][bytes[side].clone()]);
             let has_last = parts.iter().any(|it| !it.is_empty() && !it.ends_with('\n'));

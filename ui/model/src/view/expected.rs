@@ -1,5 +1,7 @@
 //! What was typed into a program that does not show it yet, over the cells that it will fill.
 
+use std::ops::Range;
+
 use apex_core::ids::{BufferId, TermId};
 
 use super::grid::{Content, Grid};
@@ -48,6 +50,14 @@ impl Expected<'_> {
             number: self.number,
             len: self.text.len(),
         }
+    }
+
+    /// Returns the rows that it can cover, on a screen that begins in row `screen_y`.
+    pub(super) fn rows(self, screen_y: u16) -> Range<u16> {
+        let end = usize::from(self.from.1) + self.text.len();
+        let height = u16::try_from(end / usize::from(self.columns.max(1)) + 1);
+        let first = screen_y.saturating_add(self.from.0);
+        first..first.saturating_add(height.unwrap_or(u16::MAX))
     }
 
     /// Shows it on a screen that begins in row `screen_y`, in the look of the word that it goes on;

@@ -1,8 +1,8 @@
 //! A grid of cells, without a terminal.
 //!
-//! A cell has twelve bytes, because every key compares and replaces a whole grid of them; clusters
-//! of several code points, which are rare, stand beside the cells, and so do the looks that
-//! programs ask for.
+//! A copy of a grid shares its rows until they are written, so copying and comparing cost only the
+//! rows that change. Clusters of several code points, which are rare, stand beside the cells, and
+//! so do the looks that programs ask for.
 
 use std::rc::Rc;
 
@@ -56,8 +56,8 @@ impl Cell {
 pub struct Grid {
     /// Its size.
     pub size: Size,
-    /// Row after row.
-    cells: Vec<Cell>,
+    rows: Vec<Rc<[Cell]>>,
+    /// It only grows, so a shared row means the same in every copy.
     clusters: Vec<Rc<str>>,
     /// The cursor's cell; none hides it.
     pub cursor: Option<(u16, u16)>,
@@ -73,10 +73,10 @@ impl Grid {
     /// Returns a blank grid.
     #[must_use]
     pub fn new(size: Size) -> Self {
-        let count = usize::from(size.width) * usize::from(size.height);
+        let blank = vec![Cell::new(' ', Role::default()); size.width.into()];
         Self {
             size,
-            cells: vec![Cell::new(' ', Role::default()); count],
+            rows: vec![blank.into(); size.height.into()],
             ..Self::default()
         }
     }
@@ -100,9 +100,7 @@ impl Grid {
     /// Returns the cells of a row; none when there is no such row.
     #[must_use]
     pub fn row(&self, y: u16) -> &[Cell] {
-        let width = usize::from(self.size.width);
-        let from = usize::from(y) * width;
-        self.cells.get(from..from + width).unwrap_or_default()
+        self.rows.get(usize::from(y)).map_or(&[], |row| row)
     }
 
     /// Returns what a cell of this grid shows.
@@ -130,35 +128,59 @@ impl Grid {
             && self.content(cell) == other.content(of_other)
     }
 
-    /// Returns whether any cell holds several code points.
+    /// Returns whether any cell may hold several code points.
     #[must_use]
     pub const fn has_clusters(&self) -> bool {
         !self.clusters.is_empty()
     }
 
+    /// Returns the number of clusters that were ever written to it.
+    pub(super) const fn cluster_count(&self) -> usize {
+        self.clusters.len()
+    }
+
     /// Returns whether a row is certain to look like that of another grid.
     #[must_use]
     pub fn has_same_row(&self, other: &Self, y: u16) -> bool {
-        self.clusters.is_empty() && other.clusters.is_empty() && self.row(y) == other.row(y)
+        let (own, others) = (self.row(y), other.row(y));
+        std::ptr::eq(own, others)
+            || self.clusters.is_empty() && other.clusters.is_empty() && own == others
+    }
+
+    /// Returns the cells of a row within the columns of `area`, to write to.
+    fn cells(&mut self, area: Rect, y: u16) -> &mut [Cell] {
+        let columns = usize::from(area.x)..usize::from(area.right().min(self.size.width));
+        match self.rows.get_mut(usize::from(y)) {
+            Some(row) if !columns.is_empty() => &mut Rc::make_mut(row)[columns],
+            _ => &mut [],
+        }
+    }
+
+    /// Fills `area` with the cells from row `from` on of the grid that this one is a copy of.
+    pub(super) fn copy(&mut self, area: Rect, original: &Self, from: u16) {
+        for (y, from) in (area.y..area.bottom()).zip(from..) {
+            let source = original.row(from).iter().skip(area.x.into());
+            for (cell, source) in self.cells(area, y).iter_mut().zip(source) {
+                *cell = *source;
+            }
+        }
+    }
+
+    /// Sets a narrow character, and keeps its row shared if it is already there.
+    pub(super) fn ensure(&mut self, x: u16, y: u16, c: char, role: Role) {
+        if self.row(y).get(usize::from(x)) != Some(&Cell::new(c, role)) {
+            self.set(Rect::cell(x, y), c, role);
+        }
     }
 
     fn cell(&mut self, x: u16, y: u16) -> Option<&mut Cell> {
-        if x >= self.size.width {
-            return None;
-        }
-        let index = usize::from(y) * usize::from(self.size.width) + usize::from(x);
-        self.cells.get_mut(index)
+        Rc::make_mut(self.rows.get_mut(usize::from(y))?).get_mut(usize::from(x))
     }
 
     /// Blanks a rectangle.
     pub fn fill(&mut self, area: Rect, role: Role) {
-        let right = area.right().min(self.size.width);
         for y in area.y..area.bottom().min(self.size.height) {
-            let from = usize::from(y) * usize::from(self.size.width);
-            if area.x < right {
-                self.cells[from + usize::from(area.x)..from + usize::from(right)]
-                    .fill(Cell::new(' ', role));
-            }
+            self.cells(area, y).fill(Cell::new(' ', role));
         }
     }
 

@@ -32,7 +32,7 @@ pub(super) fn scroll_bar(grid: &mut Grid, bar: Rect, shown: Option<Span>, len: u
         } else {
             ('│', Surface::Track)
         };
-        grid.set(Rect::cell(bar.x, y), shape, Role::plain(surface));
+        grid.ensure(bar.x, y, shape, Role::plain(surface));
     }
 }
 

@@ -1,12 +1,16 @@
 //! Paints the windows and the rows around them, skipping views that have not changed.
 
+use std::rc::Rc;
+
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
+use apex_core::replica::node::decorations::Store;
 
 use super::expected::Expected;
 use super::grid::Grid;
 use super::metrics::{CLOSE_BUTTON, close_button, shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
+use super::strips::{self, Strips};
 use super::text::{Key, Painted, TextView};
 use super::{file_row, floating, indicators, overlays, panels};
 use crate::layout::{ColumnArea, Rect, WindowArea};
@@ -16,9 +20,11 @@ pub(super) struct Painter<'a> {
     pub(super) grid: Grid,
     pub(super) scene: &'a Scene<'a>,
     pub(super) extras: &'a Extras<'a>,
-    /// The views that the grid already shows.
-    pub(super) before: &'a [Painted],
-    pub(super) painted: Vec<Painted>,
+    /// The grid that `grid` is a copy of, and the views that it shows.
+    pub(super) last_grid: Option<&'a Grid>,
+    pub(super) before: &'a [(Painted, Rc<Strips>)],
+    pub(super) has_same_inputs: bool,
+    pub(super) painted: Vec<(Painted, Rc<Strips>)>,
 }
 
 impl Painter<'_> {
@@ -157,6 +163,7 @@ impl Painter<'_> {
         let width = extras.options.gutter(state, id, area.width);
         let selections = selections_of(scene, extras, id);
         let decor = extras.decors.get(&id).copied().unwrap_or_default();
+        let decorations = extras.decorations.filter(|_| matches!(id, ViewId::Body(_)));
         let key = Key {
             id,
             buffer: buffer_id,
@@ -168,6 +175,7 @@ impl Painter<'_> {
             view: view_of(scene, buffer, id),
             left: extras.lefts.get(&id).copied().unwrap_or(0),
             skip: decor.skip,
+            decorations: decorations.map(Store::revision),
             folds: decor.revision,
             preferences: extras.options.preferences_in(state, id),
             tab: shape(state, (buffer_id, buffer), area).tab,
@@ -179,42 +187,58 @@ impl Painter<'_> {
                 || extras.peers.iter().any(|it| it.buffer == buffer_id),
             expected: expected.map(Expected::extent),
         };
-        let mut painted = match self.reusable(&key) {
-            Some(painted) => Painted { key, ..painted },
+        let (mut painted, mut strips) = match self.reusable(&key) {
+            Some((painted, strips)) => (Painted { key, ..*painted }, strips.clone()),
             None => {
                 let flow = extras.options.flow(state, id, key.area)?;
-                let flow = flow.scrolled_to(key.left).decorated(decor);
-                let mut painted = TextView {
+                let (painted, strips) = self.repaint(&TextView {
                     scene,
                     extras,
                     buffer,
-                    flow,
+                    flow: flow.scrolled_to(key.left).decorated(decor),
                     selections: selections.as_deref().unwrap_or_default(),
                     key,
-                }
-                .paint(&mut self.grid);
-                if state.dock(buffer_id).is_some() {
-                    panels::paint(&mut self.grid, scene, &key, buffer.text());
-                    painted.cursor = None;
-                }
-                painted
+                });
+                (painted, Rc::new(strips))
             }
         };
         if let Some((typed, y)) = expected.zip(painted.program_y) {
             painted.cursor = typed
                 .show(&mut self.grid, (key.area, surface), y)
                 .or(painted.cursor);
+            Rc::make_mut(&mut strips).forget(typed.rows(y));
         }
         if painted.cursor.is_some() {
             (self.grid.cursor, self.grid.cursor_shape) = (painted.cursor, painted.cursor_shape);
         }
-        self.painted.push(painted);
+        self.painted.push((painted, strips));
         Some(painted)
     }
 
+    /// Paints a view that may have changed. Tags and comparisons are painted whole.
+    fn repaint(&mut self, view: &TextView<'_>) -> (Painted, Strips) {
+        let key = &view.key;
+        if !matches!(key.id, ViewId::Body(_)) || view.flow.decor.compared.is_some() {
+            return (view.paint(&mut self.grid), Strips::default());
+        }
+        let before = self.before.iter().find(|it| it.0.key.id == key.id);
+        let last = self.last_grid.zip(before.map(|it| &*it.1));
+        let (mut painted, mut strips) = strips::paint(view, &mut self.grid, last);
+        if self.scene.state.dock(key.buffer).is_some() {
+            strips.forget(panels::paint(
+                &mut self.grid,
+                self.scene,
+                key,
+                view.buffer.text(),
+            ));
+            painted.cursor = None;
+        }
+        (painted, strips)
+    }
+
     /// Returns a view of the last frame if it lacks at most some predicted echo.
-    fn reusable(&self, key: &Key) -> Option<Painted> {
-        let before = self.before.iter().find(|before| before.key.id == key.id)?;
+    fn reusable(&self, key: &Key) -> Option<&(Painted, Rc<Strips>)> {
+        let found @ (before, _) = self.before.iter().find(|it| it.0.key.id == key.id)?;
         let is_same = Key {
             expected: key.expected,
             ..before.key
@@ -223,6 +247,6 @@ impl Painter<'_> {
             Some(extent) => extent.goes_on(before.key.expected),
             None => before.key.expected.is_none(),
         };
-        (is_same && continues && !key.has_several).then_some(*before)
+        (self.has_same_inputs && is_same && continues && !key.has_several).then_some(found)
     }
 }

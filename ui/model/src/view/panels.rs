@@ -1,5 +1,7 @@
 //! Paints what a tool's panel has besides its text: the current row, or that the tool has stopped.
 
+use std::ops::Range;
+
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::console::STATUS_SEGMENT;
 use apex_core::model::panel;
@@ -19,10 +21,12 @@ pub(super) fn stale(scene: &Scene<'_>) -> Vec<ViewId> {
     views.filter(|view| is_stale(scene, *view)).collect()
 }
 
-/// Styles the cells of a panel that has just been painted.
-pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) {
+/// Styles the cells of a panel that has just been painted. Returns the rows that it has changed.
+pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) -> Range<u16> {
+    let mut changed = Rect::default();
     if is_stale(scene, key.id) {
         add_style(grid, key.area, "ui.virtual");
+        changed = key.area;
     }
     let first = text.line_of(key.view.origin);
     let row = panel::row_at(text, key.view.dot.q0).and_then(|row| row.checked_sub(first));
@@ -32,8 +36,13 @@ pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) 
         } else {
             "ui.selection"
         };
-        add_style(grid, key.area.lowered(row).first_rows(1), style);
+        let row = key.area.lowered(row).first_rows(1);
+        add_style(grid, row, style);
+        if changed.height == 0 {
+            changed = row;
+        }
     }
+    changed.y..changed.bottom()
 }
 
 /// Returns the line that takes the place of a field's tag.

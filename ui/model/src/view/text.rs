@@ -1,5 +1,7 @@
 //! Paints the text of one view.
 
+use std::ops::Range;
+
 use apex_core::editing::Selection;
 use apex_core::ids::{BufferId, Seq, Version, ViewId};
 use apex_core::model::buffer::{Buffer, View};
@@ -18,7 +20,7 @@ use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
 use super::{changes, covers, glyphs, guides, metrics};
 use crate::layout::Rect;
 use crate::layout::differences::other;
-use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Pin, Row, Shown};
+use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Pin, Row, Shown, Top};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -37,6 +39,8 @@ pub(super) struct Key {
     pub(super) left: u64,
     /// The rows that it is scrolled past its origin.
     pub(super) skip: usize,
+    /// The revision of all decorations, for a body.
+    pub(super) decorations: Option<u64>,
     /// The revision of its folds and active lines.
     pub(super) folds: u64,
     /// These two can depend on the buffer's language and project.
@@ -53,7 +57,7 @@ pub(super) struct Key {
 }
 
 impl Key {
-    fn cursor(&self) -> u64 {
+    pub(super) fn cursor(&self) -> u64 {
         self.caret.map_or(self.view.dot.q0, |caret| caret.at)
     }
 }
@@ -83,80 +87,139 @@ pub(super) struct TextView<'a> {
 }
 
 impl<'a> TextView<'a> {
+    /// Paints all of the view.
     pub(super) fn paint(&self, grid: &mut Grid) -> Painted {
-        let Key {
-            area,
-            gutter,
-            view,
-            has_focus,
-            ..
-        } = self.key;
-        let text = self.buffer.text();
-        let top = self.flow.top(text, view.origin);
+        let (key, text) = (self.key, self.buffer.text());
+        let top = self.flow.top(text, key.view.origin);
+        let visible = || self.visible(top.start, None, key.area.height);
         let compared = self.flow.decor.compared;
-        let marks =
-            compared.map(|it| changes::layer(it, self.visible(top.start), self.key.version));
+        let marks = compared.map(|it| changes::layer(it, visible(), key.version));
         let layers: Vec<_> = marks.iter().chain(self.layers()).collect();
-        let mut other_rows = Vec::new();
-        let mut roles = self.roles(top.start, &layers);
-        grid.fill(gutter, roles.plain);
-        grid.fill(area, roles.plain);
-        let program = self
-            .term()
-            .filter(|term| term.is_running() && !self.key.is_copying);
-        let (caret, q) = (self.key.caret, self.key.cursor());
-        let has_cursor = has_focus && (view.dot.is_empty() || caret.is_some()) && program.is_none();
-        let prompt = program.filter(|term| has_focus && term.cursor.2);
-        let prompt_row = prompt.map(|term| term.start_of_row(term.cursor.0));
-        let (mut cursor, mut prompt_y) = (None, None);
-        let mut place = Rect { height: 1, ..area };
-        let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
-        let (mut end, mut named) = (top.start, Vec::new());
-        let (flow, preferences) = (self.flow, self.preferences());
-        flow.for_screen_rows(text, top, area.height, &mut |row, line| {
-            let at = place;
-            (end, place.y) = (row.end, place.y + 1);
+        let mut painted = self.unpainted(top.start);
+        let rows = self.paint_rows(grid, (top, None), key.area.y, &layers, &mut painted);
+        let count = u16::try_from(rows.len()).expect("a view has few rows");
+        self.paint_blank(grid, key.area.y + count..key.area.bottom());
+        self.paint_pins(grid, top);
+        painted
+    }
+
+    /// Returns the view before any row from `origin` is painted.
+    pub(super) fn unpainted(&self, origin: u64) -> Painted {
+        let Key { area, caret, .. } = self.key;
+        let own_shape = caret.map_or(0, |it| it.shape as u8);
+        let program = self.program();
+        Painted {
+            key: self.key,
+            shown: Span::at(origin),
+            free: Rect::row(area.x, area.bottom() - 1, area.width),
+            cursor: None,
+            program_y: None,
+            cursor_shape: program.map_or(own_shape, |term| mode::cursor_shape(term.modes)),
+        }
+    }
+
+    /// Paints from screen row `y` on, until the view is full or a line starts at `until`. Returns
+    /// the position of each row, and of the first that did not fit.
+    pub(super) fn paint_rows(
+        &self,
+        grid: &mut Grid,
+        (top, until): (Top, Option<u64>),
+        y: u16,
+        layers: &[&Layer],
+        painted: &mut Painted,
+    ) -> Vec<u64> {
+        let (key, text) = (&self.key, self.buffer.text());
+        let (area, q) = (key.area, key.cursor());
+        let (flow, preferences, program) = (self.flow, self.preferences(), self.program());
+        let height = area.bottom() - y;
+        let mut roles = self.roles(layers, (top.start, until), height);
+        let is_point = key.view.dot.is_empty() || key.caret.is_some();
+        let has_cursor = key.has_focus && is_point && program.is_none();
+        let prompt = program.filter(|term| key.has_focus && term.cursor.2);
+        let mut prompt_row = prompt.map(|term| term.start_of_row(term.cursor.0));
+        let (mut starts, mut lines) = (Vec::new(), Vec::new());
+        let (mut other_rows, mut named) = (Vec::new(), Vec::new());
+        let mut at = Rect::row(area.x, y, area.width);
+        flow.for_screen_rows_until(text, (top, until), height + 1, &mut |row, line| {
+            starts.push(row.start);
+            if at.y == area.bottom() {
+                return;
+            }
+            painted.shown.q1 = row.end;
+            grid.fill(self.across(at.y..at.y + 1), roles.plain);
             if let Some(line) = line {
                 other_rows.extend(line.other_row.map(|start| (at.y, start)));
-                return glyphs::line(grid, at, line, flow);
+                glyphs::line(grid, at, line, flow);
+            } else {
+                roles.start_row(self.buffer, row.visible());
+                let rest = paint_row(grid, at, row, flow, &mut roles);
+                guides::whitespace(grid, at, text, row, preferences.whitespace);
+                covers::paint(grid, at, text, row, flow);
+                let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));
+                named.extend(peers.map(|peer| (peer, at.y)));
+                margins::add_row(&mut lines, text, row, rest, roles.base);
+                if has_cursor && flow.shows(row, q) {
+                    let column = row.column_of(q).min(area.width.saturating_sub(1));
+                    painted.cursor = Some((area.x + column, at.y));
+                }
+                if prompt_row.take_if(|q| *q == row.start).is_some() {
+                    let (cursor, program_y) = self.program_cursor(at.y).unzip();
+                    (painted.cursor, painted.program_y) = (cursor, program_y.flatten());
+                }
+                if rest.y == painted.free.y {
+                    painted.free = rest;
+                }
             }
-            roles.start_row(self.buffer, row.visible());
-            let rest = paint_row(grid, at, row, flow, &mut roles);
-            guides::whitespace(grid, at, text, row, preferences.whitespace);
-            covers::paint(grid, at, text, row, flow);
-            let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));
-            named.extend(peers.map(|peer| (peer, at.y)));
-            margins::add_row(&mut lines, text, row, rest, roles.base);
-            if has_cursor && flow.shows(row, q) {
-                let column = row.column_of(q).min(area.width.saturating_sub(1));
-                cursor = Some((area.x + column, at.y));
-            }
-            if prompt_row == Some(row.start) {
-                prompt_y = prompt_y.or(Some(at.y));
-            }
+            at.y += 1;
         });
-        self.paint_margins(grid, &lines, &layers);
+        self.paint_margins(grid, &lines, layers);
         for run in other_rows.chunk_by(|a, b| a.0 + 1 == b.0) {
             self.paint_other_side(grid, run);
         }
         for (peer, y) in named {
             peer.label(grid, &lines, y);
         }
-        guides::rulers(grid, area, &preferences.rulers, self.flow.left);
-        for (pin, y) in flow.pins(text, top, area.height).into_iter().zip(area.y..) {
-            self.paint_pin(grid, pin, y);
+        self.paint_rulers(grid, y..at.y);
+        starts
+    }
+
+    /// Paints rows below the text.
+    pub(super) fn paint_blank(&self, grid: &mut Grid, rows: Range<u16>) {
+        grid.fill(self.across(rows.clone()), Role::plain(self.key.surface));
+        self.paint_rulers(grid, rows);
+    }
+
+    fn paint_rulers(&self, grid: &mut Grid, rows: Range<u16>) {
+        let area = self.across(rows).indented(self.key.gutter.width);
+        guides::rulers(grid, area, &self.preferences().rulers, self.flow.left);
+    }
+
+    /// Paints the pinned rows over the others, and returns them.
+    pub(super) fn paint_pins(&self, grid: &mut Grid, top: Top) -> Range<u16> {
+        let area = self.key.area;
+        let mut rows = area.y..area.y;
+        for pin in self.flow.pins(self.buffer.text(), top, area.height) {
+            self.paint_pin(grid, pin, rows.end);
+            rows.end += 1;
         }
-        let (at, program_y) = prompt_y.and_then(|y| self.program_cursor(y)).unzip();
-        Painted {
-            key: self.key,
-            shown: Span::new(top.start, end),
-            free: free_cells(area, &lines),
-            cursor: cursor.or(at),
-            program_y: program_y.flatten(),
-            cursor_shape: program.map_or(caret.map_or(0, |it| it.shape as u8), |term| {
-                mode::cursor_shape(term.modes)
-            }),
+        rows
+    }
+
+    /// Returns some of the view's rows, with their gutter.
+    pub(super) const fn across(&self, rows: Range<u16>) -> Rect {
+        let Key { gutter, area, .. } = self.key;
+        Rect {
+            x: gutter.x,
+            y: rows.start,
+            width: gutter.width + area.width,
+            height: rows.end.saturating_sub(rows.start),
         }
+    }
+
+    /// Returns the terminal if its program has the cursor.
+    fn program(&self) -> Option<&'a Term> {
+        let term = self.term();
+        term.filter(|term| term.is_running() && !self.key.is_copying)
     }
 
     /// Paints adjacent rows of an inline comparison's other side, given each one's `y` and start.
@@ -186,8 +249,7 @@ impl<'a> TextView<'a> {
     }
 
     fn paint_pin(&self, grid: &mut Grid, pin: Pin<'_>, y: u16) {
-        let Key { gutter, area, .. } = self.key;
-        let row = Rect::row(gutter.x, y, gutter.width + area.width);
+        let (row, gutter) = (self.across(y..y + 1), self.key.gutter);
         if pin.content.text.is_empty() {
             self.paint_excerpt(grid, (y, 1), pin.start, Decor::default());
         } else {
@@ -247,7 +309,7 @@ impl<'a> TextView<'a> {
     }
 
     /// Returns the preferences for guides, which only files and comparisons have.
-    fn preferences(&self) -> Preferences {
+    pub(super) fn preferences(&self) -> Preferences {
         if self.buffer.kind() == BufferKind::File || self.flow.decor.compared.is_some() {
             self.key.preferences
         } else {
@@ -255,16 +317,16 @@ impl<'a> TextView<'a> {
         }
     }
 
-    fn peers(&self) -> impl Iterator<Item = &'a Peer<'a>> {
+    pub(super) fn peers(&self) -> impl Iterator<Item = &'a Peer<'a>> {
         let (all, buffer) = (self.extras.peers.iter(), self.key.buffer);
         all.filter(move |peer| peer.buffer == buffer)
     }
 
-    fn term(&self) -> Option<&'a Term> {
+    pub(super) fn term(&self) -> Option<&'a Term> {
         self.scene.state.term(self.key.buffer.term())
     }
 
-    fn layers(&self) -> Vec<&'a Layer> {
+    pub(super) fn layers(&self) -> Vec<&'a Layer> {
         let store = self
             .extras
             .decorations
@@ -283,7 +345,12 @@ impl<'a> TextView<'a> {
             .collect()
     }
 
-    fn roles(&self, origin: u64, layers: &[&'a Layer]) -> Roles<'a> {
+    fn roles<'r>(
+        &'r self,
+        layers: &[&'r Layer],
+        (origin, until): (u64, Option<u64>),
+        height: u16,
+    ) -> Roles<'r> {
         let (key, text) = (&self.key, self.buffer.text());
         let marks = Marks {
             dot: key.view.dot,
@@ -297,17 +364,18 @@ impl<'a> TextView<'a> {
             roles.add_path(metrics::file_name(self.buffer));
         }
         if !layers.is_empty() {
-            roles.add_layers(layers, text, self.visible(origin), self.flow.decor);
+            let visible = self.visible(origin, until, height);
+            roles.add_layers(layers, text, visible, self.flow.decor);
         }
         roles
     }
 
-    /// Returns a span that includes all visible text.
-    fn visible(&self, origin: u64) -> Span {
+    /// Returns a span that includes all text of `height` rows, or that before `until`.
+    fn visible(&self, origin: u64, until: Option<u64>, height: u16) -> Span {
         let text = self.buffer.text();
-        let height = self.key.area.height;
-        let end = match self.flow.decor.hidden {
-            [] => text.line_start(text.line_of(origin) + u64::from(height)),
+        let end = match (until, self.flow.decor.hidden) {
+            (Some(until), _) => until,
+            (_, []) => text.line_start(text.line_of(origin) + u64::from(height)),
             _ => self.flow.sight(text, origin, u64::MAX, height.into()).1,
         };
         Span::new(origin, end)
@@ -334,19 +402,6 @@ impl<'a> TextView<'a> {
             margins::decorations(grid, key.gutter, lines, &layers[..count]);
         }
     }
-}
-
-fn free_cells(area: Rect, lines: &[Line]) -> Rect {
-    let y = area.bottom() - 1;
-    lines
-        .last()
-        .map(|line| line.rest)
-        .filter(|rest| rest.y == y)
-        .unwrap_or(Rect {
-            y,
-            height: 1,
-            ..area
-        })
 }
 
 fn newline(row: &Row) -> Option<&Glyph> {

@@ -17,6 +17,7 @@ export class Runner {
   private hasWarned = false;
   /** Queues a task behind the messages that have already arrived, without a timer's delay. */
   private readonly later = new MessageChannel();
+  private isBusy = false;
   private isDrainQueued = false;
 
   /** `spool` is the reason if there is none. */
@@ -64,20 +65,25 @@ export class Runner {
     }
   }
 
+  /** Tells the page that the module may not answer for a while. */
+  beginJob(): void {
+    if (this.isBusy) return;
+    this.isBusy = true;
+    this.job.fill(0, 0, JOB.count);
+    post({ type: "busy", isBusy: true });
+  }
+
   private drain(): void {
-    let isBusy = false;
     for (;;) {
       const output = this.module.next();
       switch (output.type) {
         case "wait":
-          if (isBusy) post({ type: "busy", isBusy: false });
+          if (this.isBusy) post({ type: "busy", isBusy: false });
+          this.isBusy = false;
           this.wait(output);
           return;
         case "jobStarts":
-          if (isBusy) break;
-          isBusy = true;
-          this.job.fill(0, 0, JOB.count);
-          post({ type: "busy", isBusy });
+          this.beginJob();
           break;
         case "appendSpool":
           this.store(output.bytes);

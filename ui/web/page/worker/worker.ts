@@ -36,6 +36,7 @@ async function load(): Promise<Module> {
     post({ type: "loading", fraction });
   });
   const module = await Module.load(code, (percent) => {
+    runner?.beginJob();
     Atomics.store(job, JOB.percent, percent);
     return Atomics.load(job, JOB.isCancelled) !== 0;
   });

@@ -5,7 +5,8 @@ mod export;
 use std::path::PathBuf;
 
 use apex_core::ids::{Millis, Place};
-use apex_core::journal::Marks;
+use apex_core::journal::{Item, Marks};
+use apex_core::model::entry::{Op, TermOp};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 
@@ -26,6 +27,8 @@ use crate::tasks;
 const RETRY_MS: u64 = 1_000;
 /// How long an [`Urgency::Soon`] entry may wait, in milliseconds.
 const SOON_MS: u64 = 100;
+/// The same for [`Urgency::Later`].
+const LATER_MS: u64 = 1_000;
 /// How long an idle session polls for the journal's progress before it sleeps, in microseconds.
 const LINGER_US: u64 = 60;
 
@@ -34,6 +37,8 @@ const LINGER_US: u64 = 60;
 pub(in crate::session) enum Urgency {
     /// The event causes no entries.
     None,
+    /// For a frame without scrollback, which the next daemon gets from the terminal's holder.
+    Later,
     /// For a terminal's frames: waking the journal for each echo takes longer than the echo.
     Soon,
     Now,
@@ -84,6 +89,8 @@ struct Schedule {
     retry_at: Option<Millis>,
     /// Whether items were sent that [`Journal::linger`] has not waited for.
     has_flushed: bool,
+    /// Whether the last items were sent without asking for a sync.
+    owes_sync: bool,
 }
 
 impl Journal {
@@ -159,19 +166,28 @@ impl Journal {
 
     /// Schedules a flush for the entries of an event that is about to be handled.
     pub(in crate::session) fn expect(&mut self, urgency: Urgency, now: Millis) {
-        match urgency {
-            Urgency::None => {}
-            Urgency::Soon => _ = self.schedule.flush_at.get_or_insert(now.after(SOON_MS)),
-            Urgency::Now => self.schedule.is_flush_due = true,
-        }
+        let due = match urgency {
+            Urgency::None => return,
+            Urgency::Later => now.after(LATER_MS),
+            Urgency::Soon => now.after(SOON_MS),
+            Urgency::Now => return self.schedule.is_flush_due = true,
+        };
+        self.schedule.flush_at = Some(self.schedule.flush_at.map_or(due, |at| at.min(due)));
     }
 
     /// Returns the last item sent, if it flushed.
     pub(in crate::session) fn flush_if_due(&mut self, ctx: &mut Context) -> Option<Place> {
-        std::mem::take(&mut self.schedule.is_flush_due).then(|| {
+        let last = std::mem::take(&mut self.schedule.is_flush_due).then(|| {
             self.flush(ctx);
             self.sent
-        })
+        });
+        if let Some(writer) = &self.writer
+            && ctx.authority.awaits_sync()
+            && std::mem::take(&mut self.schedule.owes_sync)
+        {
+            writer.put(Vec::new());
+        }
+        last
     }
 
     pub(in crate::session) fn flush(&mut self, ctx: &mut Context) {
@@ -180,15 +196,20 @@ impl Journal {
         let (Some(&(last, _)), Some(writer)) = (items.last(), &self.writer) else {
             return;
         };
-        self.timing.start(last, ctx.clock.now_us());
+        let needs_sync = !items.iter().all(|(_, item)| is_screen(item));
         let is_wasteful = self.usage.record(&items, ctx.state());
         self.history.follow(&items, ctx.state());
-        writer.put(items);
+        if needs_sync {
+            self.timing.start(last, ctx.clock.now_us());
+            writer.put(items);
+        } else {
+            writer.put_unsynced(items);
+        }
         if is_wasteful {
             writer.compact();
         }
         self.sent = last;
-        self.schedule.has_flushed = true;
+        (self.schedule.has_flushed, self.schedule.owes_sync) = (needs_sync, !needs_sync);
     }
 
     /// Spins briefly after a flush, while `is_idle`. Being woken by the writer would take longer.
@@ -328,6 +349,17 @@ impl Journal {
         // `remove` logs its own failure.
         drop(tasks::run_blocking(move || journal::remove(&dir)).await);
     }
+}
+
+/// Returns whether an item holds only what a terminal's program has printed.
+fn is_screen(item: &Item) -> bool {
+    let Item::Entries(records) = item else {
+        return false;
+    };
+    records.iter().all(|record| match &record.entry.op {
+        Op::Term(op) => !matches!(op, TermOp::Create { .. } | TermOp::Exit { .. }),
+        _ => false,
+    })
 }
 
 /// Measures the journal's latency. It times one flush at a time, so a hung disk costs no memory.

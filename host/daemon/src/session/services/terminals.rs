@@ -72,14 +72,14 @@ pub(in crate::session) enum Event {
 
 impl Event {
     /// Returns whether this is a screen update, which need not be journaled at once.
-    pub(in crate::session) const fn is_frame(&self) -> bool {
-        matches!(
-            self,
+    pub(in crate::session) const fn frame(&self) -> Option<&Frame> {
+        match self {
             Self::Report {
-                kind: TerminalEvent::Frame(_),
+                kind: TerminalEvent::Frame(frame),
                 ..
-            }
-        )
+            } => Some(frame),
+            _ => None,
+        }
     }
 }
 

@@ -20,6 +20,7 @@ struct Files {
     /// The path and contents of each buffer's file.
     known: BTreeMap<BufferId, (String, Known)>,
     being_written: BTreeSet<BufferId>,
+    growing: BTreeSet<BufferId>,
 }
 
 impl KnownFiles {
@@ -34,6 +35,17 @@ impl KnownFiles {
     /// Records a read or a write.
     pub fn insert(&self, buffer: BufferId, path: String, known: Known) {
         lock(&self.0).known.insert(buffer, (path, known));
+    }
+
+    /// Internal: lets the next reload assume that a file has only grown. The caller must check
+    /// that later.
+    #[doc(hidden)]
+    pub fn assume_growth(&self, buffer: BufferId) {
+        lock(&self.0).growing.insert(buffer);
+    }
+
+    pub(crate) fn take_assumed_growth(&self, buffer: BufferId) -> bool {
+        lock(&self.0).growing.remove(&buffer)
     }
 
     /// Marks a buffer's file as being written.

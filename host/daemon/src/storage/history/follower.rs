@@ -27,6 +27,8 @@ const REMOVED_COUNT_MIN: u64 = 80;
 const REFRESH_MS: u64 = 3_600_000;
 /// The most edits that can overtake the entry of a save that is then recovered from the journal.
 const RECENT_COUNT_MAX: usize = 64;
+/// A file of this many characters gets no version for merely growing.
+const GROWING_COUNT_MIN: u64 = 100_000;
 pub(super) const EDITED: &str = "edited";
 
 /// The circumstances of an entry.
@@ -50,6 +52,8 @@ pub(super) struct Follower {
     run: Option<(u64, u32)>,
     /// The unstored text before the newest undo group, which may turn out to discard it.
     displaced: Option<Moment>,
+    /// The saved text before an addition at its end, which may turn out to be a reload.
+    shorter: Option<Moment>,
     recent: VecDeque<(Version, Moment)>,
     /// The path under which the buffer's versions were stored before it was renamed.
     pub(super) former: Option<PathBuf>,
@@ -86,6 +90,7 @@ impl Follower {
             status: Status::StoredAt(0),
             run: None,
             displaced: None,
+            shorter: None,
             recent: VecDeque::new(),
             former: None,
             is_new_file: buffer.saved().is_none()
@@ -159,7 +164,9 @@ impl Follower {
             self.recent
                 .push_front((self.buffer.version(), self.moment()));
         }
+        self.keep_shorter(out);
         match (self.status, op) {
+            (Status::StoredAt(_), _) if self.is_growth(op) => self.shorter = Some(self.moment()),
             (Status::StoredAt(_), _) => self.flush(EDITED, out),
             (_, BufferOp::Edit { splices, group, .. }) => {
                 let is_new_group = group.is_some() && *group != self.buffer.undo_group();
@@ -185,6 +192,21 @@ impl Follower {
         Some(next)
     }
 
+    /// Returns whether an operation only adds to the end of a long file that is as on disk.
+    fn is_growth(&self, op: &BufferOp) -> bool {
+        let len = self.buffer.text().len();
+        matches!(op, BufferOp::Edit { splices, .. } if splices.iter().all(|it| it.at.q0 == len))
+            && len >= GROWING_COUNT_MIN
+            && self.buffer.saved().is_some()
+            && !self.buffer.is_modified()
+    }
+
+    fn keep_shorter(&mut self, out: &mut Vec<Update>) {
+        if let Some(moment) = self.shorter.take() {
+            out.push(Update::Add(self.version(moment, Kind::Saved, "opened")));
+        }
+    }
+
     /// Handles the end of a load, a reload, a discard or a file's move.
     fn loaded(&mut self, saved: &Saved, old_digest: Option<[u8; 32]>, out: &mut Vec<Update>) {
         self.keep_displaced(out);
@@ -196,6 +218,11 @@ impl Follower {
         if !self.buffer.is_modified() {
             self.author = DISK.into();
             self.changed_ms = now_ms();
+            if self.shorter.take().is_some() {
+                // The text is stored before anything but more growth replaces it.
+                (self.status, self.run) = (Status::StoredAt(0), None);
+                return;
+            }
             let reason = old_digest.map_or("opened", |_| "reloaded");
             out.push(Update::Add(self.version(
                 self.moment(),
@@ -208,6 +235,7 @@ impl Follower {
 
     /// Completes the version that a save of this buffer has written.
     pub(super) fn saved(&mut self, written: Version, new: &mut NewVersion, out: &mut Vec<Update>) {
+        self.keep_shorter(out);
         if self.author != DISK {
             new.author.clone_from(&self.author);
         }
@@ -250,8 +278,10 @@ impl Follower {
         }
     }
 
-    pub(super) const fn is_being_edited(&self) -> bool {
-        self.run.is_some()
+    /// Returns when the present run of edits ends, unless there are more.
+    pub(super) fn run_end(&self) -> Option<u64> {
+        let (start_ms, _) = self.run?;
+        Some((self.changed_ms + PAUSE_MS).min(start_ms + RUN_MS_MAX))
     }
 
     /// Ends a run of edits that has paused, or has lasted too long.
@@ -267,6 +297,7 @@ impl Follower {
 
     /// Makes the present text a version, unless it has recently become one.
     pub(super) fn flush(&mut self, reason: &str, out: &mut Vec<Update>) {
+        self.keep_shorter(out);
         let version = match self.status {
             Status::StoredAt(at) if at.abs_diff(now_ms()) < REFRESH_MS => return,
             Status::StoredAt(_) if !self.buffer.is_modified() => {

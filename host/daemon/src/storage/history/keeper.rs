@@ -15,7 +15,7 @@ use apex_core::model::state::State;
 use apex_sys::file::read_bounded;
 
 use super::database::{Database, FileRow, VersionRow};
-use super::follower::{EDITED, Follower};
+use super::follower::{EDITED, Follower, PAUSE_MS};
 use super::policy::{PRIVATE, Policy};
 use super::recorder::{self, Recorder, USER};
 use super::stamp::Stamp;
@@ -258,12 +258,18 @@ impl Keeper {
 
     /// Returns how long [`Self::tick`] can wait.
     pub(super) fn idle_time(&mut self) -> Duration {
-        let is_edited = self.recorder.followers().any(|it| it.is_being_edited());
-        Duration::from_millis(match (is_edited, self.store.is_failing()) {
-            (true, _) => 0,
-            (false, true) => RETRY_MS,
-            (false, false) => MAINTENANCE_MS,
-        })
+        let run_end = self
+            .recorder
+            .followers()
+            .filter_map(|it| it.run_end())
+            .min();
+        let most = if self.store.is_failing() {
+            RETRY_MS
+        } else {
+            MAINTENANCE_MS
+        };
+        let left = run_end.map_or(most, |end| end.saturating_sub(now_ms()).min(PAUSE_MS));
+        Duration::from_millis(left.min(most))
     }
 
     pub(super) fn tick(&mut self, now: u64) {

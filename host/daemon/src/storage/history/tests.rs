@@ -5,7 +5,7 @@ use std::path::Path;
 
 use apex_core::ids::{Epoch, GroupId, SERVER, Seq};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, Entry, Op};
+use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
 use apex_core::model::state::State;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -86,21 +86,8 @@ fn typing_becomes_a_version_at_a_pause_or_after_a_minute() {
             group: Some(GroupId::new(1)),
             dot: None,
         };
-        let entry = Entry {
-            seq: Seq::default(),
-            attachment: SERVER,
-            epoch: Epoch::default(),
-            origin: None,
-            op: Op::Buffer(op.clone()),
-        };
         let limits = State::new().meta().limits;
-        let at = Arrival {
-            time_ms: second * 1000,
-            author: "user",
-            is_stepwise: false,
-            is_recovery: false,
-            limits: &limits,
-        };
+        let (entry, at) = arrive(&op, second * 1000, &limits);
         assert!(follower.apply(&entry, &op, &at, &mut out));
     }
     follower.tick(69_000 + PAUSE_MS, &mut out);
@@ -332,4 +319,56 @@ fn the_timeline_of_format_3_stays_readable() {
     assert_eq!(entry("run").mode, Some(0o755));
     assert_eq!(entry("link").kind, Kind::Link("a".into()));
     assert_eq!(entry("build.log").gap(), Some(&Gap::Ignored));
+}
+
+#[test]
+fn a_long_file_that_only_grows_is_stored_before_something_else_replaces_it() {
+    let mut follower = Follower::new(Buffer::new(BufferKind::File, "/log".into()));
+    let (limits, mut lens) = (State::new().meta().limits, Vec::new());
+    let long = "x".repeat(100_000);
+    for (at, added) in [(0, &*long), (100_000, "a"), (100_001, "b"), (0, "c")] {
+        let edit = BufferOp::Edit {
+            splices: vec![Splice::new(Span::at(at), added)].into(),
+            group: Some(GroupId::new(at + 1)),
+            dot: None,
+        };
+        let version = follower.buffer.version().next();
+        let saved = BufferOp::Saved(Saved {
+            version,
+            content: version,
+            digest: [added.as_bytes()[0]; 32],
+            path: "/log".into(),
+            cause: SaveCause::Load,
+        });
+        let mut out = Vec::new();
+        for op in [edit, saved] {
+            let (entry, at) = arrive(&op, 0, &limits);
+            assert!(follower.apply(&entry, &op, &at, &mut out));
+        }
+        follower.tick(u64::MAX, &mut out);
+        lens.extend(out.iter().filter_map(|update| match update {
+            Update::Add(new) => Some(new.bytes.len()),
+            _ => None,
+        }));
+    }
+    lens.dedup();
+    assert_eq!(lens[lens.len() - 3..], [100_000, 100_002, 100_003]);
+}
+
+fn arrive<'a>(op: &BufferOp, time_ms: u64, limits: &'a ApplyLimits) -> (Entry, Arrival<'a>) {
+    let entry = Entry {
+        seq: Seq::default(),
+        attachment: SERVER,
+        epoch: Epoch::default(),
+        origin: None,
+        op: Op::Buffer(op.clone()),
+    };
+    let arrival = Arrival {
+        time_ms,
+        author: "user",
+        is_stepwise: false,
+        is_recovery: false,
+        limits,
+    };
+    (entry, arrival)
 }

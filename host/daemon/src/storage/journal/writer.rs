@@ -1,7 +1,7 @@
 //! The thread that writes a session's journal, and the session's handle to it.
 //!
 //! 1. The session queues items and never waits. The thread takes all that is queued, writes it at
-//!    once, reports that, syncs it, and reports again.
+//!    once, reports that, syncs it, and reports again. A terminal's screen alone is only written.
 //! 2. Each checkpoint is written by another thread, while items continue to be written.
 //! 3. A reader gets open files that contain everything that was queued before its request.
 //! 4. After a failure, a file is never written again: the session is told, and continues in a new
@@ -50,7 +50,8 @@ pub struct Progress {
 }
 
 enum Message {
-    Item(Place, Item),
+    /// Items, and whether they are worth a sync.
+    Items(Vec<(Place, Item)>, bool),
     Checkpoint(Box<Checkpoint>),
     /// The checkpoint with this number has been written, and has this length.
     CheckpointDone(u64, Result<u64, DiskJournalError>),
@@ -92,9 +93,12 @@ impl JournalWriter {
 
     /// Queues the next items.
     pub fn put(&self, items: Vec<(Place, Item)>) {
-        for (place, item) in items {
-            self.send(Message::Item(place, item));
-        }
+        self.send(Message::Items(items, true));
+    }
+
+    /// Queues items that must survive the daemon, but need not survive the machine.
+    pub(crate) fn put_unsynced(&self, items: Vec<(Place, Item)>) {
+        self.send(Message::Items(items, false));
     }
 
     /// Queues a checkpoint, which replaces all items before it.
@@ -233,14 +237,15 @@ impl Worker {
 
     fn run(&mut self, inbox: &Receiver<Message>) {
         while let Ok(first) = inbox.recv() {
-            let mut close = None;
+            let (mut close, mut needs_sync) = (None, false);
             for message in iter::once(first).chain(inbox.try_iter()) {
+                needs_sync |= !matches!(message, Message::Items(_, false));
                 match message {
                     Message::Close(last, reply) => close = Some((last, reply)),
                     message => self.attempt(|this| this.handle(message)),
                 }
             }
-            self.attempt(Self::flush);
+            self.attempt(if needs_sync { Self::flush } else { Self::write });
             self.serve_readers();
             apex_sys::allocator::free_empty_pages();
             if let Some((last, reply)) = close {
@@ -275,9 +280,12 @@ impl Worker {
 
     fn handle(&mut self, message: Message) -> Result<(), DiskJournalError> {
         match message {
-            Message::Item(place, item) => {
-                // After a failure, the next checkpoint includes the item.
-                if let Some(segment) = &mut self.segment {
+            Message::Items(items, _) => {
+                // After a failure, the next checkpoint includes the items.
+                let Some(segment) = &mut self.segment else {
+                    return Ok(());
+                };
+                for (place, item) in items {
                     segment.put(place, &item);
                     if segment.unwritten_len() > WRITE_LEN_MAX {
                         segment.write()?;
@@ -361,6 +369,17 @@ impl Worker {
         names.retain(|name| !is_store_file(name));
         let lens = names.iter().filter_map(|name| directory.len(name).ok());
         lens.sum::<u64>() > 4 * self.checkpoint_len + 2 * CHECKPOINT_LEN_MIN
+    }
+
+    /// Writes the buffered items. Nobody waits for them, so it reports only a due checkpoint.
+    fn write(&mut self) -> Result<(), DiskJournalError> {
+        if let Some(segment) = self.segment.as_mut().filter(|it| !it.is_written()) {
+            segment.write()?;
+            if segment.file_len() > CHECKPOINT_LEN_MIN.max(self.checkpoint_len) {
+                self.report();
+            }
+        }
+        Ok(())
     }
 
     /// Writes and then syncs the buffered items, with a report after each step.

@@ -1,12 +1,19 @@
-//! Decides when to replace an instance whose memory is nearly full.
+//! Decides when an instance should release free memory, and when it must be replaced.
 //!
 //! Linear memory never shrinks, so a tool that leaks would eventually trap in a call. It is
 //! replaced between two calls instead, and passes its state on through `transfer`.
 
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
-use crate::limits;
+use tokio::time::Instant;
+
 use crate::runtime::status::Status;
+use crate::{interface, limits};
+
+/// The growth in bytes from which free memory is worth releasing, and the idle time before that.
+const PEAK_LEN_MIN: u64 = 16 << 20;
+const RELEASE_DELAY: Duration = Duration::from_secs(3);
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Usage {
@@ -20,6 +27,12 @@ impl Usage {
             calls: status.calls.load(Ordering::Relaxed),
             memory_len: status.memory_len.load(Ordering::Relaxed),
         }
+    }
+
+    /// Returns when to send `release-memory`, if no call comes first.
+    pub(super) fn release_at(self, at_start: Self, version: interface::Version) -> Option<Instant> {
+        let has_grown = self.memory_len >= at_start.memory_len + PEAK_LEN_MIN;
+        (has_grown && version >= (1, 4)).then(|| Instant::now() + RELEASE_DELAY)
     }
 
     /// A busy instance stays longer, because its successor would receive its proposals' outcomes.

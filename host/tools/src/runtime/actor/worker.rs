@@ -53,6 +53,8 @@ enum Event {
     Stop,
     /// The tool has had no call for its `idle-seconds`.
     Quiet,
+    /// The tool is idle, and its memory has grown.
+    Swollen,
     Mail,
     Entries,
     Files,
@@ -81,6 +83,7 @@ pub(super) struct Worker<'w, 'a> {
     usage_at_start: Usage,
     /// When to check whether the tool can go back to sleep.
     quiet_at: Option<Instant>,
+    release_at: Option<Instant>,
     /// Receives messages from UIs.
     port: Port,
 }
@@ -154,6 +157,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             files: may_reload.then(|| Files::new(&feed.state)),
             usage_at_start: Usage::default(),
             quiet_at: quiet_deadline(config),
+            release_at: None,
             port: port.unwrap_or_else(|| config.link.channel.connect(pending.identity.me)),
             config,
             connection,
@@ -188,6 +192,10 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Stop => return Ok(End::Stopped),
                 Event::Quiet if self.may_sleep() => return Ok(End::Idle),
                 Event::Quiet => self.quiet_at = quiet_deadline(self.config),
+                Event::Swollen => {
+                    self.apply(vec![events::release_memory()]).await?;
+                    self.release_at = None;
+                }
                 Event::Mail => self.read_mail().await?,
                 Event::Entries => {}
                 Event::Files => self.report_files().await?,
@@ -247,6 +255,10 @@ impl<'w, 'a> Worker<'w, 'a> {
             sleep_until(self.quiet_at?).await;
             Some(())
         };
+        let swollen = async {
+            sleep_until(self.release_at?).await;
+            Some(())
+        };
         Ok(tokio::select! {
             biased;
             () = self.config.stopped() => Event::Stop,
@@ -261,6 +273,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             Some(()) = files => Event::Files,
             Some(callback) = guest.requests.next() => Event::Callback(callback),
             call = guest.provider.next(&self.feed.state) => Event::Call(call),
+            Some(()) = swollen => Event::Swollen,
             Some(()) = quiet => Event::Quiet,
         })
     }
@@ -280,6 +293,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.save_values().await;
         let served = self.pending.command;
         let guest = self.instance.guest();
+        let usage = Usage::of(&self.config.status);
+        self.release_at = usage.release_at(self.usage_at_start, guest.interface);
         let commands = self.serving.attribute(served, &guest.effects);
         for attributed in guest.effects.iter().zip(&commands) {
             if let (Effect::AddressPopup(id), Some(call)) = attributed {
@@ -437,7 +452,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         let me = self.pending.identity.me;
         let mut entries = Vec::with_capacity(batch.count());
         for event in batch.events() {
-            self.subscription.filter(event, &mut entries);
+            let skipped = &self.instance.guest().skipped;
+            self.subscription.filter(event, skipped, &mut entries);
             match event.exec() {
                 Some((exec, true)) => self.execs.push_lookup(exec.clone(), &batch.state, me),
                 Some((exec, false)) => self.execs.push_command(exec.clone()),

@@ -3,7 +3,8 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use apex_daemon::storage::disk::{self, Digest};
+use apex_daemon::storage::disk::hashed::Hashed;
+use apex_daemon::storage::disk::{self, Digest, Source};
 use apex_daemon::storage::files::{self, Found, Known};
 
 /// The contents found at a path.
@@ -19,11 +20,16 @@ pub(super) enum OnDisk {
 
 impl OnDisk {
     /// Hashes a file or a directory's listing. A file whose stamp equals that of `cached` is not
-    /// read again.
-    pub(super) fn read(path: &Path, is_directory: bool, cached: Option<Known>) -> Self {
+    /// read again, and one that has grown continues `hashed`.
+    pub(super) fn read(
+        path: &Path,
+        is_directory: bool,
+        cached: Option<Known>,
+        hashed: &mut Option<Hashed>,
+    ) -> Self {
         let known = match path.metadata() {
             Ok(found) if is_directory && found.is_dir() => read_listing(path),
-            Ok(found) if !is_directory && found.is_file() => read_file(path, cached),
+            Ok(found) if !is_directory && found.is_file() => read_file(path, cached, hashed),
             Err(error) if error.kind() == ErrorKind::PermissionDenied => None,
             _ => return Self::Missing,
         };
@@ -53,16 +59,22 @@ fn read_listing(path: &Path) -> Option<Known> {
     })
 }
 
-fn read_file(path: &Path, cached: Option<Known>) -> Option<Known> {
-    let stamp = disk::stamp(path)
-        .ok()?
-        .filter(|stamp| stamp.len <= disk::FILE_LEN_MAX)?;
-    let stamp = Some(stamp);
-    let unchanged = cached.filter(|cached| cached.stamp == stamp);
-    unchanged.or_else(|| {
-        Some(Known {
-            digest: disk::digest(path).ok()?,
-            stamp,
-        })
+fn read_file(path: &Path, cached: Option<Known>, hashed: &mut Option<Hashed>) -> Option<Known> {
+    let Source::File { file, stamp } = disk::open(path).ok()? else {
+        return None;
+    };
+    if let Some(unchanged) = cached.filter(|cached| cached.stamp == Some(stamp)) {
+        return Some(unchanged);
+    }
+    // Without `cached`, a write has been reported, and may have left the same stamp.
+    let earlier = (hashed.take()).filter(|it| cached.is_some() || !it.has_same_len(stamp));
+    let new = match Hashed::new(&file, stamp, stamp.len, earlier) {
+        Ok(new) => hashed.insert(new),
+        // The write that has shortened it causes another check.
+        Err(_) => return None,
+    };
+    Some(Known {
+        digest: new.digest(),
+        stamp: new.certain_stamp(),
     })
 }

@@ -194,13 +194,13 @@ impl Search {
             if (1..=QUERY_COUNT_MAX).contains(&dot.len()) {
                 self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal)
                     .ok()
-                    .map(Rc::new);
+                    .map(|it| it.reporting_to(&ws.session.progress));
             }
         }
         let Some(pattern) = &self.pattern else {
             return miss("nothing to search for; press Ctrl-F");
         };
-        let Some(found) = pattern.beside(text, dot, is_forward) else {
+        let Some(found) = pattern.beside(text, dot, is_forward)? else {
             return miss(format!("no match for {}", pattern.query));
         };
         let note = pattern.position(text, found) + wrap_note(found.cmp(&dot), is_forward);
@@ -308,7 +308,7 @@ impl Search {
         match Pattern::new(bar.query(), self.syntax(ws)) {
             Ok(pattern) => {
                 bar.warning = pattern.warning.map(String::from);
-                self.pattern = Some(pattern.into());
+                self.pattern = Some(pattern.reporting_to(&ws.session.progress));
                 self.is_backward = false;
                 self.offset = Offset::None;
                 true
@@ -338,18 +338,21 @@ impl Search {
         let dot = bar.start.0.get(ws.node()).primary().span();
         let is_replace = matches!(bar.stage, Stage::ReplaceWhat);
         let found = match (&bar.scope, ws.kind(bar.view)) {
-            (Some(scope), _) if is_replace => pattern.all_in(text, &scope.get(ws.node()), 1).pop(),
+            (Some(scope), _) if is_replace => pattern
+                .all_in(text, &scope.get(ws.node()), 1)
+                .map(|mut all| all.pop()),
             // In a terminal, the latest output is the most relevant.
             (_, WindowKind::Terminal) => pattern.beside(text, dot, false),
-            _ if is_large => find_from(dot.q0),
-            _ => find_from(dot.q0).or_else(|| find_from(0)),
+            _ if is_large => Ok(find_from(dot.q0)),
+            _ => Ok(find_from(dot.q0).or_else(|| find_from(0))),
         };
         bar.note = match found {
-            Some(found) => pattern.position(text, found),
-            None if is_large => "no match nearby; Enter searches the rest".into(),
-            None => "no match".into(),
+            Ok(Some(found)) => pattern.position(text, found),
+            Ok(None) if is_large => "no match nearby; Enter searches the rest".into(),
+            Ok(None) => "no match".into(),
+            Err(cancelled) => cancelled.into(),
         };
-        if let Some(found) = found {
+        if let Ok(Some(found)) = found {
             bar.has_match = true;
             self.show(ws, bar.view, found);
         }
@@ -419,7 +422,7 @@ impl Search {
             None => vec![Span::new(0, buffer.text().len())],
         };
         let template = bar.line.entry().text.clone();
-        let mut matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1);
+        let mut matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1)?;
         pattern.spare_labels(buffer, &mut matches, &template);
         let replace = Replace::new(ws, bar.view, matches, template)?;
         let Some(first) = replace.current(ws) else {

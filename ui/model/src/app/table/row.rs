@@ -58,10 +58,14 @@ impl Row {
 
     /// Returns whether it stands for an input. A tool's command is the same wherever it is bound.
     pub(crate) fn is_for(&self, input: &Input) -> bool {
+        self.matches(input, Input::is_equivalent)
+    }
+
+    pub(super) fn matches(&self, input: &Input, is_same: fn(&Input, &Input) -> bool) -> bool {
         match input {
             Input::Tool { tool, line } => *tool == self.tool && line == self.name(),
             Input::Command(line) if line == self.name() => !matches!(self.input, Input::Action(_)),
-            _ => self.input.is_equivalent(input),
+            _ => is_same(&self.input, input),
         }
     }
 }

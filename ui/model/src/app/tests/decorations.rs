@@ -2,6 +2,7 @@
 
 mod drawing;
 mod folds;
+mod frames;
 mod random;
 
 use apex_core::model::decoration::{Item, Kind, Layer, LayerId, Severity};

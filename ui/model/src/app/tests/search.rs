@@ -183,3 +183,31 @@ fn a_selection_is_searched_for_literally() {
     );
     assert_eq!(world.shown(0, view), "a{2} aa «a{2}»");
 }
+
+#[test]
+fn cancelled_work_changes_nothing_and_says_so() {
+    let source = format!("|{}b\n", "a long line\n".repeat(8000));
+    for (keys, script, work) in [
+        ("apex", "key Ctrl-F\ntype b\\n\nkey Ctrl-N", "searching"),
+        ("apex", "key Ctrl-R\ntype a\\nx\\n", "searching"),
+        ("apex", "key Ctrl-R\ntype a\\nx\\na", "replacing"),
+        ("vim", "type d/b\\n", "searching"),
+        ("vim", "type :v/b/d\\n", "searching"),
+        ("vim", "type :%s/a/x\\n", "searching"),
+        ("vim", "type :%s/a/x\\n", "replacing"),
+    ] {
+        let (mut world, _) = run(&source, "");
+        if keys == "vim" {
+            world.set("keys", keys);
+        }
+        let progress = Progress::new(move |reported, _| reported == work);
+        world.uis[0].app.report_to(progress);
+        world.act(0, script);
+        assert!(
+            world.status(0).contains("cancelled"),
+            "{script}: {}",
+            world.status(0)
+        );
+        assert!(world.text_of("/t/f").unwrap() == source[1..], "{script}");
+    }
+}

@@ -598,3 +598,38 @@ fn only_the_projects_terminal_leaves_the_editor_its_usual_keys() {
 fn keys_for_a_projects_terminal_that_fails_do_not_reach_the_file() {
     check("|", "key Alt-$\ntype make\\n", "|");
 }
+
+#[test]
+fn every_frame_of_a_terminal_equals_one_painted_from_nothing() {
+    random::check_seeds(10, |seed| {
+        let (mut rig, mut dice) = (Rig::new("sh"), random::Dice(seed));
+        for _ in 0..200 {
+            let count = dice.below(3);
+            let run = |_| TermRun {
+                text: dice.of(&["ab", "ab", "漢", "\u{301}", " "]).into(),
+                style: dice.of(&[0, 0, 1 << 24 | 1]),
+            };
+            let runs = (0..count).map(run).collect();
+            let is_wrapped = dice.below(4) == 0;
+            let (lines, row) = (
+                vec![TermLine { runs, is_wrapped }],
+                dice.of(&[0, 1, 2, 3, 4]),
+            );
+            let (column, is_visible) = (dice.of(&[0, 3]), true);
+            match dice.below(8) {
+                0 => rig.apply(TermOp::Rolled(1)),
+                1 => rig.apply(TermOp::Scrolled(lines)),
+                2 => rig.apply(TermOp::Cursor {
+                    row,
+                    column,
+                    is_visible,
+                }),
+                3 => rig
+                    .world
+                    .act(0, &format!("wheel {} @9,9", dice.of(&[-2, 2]))),
+                _ => rig.apply(TermOp::Rows { first: row, lines }),
+            }
+            rig.world.check_frame(0);
+        }
+    });
+}

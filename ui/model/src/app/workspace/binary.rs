@@ -16,7 +16,7 @@ pub(crate) fn is_binary(buffer: &Buffer) -> bool {
         && buffer
             .text()
             .chunks_of(head)
-            .any(|chunk| chunk.contains('\0'))
+            .any(|chunk| memchr::memchr(0, chunk.as_bytes()).is_some())
 }
 
 /// The user's answers.

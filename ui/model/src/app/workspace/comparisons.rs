@@ -338,7 +338,7 @@ impl Open {
         let differences = match edited {
             Some(edited) => edited,
             None if is_loading => Differences::unknown(texts),
-            None => Differences::new(texts),
+            None => Differences::new(texts, session.progress.clone()),
         };
         self.compared = Some((buffers.map(|id| node.revision(id)), differences));
         Some(true)

@@ -13,6 +13,7 @@ use apex_core::replica::sharing;
 use apex_core::replica::viewer::READ_ONLY;
 
 use super::delivery::{Delivery, Outgoing};
+use crate::progress::Progress;
 
 #[derive(Debug)]
 pub(crate) struct Session {
@@ -31,6 +32,7 @@ pub(crate) struct Session {
     pub(crate) is_watcher: bool,
     /// All that this UI has had. It gets another after a long disconnection.
     pub(crate) attachments: BTreeSet<AttachmentId>,
+    pub(crate) progress: Progress,
 }
 
 impl Session {
@@ -38,6 +40,7 @@ impl Session {
         Self {
             is_watcher: hello.takeover == Takeover::Watch,
             client: Client::new(hello),
+            progress: Progress::default(),
             outbox: Vec::new(),
             extensions: Vec::new(),
             delivery: Delivery::default(),

@@ -64,6 +64,17 @@ impl<'a> Flow<'a> {
 
     /// Visits at least one and at most `count` screen rows.
     pub(crate) fn for_screen_rows(self, text: &'a Text, top: Top, count: u16, visit: Visit<'_>) {
+        self.for_screen_rows_until(text, (top, None), count, visit);
+    }
+
+    /// Like [`Self::for_screen_rows`], but also stops before a line that starts at `until`.
+    pub(crate) fn for_screen_rows_until(
+        self,
+        text: &'a Text,
+        (top, until): (Top, Option<u64>),
+        count: u16,
+        visit: Visit<'_>,
+    ) {
         let (mut skip, mut count) = (top.skip, usize::from(count.max(1)));
         self.walk(text, top.start, true, &mut |row| {
             let block = self.block(text, row);
@@ -94,7 +105,7 @@ impl<'a> Flow<'a> {
                 visit(row, line);
                 count -= 1;
             }
-            count > 0
+            count > 0 && until != Some(row.end)
         });
     }
 

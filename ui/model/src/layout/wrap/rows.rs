@@ -637,6 +637,9 @@ pub(crate) fn virtual_glyphs(line: &str, tab: u16) -> impl Iterator<Item = Glyph
 
 /// Returns a line with its control characters and raw bytes spelled out as in a body.
 pub(crate) fn spelled(line: &str) -> String {
+    if line.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return line.into();
+    }
     let cluster = |cluster: &str| {
         if cluster.starts_with(|c| spell(c).is_none()) {
             return cluster.to_owned();

@@ -30,6 +30,7 @@ use super::{errors, merge_mark};
 use crate::channels::reply::{Reply, Response};
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
+use crate::storage::disk::hashed::Hashed;
 use crate::storage::files::Known;
 
 /// A buffer's file was read and compared with it.
@@ -42,6 +43,8 @@ pub(super) struct Reloads {
     mailbox: Mailbox<Compared>,
     waiting: BTreeMap<BufferId, Requests>,
     running: BTreeMap<BufferId, Reload>,
+    /// The files that had only grown at their last reload.
+    grown: BTreeMap<BufferId, Hashed>,
     finished_opens: Vec<Reopen>,
 }
 
@@ -121,6 +124,7 @@ impl Reloads {
             mailbox,
             waiting: BTreeMap::new(),
             running: BTreeMap::new(),
+            grown: BTreeMap::new(),
             finished_opens: Vec::new(),
         }
     }
@@ -183,7 +187,9 @@ impl Reloads {
         let goal = if requests.is_merge {
             Goal::Merge(tracker.merge_base(id))
         } else {
-            Goal::Disk
+            let may_assume = tracker.known.take_assumed_growth(id);
+            let earlier = self.grown.remove(&id).filter(|_| may_assume);
+            Goal::Disk(tracker.known.get(id, buffer.name()), earlier)
         };
         let reload = Reload {
             buffer: id,
@@ -288,6 +294,9 @@ impl Reloads {
             reload.requests.is_raw = true;
             return self.restart(reload);
         }
+        self.grown.retain(|id, _| ctx.state().buffer(*id).is_some());
+        self.grown
+            .extend(reload.difference.hashed.map(|it| (id, it)));
         if let Some(listing) = reload.difference.listing {
             tracker.set_listing(ctx.state(), id, listing);
         }

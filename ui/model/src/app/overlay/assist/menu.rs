@@ -184,6 +184,7 @@ pub(super) struct Menu {
     unanswered: Vec<AttachmentId>,
     is_incomplete: bool,
     pub(super) words_due: Option<Millis>,
+    words: words::Words,
     snippets: Vec<Rc<UserSnippet>>,
     candidates: Vec<Candidate>,
     /// Indices of the matching candidates, best first.
@@ -208,6 +209,7 @@ impl Menu {
             unanswered: Vec::new(),
             is_incomplete: false,
             words_due: None,
+            words: words::Words::default(),
             snippets,
             candidates: Vec::new(),
             rows: Vec::new(),
@@ -364,7 +366,7 @@ impl Menu {
             return;
         }
         let caret = self.caret;
-        let found = words::find(
+        let found = self.words.continuing(
             &ws.node().shown_state(),
             caret.buffer,
             caret.word_start,

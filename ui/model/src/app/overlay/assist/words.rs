@@ -8,6 +8,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_core::sort::Sort;
 use apex_core::text::{Span, Text};
+use memchr::memmem;
 
 /// How far from its cursor each buffer is searched, in code points.
 const REACH_LEN: u64 = 128 << 10;
@@ -24,8 +25,34 @@ pub(super) fn start(text: &Text, end: u64) -> Option<u64> {
     (len < WORD_LEN_MAX as u64).then_some(end - len)
 }
 
-/// Returns the words that continue `prefix`, which is being typed at `start`, nearest first.
-pub(super) fn find(state: &State, current: BufferId, start: u64, prefix: &str) -> Vec<String> {
+/// The result of the last search, which also answers for longer prefixes of the same word.
+#[derive(Debug, Default)]
+pub(super) struct Words {
+    /// The start and the prefix of that word, unless the result is incomplete.
+    searched: Option<(u64, String)>,
+    found: Vec<String>,
+}
+
+impl Words {
+    /// Returns the words that continue `prefix`, which is being typed at `start`, nearest first.
+    pub(super) fn continuing(
+        &mut self,
+        state: &State,
+        current: BufferId,
+        start: u64,
+        prefix: &str,
+    ) -> Vec<String> {
+        let searched = self.searched.as_ref();
+        if !searched.is_some_and(|(at, old)| *at == start && prefix.starts_with(old)) {
+            self.found = find(state, current, start, prefix);
+            self.searched = (self.found.len() < WORD_COUNT_MAX).then(|| (start, prefix.into()));
+        }
+        let continues = |word: &&String| word.len() > prefix.len() && word.starts_with(prefix);
+        self.found.iter().filter(continues).cloned().collect()
+    }
+}
+
+fn find(state: &State, current: BufferId, start: u64, prefix: &str) -> Vec<String> {
     let others = state.buffers().filter(|(id, buffer)| {
         *id != current && buffer.kind() == BufferKind::File && !buffer.is_private()
     });
@@ -49,7 +76,7 @@ pub(super) fn find(state: &State, current: BufferId, start: u64, prefix: &str) -
         let mut part = text.slice(Span::new(span.q0, cursor));
         let middle = part.len();
         part += &text.slice(Span::new(cursor, span.q1));
-        for (at, _) in part.match_indices(prefix) {
+        for at in memmem::find_iter(part.as_bytes(), prefix) {
             let before = part[..at].chars().rev().take(MARK_COUNT_MAX + 1);
             if word::count_back(before) > 0 || (order, at) == (0, middle) {
                 continue;

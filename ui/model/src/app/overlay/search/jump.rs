@@ -6,6 +6,7 @@ use apex_core::text::{Span, Text};
 
 use super::pattern::Pattern;
 use super::vim;
+use crate::progress::Cancelled;
 
 /// How far from the cursor the matches in its line are listed.
 const NEAR_COUNT: u64 = 4096;
@@ -28,18 +29,26 @@ pub(super) fn at(pattern: &Pattern, text: &Text, q: u64) -> Option<Span> {
 }
 
 /// Returns the nearest match that starts after or before `q`, wrapping around.
-pub(super) fn beside(pattern: &Pattern, text: &Text, q: u64, is_forward: bool) -> Option<Span> {
+pub(super) fn beside(
+    pattern: &Pattern,
+    text: &Text,
+    q: u64,
+    is_forward: bool,
+) -> Result<Option<Span>, Cancelled> {
+    let or_wrapped = |found: Option<Span>| match found {
+        None => pattern.wrapped(text, is_forward),
+        found => Ok(found),
+    };
     let line = lines::around(text, q);
     let near = near(pattern, text, q);
     if !is_forward {
         let start = line.q0.max(q.saturating_sub(NEAR_COUNT));
-        let before = || {
-            pattern
-                .last_before(text, start, None)
-                .filter(|span| span.q0 < q)
-        };
-        let found = near.into_iter().rfind(|span| span.q0 < q).or_else(before);
-        return found.or_else(|| pattern.last_before(text, text.len(), None));
+        return or_wrapped(match near.into_iter().rfind(|span| span.q0 < q) {
+            None => pattern
+                .last_before(text, start, None)?
+                .filter(|span| span.q0 < q),
+            found => found,
+        });
     }
     // A cursor on the last character stands for a match at the end of the line.
     let from = if q + 1 >= line.q1 { line.q1 + 1 } else { q + 1 };
@@ -47,10 +56,8 @@ pub(super) fn beside(pattern: &Pattern, text: &Text, q: u64, is_forward: bool) -
         .iter()
         .rfind(|span| span.q0 <= q)
         .map_or(from, |span| span.q1.max(from));
-    let ahead = (from < text.len()).then(|| pattern.find(text, Span::new(from, text.len())));
-    ahead
-        .flatten()
-        .or_else(|| pattern.find(text, Span::new(0, text.len())))
+    let ahead = (from < text.len()).then(|| pattern.first(text, Span::new(from, text.len())));
+    or_wrapped(ahead.transpose()?.flatten())
 }
 
 /// Returns the start of the word at or after `q` in its line, and a pattern for it. Without a word,

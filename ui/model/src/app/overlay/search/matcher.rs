@@ -14,7 +14,9 @@ use regex_automata::{Anchored, Input};
 use regex_syntax::hir::{Class, Hir, HirKind, Look, LookSet};
 
 use super::syntax::{Parsed, PatternError};
+use crate::progress::{Cancelled, Progress};
 
+pub(super) const SEARCHING: &str = "searching";
 /// The characters in a block, which is then extended to the end of its line.
 pub(super) const BLOCK_COUNT: u64 = 1 << 16;
 /// These start the names of the empty groups that narrow a match, for vim's `\zs` and `\ze`.
@@ -109,7 +111,13 @@ impl Matcher {
     }
 
     /// Returns the first `count_max` matches in a range. Assertions see the text around it.
-    pub(super) fn find_all(&self, text: &Text, range: Span, count_max: usize) -> Vec<Span> {
+    pub(super) fn find_all(
+        &self,
+        text: &Text,
+        range: Span,
+        count_max: usize,
+        progress: &Progress,
+    ) -> Result<Vec<Span>, Cancelled> {
         let range = if self.keeps_cr {
             text.after_bom(range)
         } else {
@@ -123,6 +131,9 @@ impl Matcher {
         };
         let mut all = Vec::new();
         for block in successors(block_at(range.q0), |block| block_at(block.q1 + 1)) {
+            if block.q0 > range.q0 {
+                progress.report(SEARCHING, block.q0 - range.q0, range.len())?;
+            }
             let haystack = Haystack::new(text, block, self.keeps_cr);
             let mut position = haystack.positions();
             let candidates = self.candidates(&haystack);
@@ -145,7 +156,7 @@ impl Matcher {
                 break;
             }
         }
-        all
+        Ok(all)
     }
 
     /// Returns the parts of a haystack that can contain matches.

@@ -88,7 +88,7 @@ impl Search {
             Some(same) => same,
             None => Pattern::new(query, syntax)
                 .map_err(|error| error.to_string())?
-                .into(),
+                .reporting_to(&ws.session.progress),
         };
         self.pattern = Some(Rc::clone(&pattern));
         Ok(pattern)
@@ -179,12 +179,12 @@ impl Search {
             .as_ref()
             .ok_or("there is no previous pattern")?;
         let step = |q| jump::beside(pattern, cx.text(), q, self.is_forward(way));
-        let first = step(from).ok_or_else(|| format!("no match for {}", pattern.query))?;
+        let first = step(from)?.ok_or_else(|| format!("no match for {}", pattern.query))?;
         let mut found = first;
         let mut done = 1;
         let mut count = count;
         while done < count {
-            found = step(found.q0).unwrap_or(found);
+            found = step(found.q0)?.unwrap_or(found);
             if found == first {
                 // Whole rounds through the text change nothing.
                 count = done + 1 + (count - 1) % done;
@@ -307,7 +307,7 @@ impl Search {
                 _ => return Err("Enter searches the whole file".into()),
             }
         } else {
-            jump::beside(&pattern, text, from, way == Way::Forward).ok_or("no match")?
+            jump::beside(&pattern, text, from, way == Way::Forward)?.ok_or("no match")?
         };
         let note = pattern.position(text, found);
         self.show(ws, view, found);

@@ -1,15 +1,17 @@
 //! A search query: literal text or a regular expression, with smart case.
 
 use std::cell::RefCell;
+use std::rc::Rc;
 
 use apex_core::model::buffer::Buffer;
 use apex_core::model::labels;
 use apex_core::sam::regexp::{self, Dialect, Regexp};
 use apex_core::text::{Span, Text};
 
-use super::matcher::{BLOCK_COUNT, Matcher};
+use super::matcher::{BLOCK_COUNT, Matcher, SEARCHING};
 use super::syntax::{self, PatternError};
 use super::vim::{self, Case};
+use crate::progress::{Cancelled, Progress};
 
 /// How many characters a search reads for each key typed. Larger buffers are not counted.
 pub(super) const SCAN_COUNT_MAX: u64 = 8_000_000;
@@ -43,6 +45,7 @@ pub(crate) struct Pattern {
     pub(super) warning: Option<&'static str>,
     pub(super) syntax: Syntax,
     engine: Engine,
+    progress: Progress,
 }
 
 #[derive(Debug)]
@@ -74,74 +77,146 @@ impl Pattern {
             warning,
             syntax,
             engine,
+            progress: Progress::default(),
         })
+    }
+
+    /// Lets the user see and cancel the searches that have no bound.
+    pub(super) fn reporting_to(self, progress: &Progress) -> Rc<Self> {
+        let progress = progress.clone();
+        Rc::new(Self { progress, ..self })
     }
 
     pub(crate) fn find(&self, text: &Text, range: Span) -> Option<Span> {
         self.all(text, range, 1).pop()
     }
 
-    /// Returns the first `count_max` matches in a range.
-    pub(super) fn all(&self, text: &Text, range: Span, count_max: usize) -> Vec<Span> {
+    /// Like [`Self::find`], for a range of any length.
+    pub(crate) fn first(&self, text: &Text, range: Span) -> Result<Option<Span>, Cancelled> {
+        Ok(self.scan(text, range, 1, &self.progress)?.pop())
+    }
+
+    /// Returns the first `count_max` matches in a range that is short enough to wait for.
+    pub(crate) fn all(&self, text: &Text, range: Span, count_max: usize) -> Vec<Span> {
+        let all = self.scan(text, range, count_max, &Progress::default());
+        all.unwrap_or_default()
+    }
+
+    fn scan(
+        &self,
+        text: &Text,
+        range: Span,
+        count_max: usize,
+        progress: &Progress,
+    ) -> Result<Vec<Span>, Cancelled> {
         let range = range.clamped(text.len());
+        let has_blocks = matches!(&self.engine, Engine::Grep(matcher) if !matcher.is_multiline);
+        if !has_blocks && range.len() > SCAN_COUNT_MAX {
+            progress.announce(SEARCHING);
+        }
         let (mut all, names_end) = match &self.engine {
-            Engine::Grep(matcher) => (matcher.find_all(text, range, count_max), matcher.names_end),
+            Engine::Grep(matcher) => (
+                matcher.find_all(text, range, count_max, progress)?,
+                matcher.names_end,
+            ),
             Engine::Sam(regexp) => (regexp.borrow_mut().find_all(text, range, count_max), false),
         };
         // `^` and `$` match after the range's last line ending, which is outside its lines.
         let is_outside = text.chars_before(range.q1).next() == Some('\n')
             && !(names_end && range.q1 == text.len());
         all.pop_if(|last| is_outside && last.q0 == range.q1);
-        all
+        Ok(all)
     }
 
-    /// Like [`Self::all`], for sorted and disjoint ranges.
-    pub(super) fn all_in(&self, text: &Text, ranges: &[Span], count_max: usize) -> Vec<Span> {
-        let found = ranges.iter().flat_map(|at| self.all(text, *at, count_max));
-        let mut previous = None;
-        // Adjacent ranges can share an empty match.
-        let distinct = found.filter(|at| previous.replace(*at) != Some(*at));
-        distinct.take(count_max).collect()
+    /// Returns the first `count_max` matches in sorted and disjoint ranges.
+    pub(super) fn all_in(
+        &self,
+        text: &Text,
+        ranges: &[Span],
+        count_max: usize,
+    ) -> Result<Vec<Span>, Cancelled> {
+        let mut all: Vec<Span> = Vec::new();
+        for range in ranges {
+            let found = self.scan(text, *range, count_max, &self.progress)?;
+            // Adjacent ranges can share an empty match.
+            let is_shared = all.last().is_some_and(|last| found.first() == Some(last));
+            all.extend(found.into_iter().skip(is_shared.into()));
+            if all.len() >= count_max {
+                break;
+            }
+        }
+        all.truncate(count_max);
+        Ok(all)
     }
 
     /// Returns the first `count_max` matches that start in a range of whole lines, or at its end.
-    pub(crate) fn starting_in(&self, text: &Text, lines: Span, count_max: usize) -> Vec<Span> {
-        let is_multiline = matches!(&self.engine, Engine::Grep(matcher) if matcher.is_multiline);
-        let end = if is_multiline {
-            text.len()
-        } else {
-            text.line_end(lines.q1) + 1
-        };
-        let mut all = self.all(text, Span::new(lines.q0, end), count_max);
+    pub(crate) fn starting_in(
+        &self,
+        text: &Text,
+        lines: Span,
+        count_max: usize,
+    ) -> Result<Vec<Span>, Cancelled> {
+        let mut all = self.scan(text, self.reach(text, lines), count_max, &self.progress)?;
         all.retain(|found| found.q0 <= lines.q1);
-        all
+        Ok(all)
+    }
+
+    pub(crate) fn starts_at(&self, text: &Text, q: u64) -> bool {
+        let found = self.find(text, self.reach(text, Span::at(q)));
+        found.is_some_and(|found| found.q0 <= q)
+    }
+
+    /// Returns the text that matches can cover if they start in a span.
+    fn reach(&self, text: &Text, starts: Span) -> Span {
+        match &self.engine {
+            Engine::Grep(matcher) if matcher.is_multiline => Span::new(starts.q0, text.len()),
+            _ => Span::new(starts.q0, text.line_end(starts.q1) + 1),
+        }
     }
 
     /// Finds the match after or before the selection, wrapping around.
-    pub(crate) fn beside(&self, text: &Text, dot: Span, is_forward: bool) -> Option<Span> {
-        if !is_forward {
-            let before = self.last_before(text, dot.q0, Some(dot));
-            return before.or_else(|| self.last_before(text, text.len(), None));
-        }
+    pub(crate) fn beside(
+        &self,
+        text: &Text,
+        dot: Span,
+        is_forward: bool,
+    ) -> Result<Option<Span>, Cancelled> {
         let rest = Span::new(dot.q1, text.len());
-        let next = match self.find(text, rest) {
-            // An empty match at the cursor is not a step forwards.
-            Some(found) if found == dot => self.all(text, rest, 2).get(1).copied(),
-            found => found,
+        let next = match is_forward {
+            false => self.last_before(text, dot.q0, Some(dot))?,
+            true => match self.first(text, rest)? {
+                // An empty match at the cursor is not a step forwards.
+                Some(found) if found == dot => self.all_in(text, &[rest], 2)?.get(1).copied(),
+                found => found,
+            },
         };
-        next.or_else(|| self.find(text, Span::new(0, text.len())))
+        next.map_or_else(|| self.wrapped(text, is_forward), |next| Ok(Some(next)))
+    }
+
+    /// Finds the match that a search reaches after passing an end of the text.
+    pub(super) fn wrapped(&self, text: &Text, is_forward: bool) -> Result<Option<Span>, Cancelled> {
+        if is_forward {
+            self.first(text, Span::new(0, text.len()))
+        } else {
+            self.last_before(text, text.len(), None)
+        }
     }
 
     /// Finds the last match that ends by `end`, searching forwards from ever further back.
-    pub(super) fn last_before(&self, text: &Text, end: u64, except: Option<Span>) -> Option<Span> {
+    pub(super) fn last_before(
+        &self,
+        text: &Text,
+        end: u64,
+        except: Option<Span>,
+    ) -> Result<Option<Span>, Cancelled> {
         let mut reach = BLOCK_COUNT;
         loop {
             let start = text.line_start(text.line_of(end.saturating_sub(reach)));
             let start = start.max(end.saturating_sub(2 * reach));
-            let all = self.all(text, Span::new(start, end), usize::MAX);
+            let all = self.scan(text, Span::new(start, end), usize::MAX, &self.progress)?;
             let last = all.into_iter().rfind(|found| Some(*found) != except);
             if last.is_some() || start == 0 {
-                return last;
+                return Ok(last);
             }
             reach *= 4;
         }
@@ -289,8 +364,8 @@ mod tests {
                 for index in [0, all.len() / 2, all.len() - 1] {
                     let at = all[index];
                     let next = all[(index + 1) % all.len()];
-                    assert_eq!(pattern.beside(&text, at, true), Some(next), "{query}");
-                    assert_eq!(pattern.beside(&text, next, false), Some(at), "{query}");
+                    assert_eq!(pattern.beside(&text, at, true), Ok(Some(next)), "{query}");
+                    assert_eq!(pattern.beside(&text, next, false), Ok(Some(at)), "{query}");
                 }
             }
         }

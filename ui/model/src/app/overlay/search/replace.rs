@@ -5,16 +5,16 @@
 
 use apex_core::editing::Plan;
 use apex_core::ids::{GroupId, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::replica::sharing;
 use apex_core::sort::Sort;
-use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
 use super::pattern::Pattern;
 use crate::app::editor::splices;
 use crate::app::workspace::Workspace;
+use crate::progress::Cancelled;
 
 pub(crate) const MATCH_COUNT_MAX: usize = 1_000_000;
 
@@ -28,6 +28,8 @@ pub(super) enum ReplaceError {
     NotLeading,
     #[error("cannot replace: {0}")]
     Refused(String),
+    #[error("replace cancelled; the remaining matches were not replaced")]
+    Cancelled(#[from] Cancelled),
 }
 
 #[derive(Debug)]
@@ -35,6 +37,7 @@ pub(super) struct Replace {
     view: ViewId,
     template: String,
     original: Text,
+    revision: Revision,
     /// The undecided matches in `original`, in the order of the questions.
     queue: Vec<Span>,
     /// Where each of them is now.
@@ -64,6 +67,7 @@ impl Replace {
             view,
             template,
             original: text.clone(),
+            revision: ws.node().revision(id),
             total: matches.len(),
             places: Anchor::new(ws.node().revision(id), matches.clone(), Gravity::Inward),
             queue: matches,
@@ -105,7 +109,10 @@ impl Replace {
         if !is_own && !is_shared {
             return Err(ReplaceError::NotLeading);
         }
-        let is_intact = |old: Span, new: Span| self.original.slice(old) == shown.text().slice(new);
+        let is_unedited = self.revision == ws.node().revision(buffer);
+        let is_intact = |old: Span, new: Span| {
+            is_unedited || self.original.slice(old) == shown.text().slice(new)
+        };
         let matches = || self.queue.iter().copied().zip(places.iter().copied());
         let splice = |(old, new)| {
             let text = pattern.expand(&self.original, old, &self.template);
@@ -118,8 +125,9 @@ impl Replace {
         // Empty matches meet when someone deletes the text between them.
         chosen.order_by_key(|(_, new)| *new);
         chosen.dedup_by_key(|(_, new)| *new);
-        self.replaced += chosen.len();
-        let mut splices: Vec<Splice> = chosen.into_iter().map(splice).collect();
+        let splices = chosen.into_iter().map(splice);
+        let mut splices = ws.session.progress.prepare("replacing", splices)?;
+        self.replaced += splices.len();
         splices.retain(|splice| !splices::is_noop(splice));
         let mut later = matches().enumerate().skip(count.max(1));
         let next = later.find(|(_, (old, new))| is_intact(*old, *new));

@@ -54,7 +54,7 @@ fn the_changes_cover_all_differences_after_any_edits() {
         let mut dice = Dice(seed);
         let mut sources = texts(&mut dice, 300);
         sources[AFTER].insert_str(0, &numbered(dice.of(&[0, 0, 2100])));
-        let mut found = Differences::new(sources.map(|it| Text::from(&*it)));
+        let mut found = Differences::new(sources.map(|it| Text::from(&*it)), Progress::default());
         for _ in 0..20 {
             let side = dice.below(2);
             let mut text = found.texts[side].clone();

@@ -106,12 +106,12 @@ pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option
                 let pattern = scene.search.use_query(scene.ws, query, None)?;
                 let line = lines::content(text, current.saturating_sub(1));
                 let found = match (current, way) {
-                    (0, Way::Forward) => pattern.find(text, Span::new(0, text.len())),
+                    (0, Way::Forward) => pattern.first(text, Span::new(0, text.len())),
                     _ => {
                         pattern.beside(text, Span::new(line.q0, line.q1 + 1), *way == Way::Forward)
                     }
                 };
-                let found = found
+                let found = found?
                     .ok_or_else(|| Failure::Miss(format!("no match for {}", pattern.query)))?;
                 lines::number(text, found.q0) + 1
             }

@@ -52,7 +52,7 @@ pub(super) fn select<'a>(
     }
     let text = cx.text();
     let (first, last) = call.ends();
-    let found = pattern.starting_in(text, call.content(&cx), usize::MAX);
+    let found = pattern.starting_in(text, call.content(&cx), usize::MAX)?;
     let mut found = found.iter().map(|it| text.line_of(it.q0)).peekable();
     let mut selected: Vec<RangeInclusive<u64>> = Vec::new();
     for line in first..=last {

@@ -230,7 +230,7 @@ fn matches(ws: &Workspace, output: &str, pattern: &Pattern, count_max: usize) ->
     names.order_by_key(|name| expand::comes_last(name));
     for name in names.into_iter().filter(|it| !is_private(ws, it)) {
         let mut add = |first_line: u64, text: &Text| {
-            let all = pattern.starting_in(text, Span::new(0, text.len()), usize::MAX);
+            let all = pattern.all(text, Span::new(0, text.len()), usize::MAX);
             for same in all.chunk_by(|a, b| text.line_of(a.q0) == text.line_of(b.q0)) {
                 let number = first_line + text.line_of(same[0].q0);
                 let line = lines::around(text, same[0].q0);

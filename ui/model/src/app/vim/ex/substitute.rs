@@ -141,7 +141,7 @@ fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>) -> Result<Vec<Span>>
             .q0
             .max(found.last().map_or(0, |it| it.q1));
         let starts = Span::new(from, lines::content(text, *range.end()).q1);
-        found.extend(pattern.starting_in(text, starts, MATCH_COUNT_MAX + 1));
+        found.extend(pattern.starting_in(text, starts, MATCH_COUNT_MAX + 1)?);
         if found.len() > MATCH_COUNT_MAX {
             return Err(
                 format!("over {MATCH_COUNT_MAX} matches; name fewer lines, or use Edit").into(),
@@ -154,7 +154,7 @@ fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>) -> Result<Vec<Span>>
         let is_passed = || {
             next.q0 == last.q1 + 1
                 && next.q0 == lines::around(text, next.q0).q1
-                && !pattern.starting_in(text, Span::at(last.q1), 1).is_empty()
+                && pattern.starts_at(text, last.q1)
         };
         next.is_empty()
             && text.line_of(last.q0) == text.line_of(next.q0)
@@ -178,7 +178,8 @@ fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &
             .unwrap_or(&new);
         splices::replacement(scene.ws, scene.view, at.clamped(end), new)
     };
-    let mut all: Vec<Splice> = found.iter().map(splice).collect();
+    let progress = &scene.ws.session.progress;
+    let mut all: Vec<Splice> = progress.prepare("replacing", found.iter().map(splice))?;
     let last = Span::at(all.last().map_or(from, |it| it.at.q1)).into();
     all.retain(|splice| !splices::is_noop(splice));
     let first = Span::at(lines::around(text, found[0].q0).q0).into();

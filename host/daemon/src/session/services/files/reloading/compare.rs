@@ -1,6 +1,7 @@
 //! The blocking part of a reload: reads a file or directory and compares it with its buffer.
 
 use std::collections::VecDeque;
+use std::path::Path;
 
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
@@ -10,15 +11,16 @@ use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting, UNWRITABLE
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Text, diff};
+use apex_core::text::{Span, Text, diff, escaped_byte};
 use rustix::io::Errno;
 
 use super::{listing, merging};
 use crate::diff::TEXT_LEN_MAX;
 use crate::session::services::files::{lookup, merge_mark};
+use crate::storage::disk::hashed::Hashed;
 use crate::storage::disk::{self, DiskError};
 use crate::storage::files::decoding::TextFile;
-use crate::storage::files::{self, Found, Known};
+use crate::storage::files::{self, Found, Known, Reader};
 
 /// What makes a buffer match the disk.
 #[derive(Debug, Default)]
@@ -29,6 +31,8 @@ pub(super) struct Difference {
     pub(super) settings: Vec<Setting>,
     /// The file that was read, for a file buffer.
     pub(super) known: Option<Known>,
+    /// The same, if the file has only grown.
+    pub(super) hashed: Option<Hashed>,
     /// The names that were read, for a directory.
     pub(super) listing: Option<String>,
     /// The text of the file.
@@ -41,12 +45,45 @@ pub(super) struct Difference {
 
 /// The text that the buffer should have.
 pub(super) enum Goal {
-    Disk,
+    /// That of the file. Has what is known of the file that the buffer was read from.
+    Disk(Option<Known>, Option<Hashed>),
     /// The changes of both the buffer and the disk since this text, if it is known.
     Merge(Option<Text>),
 }
 
 impl Difference {
+    /// Returns the edit for a file that has only grown, without decoding or comparing its start.
+    fn grow(&mut self, buffer: &Buffer, reader: &Reader, goal: &Goal) -> Option<Vec<Splice>> {
+        let (Goal::Disk(Some(known), earlier), text) = (goal, buffer.text()) else {
+            return None;
+        };
+        // The first new bytes could complete a byte order mark, a character or a line ending.
+        let last = text.chars_before(text.len()).next()?;
+        let is_complete = last != '\r' && escaped_byte(last).is_none();
+        let is_as_read = !buffer.is_modified() && buffer.saved()?.digest == known.digest;
+        (is_complete && is_as_read && buffer.setting(ENCODING.key()).is_none()).then_some(())?;
+        let (added, hashed) = reader.read_growth(known, earlier.clone())?;
+        let end = Span::at(text.len());
+        self.disk = text.clone();
+        self.disk.replace(end, &added);
+        self.known = Some(Known {
+            digest: hashed.digest(),
+            stamp: hashed.certain_stamp(),
+        });
+        self.hashed = Some(hashed);
+        self.settings.push(LATEST_MERGE.clear());
+        self.describe_file(&files::path_of(buffer.name()));
+        Some(vec![Splice::new(end, added)])
+    }
+
+    fn describe_file(&mut self, path: &Path) {
+        let eol = EolCounts::of(&self.disk).majority();
+        self.settings
+            .push(UNWRITABLE.replace(disk::sudo::obstacle(path)));
+        self.settings
+            .extend(eol.map(|eol| EOL.replace(eol.setting())));
+    }
+
     fn merge(&mut self, buffer: &Buffer, base: Option<Text>) -> Result<Vec<Splice>, ErrorMessage> {
         let refuse = |why: &str| {
             let message = format!("cannot merge {}: {why}", buffer.name());
@@ -103,26 +140,26 @@ pub(super) fn compare(
         Found::Directory(names) => {
             listing::changes(buffer.text(), listed, difference.listing.insert(names))
         }
+        Found::File(reader) if let Some(splices) = difference.grow(buffer, &reader, &goal) => {
+            splices
+        }
         Found::File(reader) => {
             let file = if is_raw {
                 TextFile::Streamed(reader)
             } else {
                 TextFile::reload(reader, buffer).map_err(system)?
             };
-            let encoding = ENCODING.replace(file.charset().setting());
+            difference.settings = vec![ENCODING.replace(file.charset().setting())];
             let (text, loaded) = file.read_all().map_err(system)?;
-            let eol = EolCounts::of(&text).majority();
-            let eol = eol.map(|eol| EOL.replace(eol.setting()));
-            let access = UNWRITABLE.replace(disk::sudo::obstacle(&path));
-            difference.settings = [encoding, access].into_iter().chain(eol).collect();
             let known = Known {
                 digest: loaded.digest,
                 stamp: Some(loaded.stamp),
             };
             difference.known = (buffer.kind() == BufferKind::File).then_some(known);
             difference.disk = text;
+            difference.describe_file(&path);
             match goal {
-                Goal::Disk => {
+                Goal::Disk(..) => {
                     difference.settings.push(LATEST_MERGE.clear());
                     diff::splices(buffer.text(), &difference.disk)
                 }

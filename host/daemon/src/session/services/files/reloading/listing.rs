@@ -1,6 +1,7 @@
 //! Updates a directory's buffer: names come and go as they do on disk, and typed lines stay.
 
 use std::collections::BTreeSet;
+use std::iter;
 
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
@@ -9,6 +10,9 @@ use apex_core::text::{Span, Text};
 /// that are gone leave it. Both have a name a line, in order.
 pub(super) fn changes(text: &Text, old: &str, new: &str) -> Vec<Splice> {
     let whole = text.to_string();
+    if whole == old {
+        return replace_lines(old, new);
+    }
     let (old, new): (BTreeSet<&str>, BTreeSet<&str>) = (
         old.split_terminator('\n').collect(),
         new.split_terminator('\n').collect(),
@@ -42,6 +46,27 @@ pub(super) fn changes(text: &Text, old: &str, new: &str) -> Vec<Splice> {
         let index = splices.partition_point(|splice| splice.at.q0 < end);
         splices.insert(index, Splice::new(Span::at(end), last));
     }
+    splices
+}
+
+/// Returns the changes between two listings, in one pass.
+fn replace_lines(old: &str, new: &str) -> Vec<Splice> {
+    let (mut new, mut q) = (new.split_inclusive('\n').peekable(), 0);
+    let mut splices = Vec::new();
+    for line in old.split_inclusive('\n') {
+        let added = String::from_iter(iter::from_fn(|| new.next_if(|name| *name < line)));
+        let end = q + line.chars().count() as u64;
+        let at = Span::new(q, new.next_if_eq(&line).map_or(end, |_| q));
+        if !at.is_empty() || !added.is_empty() {
+            splices.push(Splice::new(at, added));
+        }
+        q = end;
+    }
+    splices.extend(
+        new.peek()
+            .is_some()
+            .then(|| Splice::new(Span::at(q), String::from_iter(new))),
+    );
     splices
 }
 
