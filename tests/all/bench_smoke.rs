@@ -139,18 +139,14 @@ fn the_idle_bench_counts_what_processes_do() {
 }
 
 #[test]
-fn the_tools_bench_counts_every_entry_and_proposal() {
+fn the_tools_bench_counts_every_entry() {
     let figures = tools::measure(Amount {
         rounds: 1,
         entries: 256,
-        proposals: 128,
     })
     .unwrap();
     assert_eq!(figures.host_entry.count(), 1);
-    assert_eq!(figures.host_proposal.count(), 1);
     assert_eq!(figures.entry.count(), 1);
-    assert_eq!(figures.proposal.count(), 1);
-    assert_eq!(figures.trip.count(), 128);
 }
 
 #[test]
@@ -270,6 +266,12 @@ fn the_files_bench_sees_every_file_open() {
 fn the_reload_bench_gets_the_text_of_the_file() {
     let table = apex_tests::bench::reload::run(1, 200_000).unwrap();
     assert!(table.to_string().contains("200000"));
+}
+
+#[test]
+fn scrolling_a_line_writes_far_less_than_a_page() {
+    let [apex, vim] = apex_tests::bench::changes::scrolled_bytes(3).unwrap();
+    assert!(vim > 0.0 && apex < 1000.0, "{apex} bytes beside {vim}");
 }
 
 #[test]

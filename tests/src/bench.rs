@@ -81,6 +81,10 @@ pub mod memory;
 
 pub mod large;
 
+mod untidy;
+
+pub mod changes;
+
 pub mod costs;
 
 pub mod scripts;
@@ -97,7 +101,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 38] = [
+pub const NAMES: [&str; 39] = [
     "edit",
     "scale",
     "snapshot",
@@ -105,6 +109,7 @@ pub const NAMES: [&str; 38] = [
     "keys",
     "static",
     "vim",
+    "changes",
     "typists",
     "selections",
     "highlight",
@@ -173,6 +178,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             key_count: 200,
             play_count: 10_000,
         })?,
+        "changes" => changes::run(40, 4000)?,
         "static" => static_build::run(7, 200)?,
         "typists" => typists::run(typists::Amount::FULL)?,
         "selections" => selections::run(1000, 3)?,
@@ -180,7 +186,6 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "tools" => tools::run(tools::Amount {
             rounds: 7,
             entries: 8192,
-            proposals: 4096,
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 10)?,
         "colours" => colours::run(3, 102, 50_000, 100_000)?,

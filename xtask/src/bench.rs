@@ -54,6 +54,9 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
             guests::build()?;
         }
         toolchain::require("rg script setpriv")?;
+        if names.is_empty() || names.iter().any(|name| name == "changes") {
+            toolchain::require("cc valgrind vim")?;
+        }
         if names.is_empty() || names.iter().any(|name| name == "lsp") {
             toolchain::require_servers("rust-analyzer")?;
         }

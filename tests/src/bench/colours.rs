@@ -70,7 +70,7 @@ pub fn run(
     let work = format!("jump over {jumped_line_count} lines");
     row(&format!("{work}: text"), text, none());
     row(&format!("{work}: colours"), colours, none());
-    table.remark("targets: 3x of the small file, 2x of Neovim, and 200 ms for the colours");
+    table.remark("targets: 3x of the small file, 1.5x of Neovim, and 200 ms for the colours");
     table.remark("the keys are Rust statements; the jump is in Ruby, which has no grammar");
     Ok(table)
 }

@@ -13,8 +13,9 @@ use portable_pty::CommandBuilder;
 
 use self::figures::{Figure, Unit};
 use super::keys::{SOURCE, built, start_bundled_tools};
-use super::processes::{anonymous_memory, memory, wait_idle};
+use super::processes::{anonymous_memory, wait_idle};
 use super::terminal::Terminal;
+use super::untidy::{SIZES, Session};
 use super::{BenchError, large};
 use crate::harness::Home;
 
@@ -66,13 +67,26 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
         add(work, Unit::Instructions, small);
         add(work, Unit::Growth, [0, 1].map(|it| large[it] / small[it]));
     }
-    for (what, mib) in small_project()? {
-        add(what, Unit::Memory, mib);
-    }
+    let key = Session::start()?.type_plain_text(30)?;
+    add("a key in an untidy session", Unit::WakeUps, key.wake_ups);
+    add("a key in an untidy session", Unit::Bytes, key.bytes);
+    let [usual, large] = SIZES.map(|size| Session::start()?.instructions(size));
+    let [[painted, whole], [large, _]] = [usual?, large?].map(|it| it.map(|all| all / 1000.0));
+    add(
+        "a small project without mapped files",
+        Unit::Memory,
+        small_project()?,
+    );
     for (when, mib) in large::measure(LARGE_LEN)? {
         let what = format!("{} MB {when}", LARGE_LEN / 1_000_000);
         add(&what, Unit::FileMemory, mib);
     }
+    figures.extend([
+        Figure::new("a key in an untidy session, apexd", Unit::Syncs, key.syncs),
+        Figure::new("a key there in Rust, apex", Unit::Instructions, whole),
+        Figure::new("the part before its paint", Unit::Instructions, painted),
+        Figure::new("that part at 240x70", Unit::Instructions, large),
+    ]);
     for program in PROGRAMS.into_iter().chain(["apex-gateway"]) {
         let mib = code::size(&built(program)?)?;
         figures.push(Figure::new(&format!("code, {program}"), Unit::Code, mib));
@@ -81,7 +95,7 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
 }
 
 /// Returns the memory for one Rust file with all bundled tools.
-fn small_project() -> Result<[(&'static str, [f64; 2]); 2], BenchError> {
+fn small_project() -> Result<[f64; 2], BenchError> {
     let home = Home::new();
     let mut command = CommandBuilder::new(built("apex")?);
     command.arg(home.file("rope.rs", SOURCE.as_bytes()));
@@ -93,9 +107,5 @@ fn small_project() -> Result<[(&'static str, [f64; 2]); 2], BenchError> {
     ui.until(|screen| screen.find("use ").is_some())?;
     let pids = [daemon.pid(), ui.pid()?];
     wait_idle(&pids, large::QUIET)?;
-    let anonymous = [anonymous_memory(pids[0])?, anonymous_memory(pids[1])?];
-    Ok([
-        ("a small project", [memory(pids[0])?, memory(pids[1])?]),
-        ("a small project without mapped files", anonymous),
-    ])
+    Ok([anonymous_memory(pids[0])?, anonymous_memory(pids[1])?])
 }

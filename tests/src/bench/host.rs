@@ -8,18 +8,12 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use apex_core::ids::{
-    AttachmentId, BufferId, ConnectionId, Incarnation, Millis, ProposalId, Secret, SessionId,
-    Version,
-};
+use apex_core::ids::{BufferId, ConnectionId, Incarnation, Millis, Secret, SessionId, Version};
 use apex_core::limits;
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{ApplyLimits, BufferKind, MetaOp};
-use apex_core::model::proposal::{Atomicity, Change, Landed, Proposal};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolOrder};
 use apex_core::replica::authority::{Authority, Genesis, Output};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 use apex_host::seam::{
     ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink, SessionOpened, SessionRecords,
     SessionSnapshot, ToolConfig, ToolHandle, ToolHostMessage, Wish,
@@ -29,7 +23,7 @@ use apex_host::tools::runtime::replica::Replica;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 
 use super::BenchError;
-use super::sink::{self, BATCH_COUNT, Counts, Typist, WINDOW, built};
+use super::sink::{self, BATCH_COUNT, Counts, Typist, built};
 
 const NOW: Millis = Millis::new(0);
 /// Nobody meets another session here.
@@ -50,12 +44,9 @@ pub struct Host {
     inputs: mpsc::Receiver<SessionInput>,
     wished: watch::Receiver<Wish>,
     room: Arc<Semaphore>,
-    /// The tool's attachment and the connection to it, once it has joined.
-    tool: Option<(AttachmentId, ConnectionId)>,
+    has_joined: bool,
     /// The tool host has a replica; what was published before is lost on it.
     is_followed: bool,
-    /// Proposals that came, by their numbers in order.
-    proposed: u64,
     /// Lines that it reported and nobody has read.
     reports: VecDeque<String>,
     dir: PathBuf,
@@ -125,14 +116,13 @@ impl Host {
             inputs,
             wished,
             room: Arc::new(Semaphore::new(Semaphore::MAX_PERMITS)),
-            tool: None,
+            has_joined: false,
             is_followed: false,
-            proposed: 0,
             reports: VecDeque::new(),
             dir,
         };
         host.grant().await?;
-        while host.tool.is_none() || !host.is_followed {
+        while !host.has_joined || !host.is_followed {
             host.step().await?;
         }
         Ok(host)
@@ -197,20 +187,14 @@ impl Host {
     }
 
     fn hear(&mut self, connection: ConnectionId, message: ClientMessage) {
-        match &message {
-            ClientMessage::Propose(_) => {
-                self.proposed += 1;
-                return;
-            }
-            // Not made an entry: the records that are published next were made before.
-            ClientMessage::MetaRequest {
-                op: MetaOp::Notify { text, .. },
-                ..
-            } if let Some(counts) = text.strip_prefix("sink: ") => {
-                self.reports.push_back(counts.to_owned());
-                return;
-            }
-            _ => {}
+        // Not made an entry: the records that are published next were made before.
+        if let ClientMessage::MetaRequest {
+            op: MetaOp::Notify { text, .. },
+            ..
+        } = &message
+            && let Some(counts) = text.strip_prefix("sink: ")
+        {
+            return self.reports.push_back(counts.to_owned());
         }
         let mut out = Vec::new();
         let secret = Secret(NIL);
@@ -226,7 +210,7 @@ impl Host {
             Output::Send(connection, message) => self.say(connection, message),
             Output::Publish { records, .. } => self.publish(records),
             Output::Welcome(connection, welcome, _) => {
-                self.tool = Some((welcome.attachment, connection));
+                self.has_joined = true;
                 self.say(connection, ServerMessage::Welcome(welcome));
             }
             // A tool compares no hashes.
@@ -284,15 +268,6 @@ impl Host {
             self.edit()?;
         }
         Ok(self.appended())
-    }
-
-    fn set(&mut self, key: &str, value: &str) -> Result<(), BenchError> {
-        self.authority
-            .node_mut()
-            .append_meta(sink::setting(key, value))?;
-        let records = self.appended();
-        self.publish(records);
-        Ok(())
     }
 
     /// Appends that the user asks the tool what it has counted.
@@ -388,107 +363,6 @@ impl Host {
         // The tool follows the same log.
         self.publish(records);
         Ok(ns / count as f64)
-    }
-
-    /// Appends the edits that the next proposals will ask for, as if they had been accepted.
-    fn land(&mut self, count: u64) -> Result<Vec<SharedRecord>, BenchError> {
-        let Some((author, _)) = self.tool else {
-            return Err(BenchError::Wrong("the tool has not joined".into()));
-        };
-        for number in 1..=count {
-            let change = Change::Edit {
-                buffer: self.buffer,
-                base: self.version(),
-                splices: vec![Splice::new(Span::at(0), ".")],
-            };
-            let proposal = Proposal {
-                author,
-                id: ProposalId::new(self.proposed + number),
-                atomicity: Atomicity::All,
-                changes: vec![change],
-            };
-            let (outcome, _) = self.authority.node_mut().decide(&proposal);
-            outcome.map_err(|refusal| BenchError::Wrong(refusal.to_string()))?;
-        }
-        Ok(self.appended())
-    }
-
-    /// Lets the tool propose, and tells it of the edits and outcomes; returns nanoseconds per
-    /// proposal until the last one is taken.
-    ///
-    /// # Errors
-    /// It made another number of proposals.
-    pub async fn proposals(&mut self, count: u64) -> Result<f64, BenchError> {
-        self.set("tool.sink.buffer", "/bench")?;
-        self.set("tool.sink.window", &WINDOW.to_string())?;
-        self.set("tool.sink.propose", &count.to_string())?;
-        let before = self.report().await?;
-        let first = self.proposed;
-        self.edit()?;
-        let edit = self.appended();
-        let version = self.version().raw();
-        let landed = self.land(count)?;
-        let mut told = 0;
-        // When counting begins and after how many: behind the run-up, as with entries. A few may
-        // come in one go, with no run-up to tell apart.
-        let (mut start, mut first_told) = (super::stats::now(), 0);
-        self.publish(edit);
-        while told < count {
-            if first_told == 0 && told >= count.div_ceil(PORTIONS) {
-                (start, first_told) = (super::stats::now(), told);
-            }
-            self.step().await?;
-            while let Ok(input) = self.inputs.try_recv() {
-                if let SessionInput::Messages {
-                    connection,
-                    messages,
-                } = input
-                {
-                    messages
-                        .into_iter()
-                        .for_each(|message| self.hear(connection, message));
-                }
-            }
-            let made = (self.proposed - first).min(count);
-            self.decide(first, &landed, (told, made, version));
-            told = made;
-        }
-        let ns = start.elapsed().as_secs_f64() * 1e9;
-        let mut after = self.report().await?;
-        while after.decided_since(&before) < count {
-            after = self.report().await?;
-        }
-        after.expect(&before, "proposed", count)?;
-        after.expect(&before, "accepted", count)?;
-        self.set("tool.sink.propose", "0")?;
-        Ok(ns / (count - first_told) as f64)
-    }
-
-    /// Publishes the edits of proposals and tells their outcomes.
-    fn decide(&self, first: u64, landed: &[SharedRecord], (told, made, version): (u64, u64, u64)) {
-        let Some((_, connection)) = self.tool else {
-            return;
-        };
-        let index = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
-        if let Some(records) = landed.get(index(told)..index(made))
-            && !records.is_empty()
-        {
-            self.publish(records);
-        }
-        for number in told + 1..=made {
-            let landed = Landed {
-                buffer: Some(self.buffer),
-                version: Version::new(version + number),
-                ..Landed::default()
-            };
-            self.say(
-                connection,
-                ServerMessage::ProposeResult {
-                    id: ProposalId::new(first + number),
-                    outcome: Ok(vec![landed]),
-                },
-            );
-        }
     }
 }
 

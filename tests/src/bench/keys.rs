@@ -445,7 +445,7 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
         ),
         (
             "p50 with all tools relative to vim with syntax on",
-            1.0,
+            0.8,
             relative(apex(Place::Source), find(Program::Vim, Place::Source)),
         ),
         (

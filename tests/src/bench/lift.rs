@@ -14,11 +14,9 @@ use wasmtime::component::{Component, Linker};
 use wasmtime_wasi::WasiCtx;
 
 use self::generated::Lift;
-use self::generated::apex::tool::proposals::Change;
-use self::generated::apex::tool::types::{BufferInfo, Edited, Entry, Error, Event, Span, Splice};
-use self::generated::exports::apex::tool::outcomes::Landed;
+use self::generated::apex::tool::types::{Edited, Entry, Error, Event, Span, Splice};
 use super::BenchError;
-use super::sink::{WINDOW, built};
+use super::sink::built;
 
 mod generated {
     wasmtime::component::bindgen!({
@@ -26,11 +24,8 @@ mod generated {
         inline: "
             package apex:bench;
             world lift {
-                import apex:tool/session@1.0.0;
-                import apex:tool/proposals@1.0.0;
                 import apex:tool/desk@1.0.0;
                 export apex:tool/follower@1.0.0;
-                export apex:tool/outcomes@1.0.0;
             }
         ",
         world: "apex:bench/lift",
@@ -43,12 +38,8 @@ const BUFFER: u64 = 1 << 40;
 
 /// What the component meets.
 struct Around {
-    /// Answers to `tool.sink.propose` and `tool.sink.window`.
-    propose: Option<String>,
-    window: String,
-    /// Settings it asked for, and proposals it made.
+    /// The number of settings that it asked for.
     settings: u64,
-    proposals: u64,
 }
 
 /// The component in its store.
@@ -97,47 +88,16 @@ fn answers(component: &Component) -> wasmtime::Result<Linker<Data>> {
     refuse(&mut linker, component)?;
     linker.instance("apex:tool/desk@1.0.0")?.func_wrap(
         "setting",
-        |mut store: wasmtime::StoreContextMut<'_, Data>, (key,): (String,)| {
-            let around = store.data_mut().own_mut::<Around>();
-            around.settings += 1;
-            let answer = match key.as_str() {
-                "tool.sink.propose" => around.propose.clone(),
-                "tool.sink.window" => Some(around.window.clone()),
-                "tool.sink.buffer" => Some("/bench".to_owned()),
-                _ => None,
-            };
-            Ok((answer,))
-        },
-    )?;
-    linker.instance("apex:tool/session@1.0.0")?.func_wrap(
-        "buffer",
-        |_: wasmtime::StoreContextMut<'_, Data>, (id,): (u64,)| {
-            let info = BufferInfo {
-                id,
-                name: "/bench".to_owned(),
-                directory: "/".to_owned(),
-                version: 1,
-                length: 1,
-                lines: 1,
-                line_end: 0,
-                marks: 0,
-            };
-            Ok((Ok::<_, Error>(info),))
-        },
-    )?;
-    linker.instance("apex:tool/proposals@1.0.0")?.func_wrap(
-        "propose",
-        |mut store: wasmtime::StoreContextMut<'_, Data>, (_,): (Vec<Change>,)| {
-            let around = store.data_mut().own_mut::<Around>();
-            around.proposals += 1;
-            Ok((Ok::<_, Error>(around.proposals),))
+        |mut store: wasmtime::StoreContextMut<'_, Data>, _: (String,)| {
+            store.data_mut().own_mut::<Around>().settings += 1;
+            Ok((None::<String>,))
         },
     )?;
     Ok(linker)
 }
 
 impl Bare {
-    /// Instantiates a built component that makes no proposals yet.
+    /// Instantiates a built component.
     ///
     /// # Errors
     /// It is not built.
@@ -147,12 +107,7 @@ impl Bare {
         let bytes = fs::read(&path).map_err(|error| BenchError::Read(path, error))?;
         let component = Component::new(engine.engine(), bytes)?;
         let linker = answers(&component)?;
-        let around = Around {
-            propose: None,
-            window: WINDOW.to_string(),
-            settings: 0,
-            proposals: 0,
-        };
+        let around = Around { settings: 0 };
         let mut store = Store::new(
             engine.engine(),
             Data::new(WasiCtx::builder().build(), Arc::new(Vec::new), around),
@@ -172,7 +127,7 @@ impl Bare {
     }
 
     /// Returns the next edit, as the tool host tells it.
-    fn edit(&mut self, by_proposal: bool) -> Entry {
+    fn edit(&mut self) -> Entry {
         let before = self.version;
         self.version += 1;
         let at = Span {
@@ -193,7 +148,7 @@ impl Bare {
                 }],
                 group: BUFFER + 1,
                 undo: false,
-                by_proposal,
+                by_proposal: false,
             }),
         }
     }
@@ -205,7 +160,7 @@ impl Bare {
     /// It fails, or did not look at each edit.
     pub async fn entries(&mut self, count: u64, batch_count: u64) -> Result<f64, BenchError> {
         let batches = count.div_ceil(batch_count);
-        let batch: Vec<Entry> = (0..batch_count).map(|_| self.edit(false)).collect();
+        let batch: Vec<Entry> = (0..batch_count).map(|_| self.edit()).collect();
         let before = self.around().settings;
         let start = super::stats::now();
         for _ in 0..batches {
@@ -221,47 +176,6 @@ impl Bare {
             )));
         }
         Ok(ns / count as f64)
-    }
-
-    /// Makes it propose `count` times, at most [`WINDOW`] undecided, and tells it of each edit that
-    /// came of it and that it was accepted; returns nanoseconds per proposal.
-    ///
-    /// # Errors
-    /// It fails, or made another number of proposals than asked for.
-    pub async fn proposals(&mut self, count: u64) -> Result<f64, BenchError> {
-        let before = self.around().proposals;
-        self.store.data_mut().own_mut::<Around>().propose = Some(count.to_string());
-        let start = super::stats::now();
-        let edit = [self.edit(false)];
-        let follower = self.lift.apex_tool_follower();
-        accepted(follower.call_apply(&mut self.store, &edit).await?)?;
-        let mut decided = before;
-        while decided < self.around().proposals {
-            let made = self.around().proposals;
-            let first = self.version + 1;
-            let batch: Vec<Entry> = (decided..made).map(|_| self.edit(true)).collect();
-            let follower = self.lift.apex_tool_follower();
-            accepted(follower.call_apply(&mut self.store, &batch).await?)?;
-            for (id, version) in (decided + 1..=made).zip(first..) {
-                let landed = [Landed {
-                    buffer: BUFFER,
-                    version,
-                    window: 0,
-                }];
-                let outcomes = self.lift.apex_tool_outcomes();
-                outcomes
-                    .call_decided(&mut self.store, id, Ok(&landed))
-                    .await?;
-            }
-            decided = made;
-        }
-        self.store.data_mut().own_mut::<Around>().propose = None;
-        let ns = start.elapsed().as_secs_f64() * 1e9;
-        let made = self.around().proposals - before;
-        if made != count {
-            return Err(BenchError::Wrong(format!("sink made {made} proposals")));
-        }
-        Ok(ns / made as f64)
     }
 }
 

@@ -1,11 +1,11 @@
-//! The resident memory of the daemon and a UI with all bundled tools, beside Helix.
+//! The allocated memory of the daemon and a UI with all bundled tools, beside Helix.
 
 use std::time::Duration;
 
 use portable_pty::CommandBuilder;
 
 use super::keys::built;
-use super::processes::memory;
+use super::processes::anonymous_memory;
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
 use super::{BenchError, helix};
@@ -48,11 +48,11 @@ pub fn run() -> Result<Table, BenchError> {
         home.wait_tool(tool, |tool| tool["state"] == "running");
     }
     let pids = [daemon.pid(), ui.pid()?];
-    let idle = [memory(pids[0])?, memory(pids[1])?];
+    let idle = [anonymous_memory(pids[0])?, anonymous_memory(pids[1])?];
     type_statements(&mut ui)?;
-    let used = [memory(pids[0])?, memory(pids[1])?];
+    let used = [anonymous_memory(pids[0])?, anonymous_memory(pids[1])?];
     let mut table = Table::new(
-        "memory: resident, with all bundled tools",
+        "memory: allocated, with all bundled tools",
         &["process", "idle", "after typing"],
     );
     table.row(["apexd, MiB".into(), figure(idle[0]), figure(used[0])]);
@@ -63,10 +63,10 @@ pub fn run() -> Result<Table, BenchError> {
             "[editor]\nlsp.enable = false\n",
             &path,
         )?)?;
-        let peer_idle = memory(peer.pid()?)?;
+        let peer_idle = anonymous_memory(peer.pid()?)?;
         peer.press(b"i")?;
         type_statements(&mut peer)?;
-        let peer_used = memory(peer.pid()?)?;
+        let peer_used = anonymous_memory(peer.pid()?)?;
         table.row(["Helix, MiB".into(), figure(peer_idle), figure(peer_used)]);
         table.row([
             "both/Helix".into(),
@@ -77,7 +77,7 @@ pub fn run() -> Result<Table, BenchError> {
         table.remark("Helix is not installed");
     }
     table.remark(
-        "target: 1.5x; compiled tools are in the cache, and language servers are not counted",
+        "target: 1.2x; compiled tools are in the cache, and language servers are not counted",
     );
     Ok(table)
 }

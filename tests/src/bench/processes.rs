@@ -1,5 +1,6 @@
 //! What a process holds and does, as the system counts it.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -80,6 +81,21 @@ pub fn work(pid: u32) -> Result<Work, BenchError> {
     Ok(work)
 }
 
+/// Returns the wake-ups of each thread. A total would fall when a thread exits.
+pub(super) fn wake_counts(pid: u32) -> Result<BTreeMap<PathBuf, u64>, BenchError> {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).map_err(|_| unreadable(pid))?;
+    let count = |thread: PathBuf| {
+        let status = read(thread.join("status")).ok()?;
+        Some((thread, number(&status, "voluntary_ctxt_switches:")?))
+    };
+    Ok(threads.filter_map(|it| count(it.ok()?.path())).collect())
+}
+
+/// Returns the bytes that a process has written to files, sockets and terminals.
+pub(super) fn written_len(pid: u32) -> Result<u64, BenchError> {
+    number(&read(format!("/proc/{pid}/io").into())?, "wchar:").ok_or_else(|| unreadable(pid))
+}
+
 /// Returns a process's CPU time in steps of 10 ms. Unlike [`work`], it includes exited threads.
 pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
     let stat = read(format!("/proc/{pid}/stat").into())?;
@@ -126,4 +142,17 @@ pub fn children(pid: u32) -> Result<Vec<u32>, BenchError> {
 
 fn unreadable(pid: u32) -> BenchError {
     BenchError::Wrong(format!("the system does not say what process {pid} does"))
+}
+
+/// Returns the output of a command that succeeds.
+pub(super) fn run(command: &mut std::process::Command) -> Result<String, BenchError> {
+    let why = match command.output() {
+        Ok(output) if output.status.success() => {
+            return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+        }
+        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
+        Err(error) => error.to_string(),
+    };
+    let program = command.get_program().display();
+    Err(BenchError::Terminal(format!("{program} failed: {why}")))
 }

@@ -1,20 +1,19 @@
-//! The cost of one-file tools: memory, compilations of their engine, and the time to reload one.
+//! The cost of one-file tools: compilations of their engine, and the time to reload one.
 
 use std::fs;
 
 use super::BenchError;
-use super::processes::memory;
 use super::stats::now;
 use super::table::{Table, figure};
 use crate::harness::{Home, Peer};
 
-/// Measures a daemon with an empty cache, before and after it has `count` scripts.
+/// Measures a daemon with an empty cache that gets `count` scripts.
 ///
 /// # Errors
-/// A file cannot be written, or the daemon's memory cannot be read.
+/// A file cannot be written.
 pub fn run(count: u32) -> Result<Table, BenchError> {
     let home = Home::with_empty_cache();
-    let daemon = home.daemon();
+    let _daemon = home.daemon();
     home.ok(&["new", "main"]);
     let mut peer = Peer::follow(&home);
     let path = |index: u32| home.plugins().join(format!("s{index}.js"));
@@ -26,7 +25,7 @@ pub fn run(count: u32) -> Result<Table, BenchError> {
         fs::write(path(index), source).map_err(|error| BenchError::Read(path(index), error))
     };
     let mut wait = |command: &str| peer.wait(|peer| peer.state().meta().tool_of(command).map(drop));
-    let (before_mib, start) = (memory(daemon.pid())?, now());
+    let start = now();
     for index in 0..count {
         write(index, &format!("Old{index}"))?;
     }
@@ -35,7 +34,6 @@ pub fn run(count: u32) -> Result<Table, BenchError> {
     }
     (0..count).for_each(|index| wait(&format!("Old{index}")));
     let started = start.elapsed();
-    let added_mb = (memory(daemon.pid())? - before_mib) * 1.048_576;
     let cache = home.path().join("cache/apex/components");
     let files = fs::read_dir(&cache).map_err(|error| BenchError::Read(cache, error))?;
     let files = files.flatten().map(|file| file.path());
@@ -51,15 +49,9 @@ pub fn run(count: u32) -> Result<Table, BenchError> {
     for (measure, result, target) in [
         ("components compiled", image_count.to_string(), "1"),
         ("first start of all, s", figure(started.as_secs_f64()), ""),
-        (
-            "resident for each, MB",
-            figure(added_mb / f64::from(count)),
-            "5",
-        ),
         ("from save to reload, ms", figure(reload_ms), "1000"),
     ] {
         table.row([measure.into(), result, target.into()]);
     }
-    table.remark("each tool's memory includes its share of the engine and of compiling it");
     Ok(table)
 }

@@ -13,9 +13,6 @@ use super::BenchError;
 
 /// Entries that come together, where nothing else is said.
 pub const BATCH_COUNT: u64 = 64;
-/// Proposals that may be undecided at once: enough for the tool to be busy while others are on
-/// their way, and fewer than one tool may have.
-pub const WINDOW: u64 = 192;
 
 /// Returns where a file of the built tool is.
 #[must_use]
@@ -75,15 +72,6 @@ pub fn question(id: ExecId, buffer: BufferId, version: Version) -> MetaOp {
     }))
 }
 
-/// Returns the order that sets one of its settings.
-#[must_use]
-pub fn setting(key: &str, value: &str) -> MetaOp {
-    MetaOp::Setting {
-        key: key.into(),
-        value: Some(value.into()),
-    }
-}
-
 /// What it has counted.
 #[derive(Clone, Debug, Default)]
 pub struct Counts(BTreeMap<String, u64>);
@@ -103,12 +91,6 @@ impl Counts {
 
     fn of(&self, key: &str) -> u64 {
         self.0.get(key).copied().unwrap_or(0)
-    }
-
-    /// Returns how many proposals it heard the end of since then.
-    #[must_use]
-    pub fn decided_since(&self, before: &Self) -> u64 {
-        self.since(before, "accepted") + self.since(before, "refused")
     }
 
     /// Returns by how much a count has grown since then.

@@ -61,7 +61,17 @@ impl Terminal {
     pub(super) fn spawn_through(
         home: &Home,
         proxy: Option<&Proxy>,
+        command: CommandBuilder,
+    ) -> Result<Self, BenchError> {
+        Self::spawn_sized(home, proxy, command, (WIDTH, HEIGHT))
+    }
+
+    /// Like [`Self::spawn_through`], with a number of columns and rows.
+    pub(super) fn spawn_sized(
+        home: &Home,
+        proxy: Option<&Proxy>,
         mut command: CommandBuilder,
+        size: (u16, u16),
     ) -> Result<Self, BenchError> {
         command.cwd(home.files());
         for variable in Home::FOREIGN {
@@ -73,14 +83,18 @@ impl Terminal {
         if let Some(proxy) = proxy {
             command.env("APEX_RUNTIME_DIR", proxy.runtime());
         }
-        Self::spawn(command)
+        Self::open(command, size)
     }
 
     /// Starts a program.
     ///
     /// # Errors
     /// There is no terminal to be had, or no such program.
-    pub fn spawn(mut command: CommandBuilder) -> Result<Self, BenchError> {
+    pub fn spawn(command: CommandBuilder) -> Result<Self, BenchError> {
+        Self::open(command, (WIDTH, HEIGHT))
+    }
+
+    fn open(mut command: CommandBuilder, (cols, rows): (u16, u16)) -> Result<Self, BenchError> {
         let failed = |what: &str| {
             let what = what.to_owned();
             move |error: Box<dyn std::error::Error + Send + Sync>| {
@@ -89,8 +103,8 @@ impl Terminal {
         };
         command.env("TERM", "xterm-256color");
         let size = PtySize {
-            rows: HEIGHT,
-            cols: WIDTH,
+            rows,
+            cols,
             pixel_width: 640,
             pixel_height: 384,
         };
@@ -114,7 +128,7 @@ impl Terminal {
                 }
             }
         });
-        let screen = Screen::new(WIDTH, HEIGHT);
+        let screen = Screen::new(cols, rows);
         Ok(Self {
             _master: pair.master,
             keys,

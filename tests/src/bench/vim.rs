@@ -228,7 +228,7 @@ pub fn run(amount: Amount) -> Result<Table, BenchError> {
             target.into(),
         ]);
     };
-    for (is_source, place, target) in [(true, "Rust", "1x"), (false, "plain text", "1.1x")] {
+    for (is_source, place, target) in [(true, "Rust", "0.8x"), (false, "plain text", "1.1x")] {
         let mut all = <[[Samples; 2]; 2]>::default();
         for _ in 0..amount.rounds {
             for (program, samples) in programs.iter().zip(&mut all) {

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use super::instructions::run;
 use crate::bench::BenchError;
+use crate::bench::processes::run;
 use crate::harness::Home;
 
 /// Returns the size of a program's `.text` section, in MiB.

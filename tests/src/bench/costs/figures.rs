@@ -13,7 +13,13 @@ pub enum Unit {
     Instructions,
     /// The factor by which the instructions grow at ten times the size.
     Growth,
-    /// Resident memory, in MiB.
+    /// The times that a thread is woken.
+    WakeUps,
+    /// Calls of `fsync` and `fdatasync`.
+    Syncs,
+    /// Bytes written to files, sockets and the terminal.
+    Bytes,
+    /// Allocated memory, in MiB.
     Memory,
     /// The same for a large file. The allocator keeps a varying number of 4 MiB pages.
     FileMemory,
@@ -26,6 +32,9 @@ impl Unit {
         match self {
             Self::Instructions => "1,000 instructions",
             Self::Growth => "growth at 10x the size",
+            Self::WakeUps => "wake-ups",
+            Self::Syncs => "syncs",
+            Self::Bytes => "bytes written",
             Self::Memory | Self::FileMemory | Self::Code => "MiB",
         }
     }
@@ -34,7 +43,8 @@ impl Unit {
     fn limit(self, recorded: f64) -> f64 {
         match self {
             Self::Instructions => recorded * 1.15,
-            Self::Growth => recorded * 1.25,
+            Self::Growth | Self::Syncs | Self::Bytes => recorded * 1.25,
+            Self::WakeUps => recorded * 1.5,
             Self::Memory => recorded * 1.1 + 5.0,
             Self::FileMemory => recorded + 25.0,
             Self::Code => recorded * 1.05,

@@ -4,7 +4,7 @@
 //! only for a small one, so `tidy` stands for all.
 
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
@@ -13,8 +13,9 @@ use portable_pty::CommandBuilder;
 use crate::bench::BenchError;
 use crate::bench::keys::{LETTERS, SIGN, built, is_installed, long_file};
 use crate::bench::large::QUIET;
-use crate::bench::processes::wait_idle;
+use crate::bench::processes::{run, wait_idle};
 use crate::bench::terminal::Terminal;
+use crate::bench::untidy::{instruction_count, valgrind_library};
 use crate::harness::Home;
 use crate::harness::home::Daemon;
 
@@ -36,9 +37,7 @@ pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], Ben
         return Err(BenchError::Terminal(message.into()));
     }
     let home = Home::new();
-    home.file("vdso.c", include_bytes!("vdso.c"));
-    let mut compiler = home.program(Path::new("cc"), &["-shared", "-fPIC", "vdso.c", "-o"]);
-    run(compiler.arg(home.path().join(PRELOAD)))?;
+    valgrind_library(&home)?;
     compile_tool(&home)?;
     let mut open = vec!["open".to_owned()];
     for number in 0..FILE_COUNT * scale {
@@ -78,19 +77,6 @@ fn compile_tool(home: &Home) -> Result<(), BenchError> {
     check.env("LD_PRELOAD", home.path().join(PRELOAD));
     check.arg(built("apexd")?).arg("check");
     run(check.arg(home.plugins().join("tidy.wasm"))).map(drop)
-}
-
-/// Returns the output of a command that succeeds.
-pub(super) fn run(command: &mut std::process::Command) -> Result<String, BenchError> {
-    let why = match command.output() {
-        Ok(output) if output.status.success() => {
-            return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-        }
-        Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
-        Err(error) => error.to_string(),
-    };
-    let program = command.get_program().display();
-    Err(BenchError::Terminal(format!("{program} failed: {why}")))
 }
 
 /// A daemon and a UI that run under valgrind.
@@ -170,10 +156,6 @@ impl<'a> Counted<'a> {
         let prefix = format!("--vgdb-prefix={}/vgdb", directory.display());
         let arguments = [prefix, format!("--pid={pid}"), "dump".into()];
         run(&mut self.home.program(Path::new("vgdb"), &arguments))?;
-        let path = directory.join(format!("counts.{pid}.{}", self.dump_count));
-        let text = fs::read_to_string(&path).map_err(|error| BenchError::Read(path, error))?;
-        let total = text.lines().find_map(|it| it.strip_prefix("totals: "));
-        let total = total.and_then(|it| it.trim().parse().ok());
-        total.ok_or_else(|| BenchError::Wrong("valgrind has counted nothing".into()))
+        instruction_count(&directory.join(format!("counts.{pid}.{}", self.dump_count)))
     }
 }
