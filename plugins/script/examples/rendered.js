@@ -130,7 +130,9 @@ async function draw() {
 async function rolesOf(buffer, part) {
   const request = { kinds: KINDS, start: part.start, end: part.end, version: buffer.version };
   /** @type {{ nodes: Array<Range & { kind: string }> } | undefined} */
-  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  const answer = await apex
+    .ask("syntax.nodes", request, { buffer, timeout: 60_000 })
+    .catch(() => undefined);
   if (!answer) return guessRoles(buffer, part);
   let next = 0;
   const lines = part.text.split("\n").map((text) => {

@@ -141,7 +141,9 @@ async function withoutCode(buffer, words) {
   const kinds = isProse ? CODE_KINDS : PROSE_KINDS;
   const request = { kinds, start: words[0].start, end: words.at(-1)?.end, version: buffer.version };
   /** @type {{ nodes: Range[] } | undefined} */
-  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  const answer = await apex
+    .ask("syntax.nodes", request, { buffer, timeout: 60_000 })
+    .catch(() => undefined);
   if (!answer) return words;
   let index = 0;
   return words.filter(({ start }) => {

@@ -31,7 +31,7 @@ const KINDS = ["string", "comment", "heredoc", "text_block", "code_block", "labe
 
 /**
  * The spans in which no line is a header, in order, and the version that has them.
- * @type {Map<Buffer, { version: number, spans: Range[] }>}
+ * @type {Map<Buffer, { version: number, spans: Range[], isGuessed: boolean }>}
  */
 const skipped = new Map();
 /**
@@ -89,11 +89,16 @@ async function draw() {
 /** @param {Buffer} buffer */
 async function readSyntax(buffer) {
   const { version } = buffer;
-  const old = skipped.get(buffer);
-  if (old?.version === version) return;
+  let old = skipped.get(buffer);
+  // The tool `syntax` may have started since a guess.
+  if (old?.version === version && !old.isGuessed) return;
   const request = { kinds: KINDS, multiline: true, version };
-  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  const answer = await apex
+    .ask("syntax.nodes", request, { buffer, timeout: 60_000 })
+    .catch(() => undefined);
   if (!apex.buffers().includes(buffer) || buffer.version !== version) return;
+  old = skipped.get(buffer);
+  if (!answer && old?.version === version) return;
   const guessed = { start: 0, end: Math.min(buffer.length, STEP * STEP_COUNT_MAX) };
   /** @type {Array<Range & { kind?: string }>} */
   const nodes = answer?.nodes ?? buffer.matches(LONG_STRING, guessed);
@@ -107,7 +112,7 @@ async function readSyntax(buffer) {
   const changed = spans.findIndex(({ end }, index) => end !== old?.spans[index]?.end);
   const first = changed < 0 ? old?.spans[spans.length] : spans[changed];
   if (first) forget(buffer, first.start);
-  skipped.set(buffer, { version, spans });
+  skipped.set(buffer, { version, spans, isGuessed: !answer });
 }
 
 /**

@@ -112,7 +112,10 @@ declare module "apex" {
       handler: (request: any, about: { caller: string; buffer?: Buffer }) => unknown,
       options?: { async?: boolean },
     ): void;
-    /** Calls another tool's service. Needs `service.call`. The default timeout is 2,000 ms. */
+    /**
+     * Calls another tool's service, again and again while that answers with error 12 (retry).
+     * Needs `service.call`. The default timeout is 2,000 ms.
+     */
     ask(
       service: string,
       request?: unknown,

@@ -6,7 +6,15 @@ import { runTask } from "./tasks.js";
 /** @typedef {import("apex:tool/types@1.4.0").Error} ErrorRecord */
 
 export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
-export const Code = { notGranted: 1, notFound: 3, stale: 5, limit: 6, unsupported: 7, failed: 11 };
+export const Code = {
+  notGranted: 1,
+  notFound: 3,
+  stale: 5,
+  limit: 6,
+  unsupported: 7,
+  failed: 11,
+  retry: 12,
+};
 const FRAME_COUNT_MAX = 8;
 
 /** The name under which the engine loads the module "apex". */

@@ -12,6 +12,9 @@ import { Snapshot, decode, encode } from "./text.js";
 
 /** @import * as apex from "apex" */
 
+/** The milliseconds before a service that is not ready is called again. */
+const RETRY_PAUSE = 50;
+
 /** @type {Map<string, {handler: Parameters<apex.Apex["provide"]>[1], isAsync: boolean}>} */
 const provided = new Map();
 /** @type {(() => Promise<void>) | undefined} The call that has just been deferred. */
@@ -30,8 +33,17 @@ export function provide(name, handler, options) {
 
 /** @type {apex.Apex["ask"]} */
 export async function ask(service, request = null, { buffer, timeout = 2000 } = {}) {
-  const id = services.call(service, buffer?.id ?? null, JSON.stringify(request), timeout);
-  return JSON.parse((await finished(id)).output);
+  const deadline = Date.now() + timeout;
+  for (let rest = timeout; ; ) {
+    const id = services.call(service, buffer?.id ?? null, JSON.stringify(request), rest);
+    try {
+      return JSON.parse((await finished(id)).output);
+    } catch (error) {
+      rest = Math.min(deadline - Date.now() - RETRY_PAUSE, timeout);
+      if (payloadOf(error)?.code !== Code.retry || rest < 1) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE));
+  }
 }
 
 /** @type {import("apex:tool/service-provider@1.4.0").Exports} */

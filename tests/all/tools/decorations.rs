@@ -137,3 +137,31 @@ fn the_drawing_tools_tell_code_from_text_by_the_syntax_tree() {
     ui.wait_for("- code");
     ui.wait_gone("```");
 }
+
+#[test]
+fn the_drawing_tools_wait_for_a_syntax_tree_that_is_late() {
+    let home = Home::new();
+    let provider = "// apex-tool
+// summary = ''
+// want = [{ cap = 'shard.follow', scope = 'buffer:*' }]
+import apex from 'apex';
+let count = 0;
+apex.provide('nodes', async () => {
+  if (count++ < 20) throw { code: 12, retry: true, message: 'the file is still being parsed' };
+  await new Promise((resolve) => setTimeout(resolve, 2500));
+  return { nodes: [{ kind: 'string', start: 23, end: 33 }] };
+});
+";
+    let path = home.file("syntax.js", provider.as_bytes());
+    home.ok(&["tool", "install", text(&path)]);
+    home.ok(&["tool", "grant", "syntax"]);
+    home.add_tool("sticky");
+    let body = "    work();\n".repeat(100);
+    let script = format!("function outer() {{\n    `\nSELECT\n`\n{body}    last();\n}}\n");
+    home.file("a.js", script.as_bytes());
+    let mut ui = Pty::apex(&home, &[]);
+    home.wait_tool("syntax", |tool| super::state(tool) == "running");
+    ui.keys(&format!("\x1bxNew a.js\r{TO_END}"));
+    ui.wait_for("last();");
+    ui.wait_for("function outer");
+}
