@@ -22,6 +22,9 @@ use crate::channels::reply::{Reply, Response};
 use crate::channels::subscriptions::Subscriptions;
 use crate::clock::Clock;
 
+/// Starts the notice that names the tools which are being compiled.
+pub(super) const COMPILING: &str = "compiling tools for their first use: ";
+
 /// How prominently a notice is shown.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Level {
@@ -136,6 +139,13 @@ impl Context {
             let session = self.label();
             tracing::error!(session, "the metalog refused an entry: {error}");
         }
+    }
+
+    pub(super) fn is_compiling(&self, tool: &str) -> bool {
+        let notices = self.state().meta().notices.values();
+        let own = notices.filter(|it| it.owner == SERVER);
+        let mut lists = own.filter_map(|it| it.text.strip_prefix(COMPILING));
+        lists.any(|it| it.split(", ").any(|it| it == tool))
     }
 
     /// Shows a notice in every UI until it is cleared.

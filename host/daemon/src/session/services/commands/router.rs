@@ -1,7 +1,8 @@
 //! Routes the commands of scripts to the UI that caused them or else to the leader, at most once.
 //!
-//! A command waits until the leader is settled and is then handed over exactly once. If its result
-//! cannot be known, the script is told that it was interrupted. It is never sent again.
+//! A command waits until the leader is settled and its tool has started, and is then handed over
+//! exactly once. If its result cannot be known, the script is told that it was interrupted. It is
+//! never sent again.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -39,8 +40,30 @@ struct Command {
     cause: Option<Cause>,
     /// Whether the script waits for a report. Older clients only wait for the command to start.
     wants_report: bool,
-    /// When to stop waiting for a leader.
+    /// When to stop waiting for a leader or a tool.
     deadline: Millis,
+    was_compiling: bool,
+}
+
+impl Command {
+    /// Returns whether its tool may still start. The deadline moves while the tool is compiled.
+    fn awaits_tool(&mut self, ctx: &Context) -> bool {
+        let Submission { mode, text, .. } = &self.submission;
+        let Some(tool) = absent_tool(ctx.state().meta(), text).filter(|_| *mode != Mode::Look)
+        else {
+            return false;
+        };
+        let is_compiling = ctx.is_compiling(tool);
+        if std::mem::replace(&mut self.was_compiling, is_compiling) || is_compiling {
+            self.deadline = deadline(ctx);
+        }
+        ctx.now() < self.deadline
+    }
+}
+
+fn deadline(ctx: &Context) -> Millis {
+    let wait = Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS);
+    ctx.now().after(wait)
 }
 
 #[derive(Debug)]
@@ -102,15 +125,13 @@ impl Router {
             let message = "too many commands are running; try again later";
             return ctx.refuse(&script, ErrorCode::Limit, message);
         }
-        let deadline = ctx
-            .now()
-            .after(Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS));
         self.queue.push_back(Command {
             cause: ctx.cause_of(&script),
             script,
             submission,
             wants_report,
-            deadline,
+            deadline: deadline(ctx),
+            was_compiling: false,
         });
     }
 
@@ -187,10 +208,14 @@ impl Router {
     pub(super) fn advance(&mut self, ctx: &mut Context) -> Vec<Local> {
         self.tools.sweep(ctx);
         let mut local = self.sweep(ctx);
-        while let Some(command) = self.queue.pop_front() {
+        while let Some(mut command) = self.queue.pop_front() {
             let script = command.script.clone();
             if !ctx.is_connected(&script) {
                 continue;
+            }
+            if command.awaits_tool(ctx) {
+                self.queue.push_front(command);
+                break;
             }
             let started = match self.runner(ctx, command.cause) {
                 Some(runner) => self.start(ctx, command, runner),

@@ -5,9 +5,7 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::records;
 
 use crate::channels::tool_host::ToolHandle;
-use crate::session::context::{Context, Level};
-
-const COMPILING: &str = "compiling tools for their first use: ";
+use crate::session::context::{COMPILING, Context, Level};
 
 pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     let Some(grants) = host.grants().borrow().clone() else {
