@@ -70,6 +70,14 @@ pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
     providers(ws, &records::COMPLETER)
 }
 
+/// Returns the tool of a console's field, if it provides completions.
+pub(super) fn field_completer(ws: &Workspace, view: ViewId) -> Option<AttachmentId> {
+    let field = Some(view).filter(|it| ws.state().is_field(*it))?;
+    let dock = ws.state().any_dock_of(field)?;
+    let mut all = completion_providers(ws).into_iter();
+    all.find(|tool| name(ws, *tool) == dock.tool)
+}
+
 /// Returns the tools that have announced a service with their record in a family.
 pub(super) fn providers(ws: &Workspace, family: &Family<str, str>) -> Vec<AttachmentId> {
     let attachments = ws.state().meta().attachments.iter();

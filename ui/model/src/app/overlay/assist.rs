@@ -307,7 +307,7 @@ impl Assist {
 
     fn open_menu(&self, ws: &mut Workspace, caret: Caret, trigger: Option<char>) -> Menu {
         // In a placeholder, Tab after a short name must not start another snippet.
-        let is_wanted = trigger.is_none() || self.stops.is_none();
+        let is_wanted = caret.owner.is_none() && (trigger.is_none() || self.stops.is_none());
         let buffer = ws.node().shown(caret.buffer).filter(|_| is_wanted);
         let settings = buffer.map(|buffer| BufferSettings::new(ws.state(), buffer));
         let snippets = settings.map(|settings| self.library.for_buffer(&settings));

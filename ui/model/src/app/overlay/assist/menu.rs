@@ -45,6 +45,8 @@ pub(super) struct Caret {
     pub(super) version: Version,
     pub(super) position: u64,
     pub(super) word_start: u64,
+    /// In a console's field, the tool that alone offers completions.
+    pub(super) owner: Option<AttachmentId>,
 }
 
 impl Caret {
@@ -53,7 +55,9 @@ impl Caret {
             return None;
         };
         let (id, buffer, shown) = ws.text(view)?;
-        if buffer.kind() != BufferKind::File || !shown.dot.is_empty() || ws.session.is_watcher {
+        let owner = tools::field_completer(ws, view);
+        let is_completed = buffer.kind() == BufferKind::File || owner.is_some();
+        if !is_completed || !shown.dot.is_empty() || ws.session.is_watcher {
             return None;
         }
         let word_start = words::start(buffer.text(), shown.dot.q0)?;
@@ -63,6 +67,7 @@ impl Caret {
             version: buffer.version(),
             position: shown.dot.q0,
             word_start,
+            owner,
         })
     }
 
@@ -240,7 +245,8 @@ impl Menu {
         self.shift = 0;
         self.is_unsent = ws.node().has_draft(request.buffer);
         if !self.is_unsent && !ws.state().is_private(request.buffer) && !ws.session.is_offline() {
-            self.unanswered = tools::completion_providers(ws);
+            let owner = self.caret.owner.map(|it| vec![it]);
+            self.unanswered = owner.unwrap_or_else(|| tools::completion_providers(ws));
         }
         for tool in &self.unanswered {
             tools::send(ws, *tool, Event::Complete(request));
@@ -439,7 +445,8 @@ impl Menu {
         } else {
             WORDS_PREFIX_LEN_MIN
         };
-        let wants_words = self.caret.position - self.caret.word_start >= least
+        let wants_words = self.caret.owner.is_none()
+            && self.caret.position - self.caret.word_start >= least
             && self
                 .rows
                 .iter()
