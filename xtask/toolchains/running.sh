@@ -37,7 +37,7 @@ install_lldb() {
 for name; do
   prefix=$folder/$name
   case $name in
-  python) from_pypi pytest==8.4.2 debugpy==1.8.23 ;;
+  python) from_pypi pytest==9.0.2 debugpy==1.8.23 ;;
   node) from_npm vitest@3.2.4 jest@30.2.0 ;;
   dlv) sh "$here/conda.sh" "$prefix" delve=1.26 dlv ;;
   # Debian 12's gdb has no debug adapter.

@@ -64,6 +64,8 @@ pub struct Breakpoints {
     /// The files whose breakpoints the adapter has yet to receive.
     pub unsent: BTreeSet<String>,
     roots: BTreeSet<String>,
+    /// Those of the roots that are under version control.
+    repositories: BTreeSet<String>,
     last_id: u64,
 }
 
@@ -72,6 +74,9 @@ impl Breakpoints {
     pub fn load(&mut self, root: &str) -> Result {
         if !self.roots.insert(root.into()) {
             return Ok(());
+        }
+        if matches!(files::kind(&format!("{root}/.git")), Ok(1..)) {
+            self.repositories.insert(root.into());
         }
         for key in storage::keys(Some(root), KEY_PREFIX)? {
             let path = &key[KEY_PREFIX.len()..];
@@ -121,8 +126,10 @@ impl Breakpoints {
             .find(|it| it.is_at(line))
     }
 
-    pub fn all(&self) -> impl Iterator<Item = (&String, &Breakpoint)> {
-        let files = self.files.iter();
+    /// Returns those of a project, and those in libraries, which belong to no repository.
+    pub fn of<'a>(&'a self, root: &'a str) -> impl Iterator<Item = (&'a String, &'a Breakpoint)> {
+        let is_listed = move |it: &File| it.root == root || !self.repositories.contains(&it.root);
+        let files = self.files.iter().filter(move |it| is_listed(it.1));
         files.flat_map(|(path, file)| file.points.iter().map(move |it| (path, it)))
     }
 

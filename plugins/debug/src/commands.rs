@@ -71,7 +71,12 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
             }));
         }
         ("Pause", "") => return pause(debugger, call),
-        ("Break", "clear") => debugger.workspace.breakpoints.remove(|_, _| true),
+        ("Break", "clear") => {
+            let root = root(debugger, call)?;
+            let all = &mut debugger.workspace.breakpoints;
+            let listed = Vec::from_iter(all.of(&root).map(|it| it.1.id));
+            all.remove(|_, it| listed.contains(&it.id));
+        }
         ("Break" | "BreakAt", "") => {
             let (buffer, line) = line_of(call)?;
             let all = &mut debugger.workspace.breakpoints;
@@ -233,7 +238,8 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Fin
         (Item::Breakpoint(id), _) if deletes => workspace.breakpoints.remove(|_, it| it.id == id),
         _ if deletes => return Err(not_removable()),
         (Item::Breakpoint(id), _) => {
-            if let Some((path, point)) = workspace.breakpoints.all().find(|it| it.1.id == id) {
+            let root = debugger.windows.as_ref().map_or("", |it| &it.root);
+            if let Some((path, point)) = workspace.breakpoints.of(root).find(|it| it.1.id == id) {
                 stack::show(
                     &Place {
                         path: path.clone(),
@@ -250,7 +256,11 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Fin
             }
         }
         (Item::Thread { session, thread }, Some(run)) => {
-            if run.sessions.get(&session).is_some_and(|it| it.is_stopped) {
+            if run
+                .sessions
+                .get(&session)
+                .is_some_and(|it| it.threads.is_stopped(thread))
+            {
                 run.select_thread(session, thread);
                 return Ok(Finish::WhenDrawn);
             }
@@ -260,6 +270,7 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Fin
                 Some(stack) => {
                     stack.selected = Some(index);
                     run.forget_variables(&mut workspace.variables);
+                    run.request_source(index);
                     run.place().map_or(Ok(()), |it| stack::show(&it, false))?;
                 }
                 None => {
@@ -316,8 +327,13 @@ fn apply_preferences(debugger: &mut Debugger) -> Result {
 }
 
 fn windows<'a>(debugger: &'a mut Debugger, call: &Call) -> Result<&'a Windows> {
+    debugger.enter(&root(debugger, call)?)
+}
+
+/// Returns the project that is being debugged, or else that of a command.
+fn root(debugger: &Debugger, call: &Call) -> Result<String> {
     let root = debugger.windows.as_ref().map(|it| it.root.clone());
-    debugger.enter(&root.map_or_else(|| call.project(), Ok)?)
+    root.map_or_else(|| call.project(), Ok)
 }
 
 /// Returns the file and the line of the cursor, or of a click in the gutter.

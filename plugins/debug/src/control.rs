@@ -10,6 +10,7 @@ use apex_sdk::{Call, Error, Result, input};
 use serde_json::json;
 
 use crate::console::{Console, INPUT, PROBLEM};
+use crate::exceptions;
 use crate::run::{Run, Workspace};
 use crate::session::{Phase, Purpose};
 use crate::sources::Place;
@@ -72,7 +73,10 @@ impl Control {
     pub fn advance(&mut self, run: &mut Run, workspace: &mut Workspace) {
         if self.wants_pause && !run.is_starting() {
             self.wants_pause = false;
-            let running = run.sessions.values_mut().filter(|it| !it.is_stopped);
+            let running = run
+                .sessions
+                .values_mut()
+                .filter(|it| it.threads.any_stopped().is_none());
             for session in running.filter(|it| it.phase == Phase::Configured) {
                 session
                     .link
@@ -80,8 +84,13 @@ impl Control {
             }
         }
         let is_new = run.stack.as_ref().is_some_and(|it| it.selected.is_none());
-        if is_new && !run.awaits(|it| *it == Purpose::Frames) {
-            self.arrive(run, workspace);
+        let is_for_stop = |it: &Purpose| it.is_for_stack() && !it.is_for_variables();
+        let is_loading = run.awaits(is_for_stop) || run.source_proposal.is_some();
+        if is_new && !is_loading && !needs_source(run) {
+            match is_unwanted(run, workspace) {
+                true => run.resume("continue"),
+                false => self.arrive(run, workspace),
+            }
         }
         run.configure(workspace);
         while self.is_ready(run)
@@ -98,7 +107,7 @@ impl Control {
             _ if run.is_starting() || run.is_ending() => false,
             None => !self.is_stepping,
             Some(stack) => {
-                let is_busy = |it: &_| matches!(it, Purpose::Evaluate | Purpose::Breakpoints(_));
+                let is_busy = |it: &_| matches!(it, Purpose::Evaluate(_) | Purpose::Breakpoints(_));
                 let session = run.sessions.get(&stack.session);
                 stack.selected.is_some() && session.is_some_and(|it| !it.awaits(is_busy))
             }
@@ -127,7 +136,7 @@ impl Control {
                 }
                 session
                     .link
-                    .request("evaluate", arguments, Purpose::Evaluate);
+                    .request("evaluate", arguments, Purpose::Evaluate(expression));
             }
             _ if is_running => refuse(call, "the program is running"),
             (Action::RunTo(place), _) => {
@@ -151,27 +160,21 @@ impl Control {
         }
     }
 
-    /// Selects and shows the innermost frame that has a source file.
     fn arrive(&mut self, run: &mut Run, workspace: &mut Workspace) {
         self.is_stepping = false;
         remove_goal(run, workspace);
         run.forget_variables(&mut workspace.variables);
+        workspace.variables.clear();
         // This tells the host which command the jumps belong to.
         let caller = self.caller.as_ref().filter(|it| it.print("").is_ok());
-        if let Some(stack) = &mut run.stack {
-            let shows = |it| stack::show(&run.sources.to_editor(it), false).is_ok();
-            let mut places = stack.frames.iter().map(|it| it.place.as_ref());
-            stack.selected = places.position(|it| it.is_some_and(shows)).or(Some(0));
-        }
+        select_frame(run);
         let is_last = self.queue.is_empty();
         let result = match caller.zip(run.place()) {
             Some((call, place)) if !call.is_interactive() => {
                 call.print(&format!("{}:{}\n", place.path, place.line + 1))
             }
             // From a panel, the console or a terminal, the next keys are not meant for the file.
-            Some((call, place)) if is_last && call.body().is_ok_and(|it| it.is_file()) => {
-                stack::show(&place, true)
-            }
+            Some((call, place)) if is_last && is_in_file(call) => stack::show(&place, true),
             _ => Ok(()),
         };
         self.finish(result);
@@ -206,6 +209,70 @@ impl Control {
 pub fn release_keys(call: &Call) {
     // It fails only for a script or an older UI, whose keys do not wait.
     input::release_keys(call.call).ok();
+}
+
+/// Asks once for the innermost frame's text, if the user has stepped to where there is no file.
+fn needs_source(run: &mut Run) -> bool {
+    let test = run.processes.plan.test.as_ref();
+    let Some(stack) = run.stack.as_mut().filter(|it| !it.is_at_failure(test)) else {
+        return false;
+    };
+    !std::mem::replace(&mut stack.has_asked, true)
+        && run.session().is_some_and(|it| !it.is_interrupted)
+        && run.request_source(0)
+}
+
+/// Returns whether a test has stopped only because of the way in which failures are caught.
+fn is_unwanted(run: &Run, workspace: &Workspace) -> bool {
+    let plan = &run.processes.plan;
+    let (Some(test), Some(stack)) = (&plan.test, &run.stack) else {
+        return false;
+    };
+    let preferences = &workspace.preferences;
+    if stack.is_at_failure(Some(test)) {
+        return !exceptions::stops_at_failure(preferences);
+    }
+    // The runner throws a failure again on its own way out.
+    let chosen = workspace
+        .filters
+        .iter()
+        .filter(|it| preferences.stops_on(it));
+    test.stop_on.is_some()
+        && run.exception().is_some()
+        && exceptions::stops_at_failure(preferences)
+        && chosen.count() == 1
+        && !stack.frames.iter().any(|it| it.is_own(&plan.directory))
+}
+
+/// Selects and shows the innermost frame that has a source. For a test's failure, that is the
+/// innermost one in the project.
+fn select_frame(run: &mut Run) {
+    let Some(stack) = &mut run.stack else {
+        return;
+    };
+    let Some(session) = run.sessions.get_mut(&stack.session) else {
+        return;
+    };
+    let plan = &run.processes.plan;
+    if stack.is_at_failure(plan.test.as_ref()) {
+        session.exception = Some("the test has failed".into());
+    }
+    let is_failure = plan.test.is_some() && session.exception.is_some();
+    let own = stack
+        .frames
+        .iter()
+        .position(|it| it.is_own(&plan.directory));
+    let start = own.filter(|_| is_failure).unwrap_or_default();
+    let mut to_editor = session.sources.to_editor();
+    let mut shows = |it| stack::show(&to_editor(it), false).is_ok();
+    let mut places = stack.frames[start..].iter().map(|it| it.place.as_ref());
+    let shown = places.position(|it| it.is_some_and(&mut shows));
+    stack.selected = Some(start + shown.unwrap_or_default());
+}
+
+/// The debugger's keys do not apply in the test results, so those are left too.
+fn is_in_file(call: &Call) -> bool {
+    (call.body()).is_ok_and(|it| it.is_file() || it.name.ends_with("/+Tests"))
 }
 
 fn refuse(call: Option<Call>, reason: &str) {

@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use apex_sdk::tasks::Task;
-use apex_sdk::{Call, Error, Event, Result, terminal};
+use apex_sdk::{Call, Error, Event, Result, overlays, terminal};
 
 use crate::console::{Console, NOTE, PROBLEM};
 use crate::control::Control;
 use crate::launch::{self, Plan, Target};
+use crate::messages;
 use crate::preferences::Preferences;
 use crate::run::{Run, Workspace};
 use crate::variables::Variables;
@@ -53,6 +54,7 @@ impl Debugger {
     pub fn start(&mut self, root: String, target: Target, call: &Call) -> Result {
         self.cancel();
         self.enter(&root)?.show()?;
+        overlays::provide_completions()?;
         self.control.await_stop(call.clone());
         self.next = Some(target.clone());
         self.last = Some((root, target));
@@ -87,7 +89,7 @@ impl Debugger {
 
     pub fn handle(&mut self, event: &Rc<Event>) {
         for run in self.run.iter_mut().chain(&mut self.ending) {
-            run.handle(event, &mut self.workspace);
+            messages::handle(run, event, &mut self.workspace);
         }
         if let Some(plan) = self.planning.handle(event) {
             self.launch(plan);

@@ -22,11 +22,19 @@ mod variables;
 
 mod stack;
 
+mod threads;
+
+mod exceptions;
+
+mod completions;
+
 mod session;
 
 mod processes;
 
 mod run;
+
+mod messages;
 
 mod control;
 

@@ -8,7 +8,7 @@ use crate::console::NOTE;
 use crate::json::{brief, text};
 use crate::marks::{CURRENT, appearance};
 use crate::run::{Run, Workspace};
-use crate::sources::Place;
+use crate::sources::{Place, Sources};
 use crate::stack::Stack;
 
 /// The meaning of a row. Its JSON is the row's id.
@@ -26,10 +26,10 @@ impl Item {
     }
 }
 
-pub fn rows(run: Option<&Run>, workspace: &Workspace) -> Vec<Row> {
+pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<Row> {
     let mut rows = run.map(threads).unwrap_or_default();
     rows.push(Row::new("breakpoints", 0).text("Breakpoints", "keyword"));
-    for (path, point) in workspace.breakpoints.all() {
+    for (path, point) in workspace.breakpoints.of(root) {
         let (sign, style, note) = appearance(point);
         let place = Place {
             path: path.clone(),
@@ -56,17 +56,19 @@ pub fn rows(run: Option<&Run>, workspace: &Workspace) -> Vec<Row> {
 fn threads(run: &Run) -> Vec<Row> {
     let mut rows = Vec::new();
     for (&id, session) in &run.sessions {
-        if !session.is_stopped {
+        if session.threads.any_stopped().is_none() {
             let row = Row::new(id.to_string(), 0).text(&session.name, "");
             rows.push(row.text(" running", NOTE));
             continue;
         }
         let stack = run.stack.as_ref().filter(|it| it.session == id);
-        let mut threads = session.threads.clone();
+        let mut threads = session.threads.names.clone();
+        let last = session.threads.last;
         // The thread that has stopped comes first, as there may be thousands.
-        let listed = threads.iter().position(|it| it.0 == session.thread);
-        let name = listed.map_or_else(|| "Thread".into(), |it| threads.remove(it).1);
-        threads.insert(0, (session.thread, name));
+        let listed = threads.iter().position(|it| it.0 == last);
+        let unlisted = || (session.threads.is_stopped(last)).then(|| (last, "Thread".into()));
+        let first = listed.map(|it| threads.remove(it)).or_else(unlisted);
+        threads.splice(..0, first);
         for (thread, name) in threads {
             let stack = stack.filter(|it| it.thread == thread);
             let row = Row::new(
@@ -77,28 +79,37 @@ fn threads(run: &Run) -> Vec<Row> {
                 .id(),
                 0,
             );
-            let mut row = row.branch(stack.is_some()).text(name, "keyword");
-            if run.sessions.len() > 1 {
+            let mut row = match session.threads.is_stopped(thread) {
+                true => row.branch(stack.is_some()).text(&name, "keyword"),
+                false => row.text(&name, "").text(" running", NOTE),
+            };
+            if run.sessions.len() > 1 && name != session.name {
                 row = row.text(format!(" {}", session.name), NOTE);
             }
             rows.push(row);
-            rows.extend(stack.into_iter().flat_map(frames));
+            rows.extend(
+                stack
+                    .into_iter()
+                    .flat_map(|it| frames(it, &session.sources)),
+            );
         }
     }
     rows
 }
 
-fn frames(stack: &Stack) -> impl Iterator<Item = Row> {
+fn frames(stack: &Stack, sources: &Sources) -> impl Iterator<Item = Row> {
+    let mut to_editor = sources.to_editor();
     let row = |index| Row::new(Item::Frame(index).id(), 1);
     let known = stack.frames.iter().enumerate().map(move |(index, frame)| {
-        let place = frame.place.as_ref().map(|it| brief(&it.label(), 40));
+        let place = frame.source_label();
+        let place = place.or_else(|| Some(to_editor(frame.place.as_ref()?).label()));
         let style = if stack.selected == Some(index) {
             CURRENT
         } else {
             ""
         };
         let row = row(index).text(format!("{} ", frame.name), style);
-        row.text(place.unwrap_or_default(), NOTE)
+        row.text(brief(&place.unwrap_or_default(), 40), NOTE)
     });
     // It has the id of the frame that will replace it, so that the user keeps their place.
     let more = row(stack.frames.len()).text("… more frames", NOTE);

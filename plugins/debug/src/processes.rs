@@ -17,15 +17,20 @@ pub struct Processes {
     pub terminals: Vec<u64>,
     adapter: Option<u64>,
     running: BTreeSet<u64>,
+    /// The processes that are or were in a terminal.
+    in_terminals: BTreeSet<u64>,
 }
 
 impl Processes {
     pub fn new(plan: Plan) -> Self {
-        let opened = plan.terminal.and_then(terminal::started);
+        let idle = plan.terminal.as_ref().map(|it| it.process);
+        let opened = idle.and_then(terminal::started);
+        let running = BTreeSet::from_iter(idle.filter(|_| opened.is_some()));
         Self {
             terminals: Vec::from_iter(opened.map(|it| it.term)),
             adapter: None,
-            running: BTreeSet::from_iter(plan.terminal.filter(|_| opened.is_some())),
+            in_terminals: running.clone(),
+            running,
             plan,
         }
     }
@@ -33,6 +38,7 @@ impl Processes {
     /// Returns a program or a stream for a new session. debugpy names a port for a subprocess.
     pub fn connect(&mut self, port: Option<u32>) -> Result<u64> {
         let id = match (self.adapter, port, &self.plan.transport) {
+            (_, _, Transport::Relay) => self.start_adapter()?,
             (Some(adapter), Some(port), _) => streams::connect(adapter, port, LISTEN_DEADLINE_MS)?,
             (_, _, Transport::Stdio) => self.start_adapter()?,
             (adapter, _, &Transport::Port(port)) => {
@@ -46,9 +52,10 @@ impl Processes {
 
     fn start_adapter(&mut self) -> Result<u64> {
         let plan = &self.plan;
-        // An adapter that attaches must be on pipes, to have time to detach if the tool crashes.
-        let id = if matches!(plan.transport, Transport::Port(_)) && !plan.is_attach {
-            terminal::open(&plan.command, &plan.directory, &plan.environment, None)?
+        let id = if plan.needs_terminal {
+            let id = terminal::open(&plan.command, &plan.directory, &plan.environment, None)?;
+            self.in_terminals.insert(id);
+            id
         } else {
             let adapter = Program::new(&[], &plan.directory).arguments(&plan.command);
             let adapter = adapter.variables(&plan.environment).start_conversation()?;
@@ -79,6 +86,7 @@ impl Processes {
         let id = terminal::open(&command, directory, &Vec::from_iter(variables), None)
             .map_err(|it| Error::failed(format!("cannot open a terminal: {}", it.message)))?;
         self.running.insert(id);
+        self.in_terminals.insert(id);
         Ok(id)
     }
 
@@ -93,6 +101,30 @@ impl Processes {
             ChildEvent::Stdout(_) | ChildEvent::Stderr(_) => {}
         }
         true
+    }
+
+    pub fn is_idle_terminal(&self, id: u64) -> bool {
+        self.plan
+            .terminal
+            .as_ref()
+            .is_some_and(|it| it.process == id)
+    }
+
+    /// Returns whether a process is one that the adapter has asked a terminal for.
+    pub fn is_program(&self, id: u64) -> bool {
+        self.in_terminals.contains(&id) && Some(id) != self.adapter && !self.is_idle_terminal(id)
+    }
+
+    /// Has an idle terminal show the program's exit code as its own.
+    pub fn report_exit(&mut self, code: i64) {
+        let ender = self.plan.terminal.as_ref().map(|it| it.ender.clone());
+        // If this fails, the terminal is killed later.
+        let started = ender.and_then(|it| it.arguments(&[(code & 255).to_string()]).start().ok());
+        self.running.extend(started.map(|it| it.release()));
+    }
+
+    pub fn has_open_terminal(&self) -> bool {
+        !self.running.is_disjoint(&self.in_terminals)
     }
 
     pub fn kill(&self) {

@@ -2,17 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use runners::Debugging;
 use serde_json::{Value, json};
 
 use crate::breakpoints::{Breakpoint, Breakpoints, Verdict};
-use crate::json::{self, brief, items, text};
+use crate::completions::Asked;
+use crate::exceptions;
+use crate::json::{self, brief};
+use crate::launch::Plan;
 use crate::link::{Answer, Link};
 use crate::preferences::Preferences;
 use crate::sources::{Place, Sources};
+use crate::threads::{Resumed, Threads};
 
 /// The id of the breakpoint of `RunToCursor`. The user's start at 1.
 const GOAL: u64 = 0;
-const THREAD_COUNT_MAX: usize = 2000;
 
 /// Why a request was sent.
 #[derive(PartialEq, Eq)]
@@ -23,12 +27,19 @@ pub enum Purpose {
     Threads,
     /// Pausing needs a thread.
     ThreadsToPause,
-    Resume,
+    Resume(Resumed),
     Frames,
+    /// It has the reference.
+    Source(Value),
+    Exception,
+    Signal,
     /// These two have the id of a node.
     Children(u64),
     Watch(u64),
-    Evaluate,
+    /// It has the expression.
+    Evaluate(String),
+    Completions(Asked),
+    Terminate,
     Disconnect,
     /// Only a failure matters.
     Other,
@@ -41,7 +52,8 @@ impl Purpose {
 
     /// Returns whether the response is useless once the thread runs or another is selected.
     pub fn is_for_stack(&self) -> bool {
-        *self == Self::Frames || self.is_for_variables()
+        let is_for_stop = matches!(self, Self::Exception | Self::Signal | Self::Source(_));
+        *self == Self::Frames || is_for_stop || self.is_for_variables()
     }
 }
 
@@ -55,6 +67,8 @@ pub enum Phase {
     Launching,
     Configuring,
     Configured,
+    /// The program may be cleaning up.
+    Terminating,
     Disconnecting,
 }
 
@@ -65,15 +79,18 @@ pub struct Session {
     pub phase: Phase,
     /// Whether the adapter has sent `initialized`, which some do before their capabilities.
     pub is_ready: bool,
-    pub threads: Vec<(i64, String)>,
-    pub is_stopped: bool,
-    /// The thread that has stopped last, and a description if an exception was the reason.
-    pub thread: i64,
+    pub sources: Sources,
+    pub threads: Threads,
+    /// A description, if the last stop was at an exception.
     pub exception: Option<String>,
+    /// Whether the last stop was wherever the program happened to be.
+    pub is_interrupted: bool,
+    pub is_pausing: bool,
     /// Why the adapter cannot stop at the line of `RunToCursor`.
     pub goal_rejection: Option<String>,
     is_attach: bool,
     is_gdb: bool,
+    test: Option<Debugging>,
     /// The arguments of `launch` or `attach`, until they are sent.
     arguments: Option<Value>,
     /// By the adapter's id.
@@ -81,7 +98,10 @@ pub struct Session {
 }
 
 impl Session {
-    pub fn new(id: u64, name: &str, adapter: &str, is_attach: bool, arguments: Value) -> Self {
+    /// `request` has the form of the arguments of `startDebugging`.
+    pub fn new(id: u64, plan: &Plan, request: &Value, sources: Sources) -> Self {
+        let arguments = &request["configuration"];
+        let adapter = &plan.adapter_id;
         let client = json!({
             "clientID": "apex",
             "clientName": "apex",
@@ -90,31 +110,39 @@ impl Session {
             "linesStartAt1": true,
             "columnsStartAt1": true,
             "supportsVariablePaging": true,
+            "supportsInvalidatedEvent": true,
             "supportsRunInTerminalRequest": true,
             "supportsStartDebuggingRequest": true,
         });
         let mut link = Link::new(id);
         link.request("initialize", client, Purpose::Initialize);
         Self {
-            name: brief(name, 60),
+            name: brief(arguments["name"].as_str().unwrap_or(&plan.name), 60),
             link,
             capabilities: json!({}),
             phase: Phase::Initializing,
             is_ready: false,
-            threads: Vec::new(),
-            is_stopped: false,
-            thread: 0,
+            sources,
+            threads: Threads::default(),
+            is_interrupted: false,
+            is_pausing: false,
             exception: None,
             goal_rejection: None,
-            is_attach,
+            is_attach: request["request"] == "attach",
+            test: plan.test.clone(),
             is_gdb: adapter == "gdb",
-            arguments: Some(arguments),
+            arguments: Some(arguments.clone()),
             sent: BTreeMap::new(),
         }
     }
 
-    pub fn launch(&mut self, capabilities: Value) {
-        self.capabilities = capabilities;
+    pub fn add_capabilities(&mut self, more: &Value) {
+        for (key, value) in more.as_object().into_iter().flatten() {
+            self.capabilities[key] = value.clone();
+        }
+    }
+
+    pub fn launch(&mut self) {
         self.phase = Phase::Launching;
         // gdb 15 runs the program at `launch`, so gdb gets the breakpoints first.
         if !self.is_gdb {
@@ -152,7 +180,6 @@ impl Session {
         &mut self,
         breakpoints: &mut Breakpoints,
         preferences: &Preferences,
-        sources: &Sources,
         goal: Option<&Place>,
     ) {
         let paths = match self.phase {
@@ -166,7 +193,7 @@ impl Session {
         };
         for path in paths {
             let goal = goal.filter(|it| it.path == path).map(|it| it.line);
-            self.send_breakpoints(&path, breakpoints, sources, goal);
+            self.send_breakpoints(&path, breakpoints, goal);
         }
         if self.phase == Phase::Configuring && !self.awaits_breakpoints() {
             self.phase = Phase::Configured;
@@ -178,33 +205,27 @@ impl Session {
         }
     }
 
-    pub fn filters(&self) -> &[Value] {
-        items(&self.capabilities["exceptionBreakpointFilters"])
+    pub fn filters(&self) -> Vec<Value> {
+        exceptions::filters(&self.capabilities, self.test.as_ref())
     }
 
     pub fn send_exceptions(&mut self, preferences: &Preferences) {
-        if self.phase >= Phase::Configuring && !self.filters().is_empty() {
-            let chosen = self.filters().iter().filter(|it| preferences.stops_on(it));
-            let arguments = json!({"filters": Vec::from_iter(chosen.map(|it| &it["filter"]))});
-            self.link
-                .request("setExceptionBreakpoints", arguments, Purpose::Other);
+        if self.phase >= Phase::Configuring {
+            let all = exceptions::requests(&self.capabilities, self.test.as_ref(), preferences);
+            for (command, arguments) in all {
+                self.link.request(command, arguments, Purpose::Other);
+            }
         }
     }
 
-    fn send_breakpoints(
-        &mut self,
-        path: &str,
-        breakpoints: &mut Breakpoints,
-        sources: &Sources,
-        goal: Option<usize>,
-    ) {
+    fn send_breakpoints(&mut self, path: &str, breakpoints: &mut Breakpoints, goal: Option<usize>) {
         let file = breakpoints.files.get(path);
         let mut points = file.map(|it| it.points.clone()).unwrap_or_default();
         if let Some(line) = goal {
             points.insert(0, Breakpoint::default());
             points[0].at.line = line;
         }
-        let (path, map) = sources.to_program(path);
+        let (path, map) = self.sources.to_program(path);
         let mut sent: Vec<Sent> = Vec::new();
         let mut list = Vec::new();
         for point in points {
@@ -268,7 +289,8 @@ impl Session {
         let verdict = if report["verified"] == true {
             Ok(json::line(&report["line"]).map_or(0, |it| it as isize - sent.0 as isize))
         } else {
-            let reason = report["message"].as_str();
+            // js-debug sends the key of a translation.
+            let reason = (report["message"].as_str()).filter(|it| !it.starts_with("breakpoint."));
             Err(brief(
                 reason.unwrap_or("no code is loaded for this line"),
                 200,
@@ -289,34 +311,48 @@ impl Session {
 
     /// Takes the body of a `stopped` event.
     pub fn stop(&mut self, body: &Value) {
-        self.is_stopped = true;
-        self.thread = body["threadId"].as_i64().unwrap_or(self.thread);
-        let reason = text(&body["reason"]);
-        self.exception = ["exception", "signal"].contains(&reason).then(|| {
-            let parts = ["text", "description"].map(|it| text(&body[it]));
-            match parts {
-                ["", ""] => reason.into(),
-                ["", only] | [only, ""] => only.into(),
-                _ => parts.join(": "),
-            }
-        });
+        let thread = body["threadId"].as_i64().unwrap_or(self.threads.last);
+        self.threads.stop(thread, body["allThreadsStopped"] == true);
+        self.exception = exceptions::describe_stop(body);
+        self.is_interrupted = std::mem::take(&mut self.is_pausing) || self.exception.is_some();
+        self.request_threads();
+    }
+
+    /// Asks for more about the exception of the last stop. Returns false if there is no more.
+    pub fn request_exception(&mut self) -> bool {
+        if self.is_gdb {
+            let arguments = json!({"expression": "info program", "context": "repl"});
+            self.link.request("evaluate", arguments, Purpose::Signal);
+        } else if self.capabilities["supportsExceptionInfoRequest"] == true {
+            let arguments = json!({"threadId": self.threads.last});
+            (self.link).request("exceptionInfo", arguments, Purpose::Exception);
+        } else {
+            return false;
+        }
+        true
+    }
+
+    pub fn request_threads(&mut self) {
         self.link.request("threads", json!({}), Purpose::Threads);
     }
 
-    pub fn receive_threads(&mut self, body: &Value) {
-        let thread = |it: &Value| Some((it["id"].as_i64()?, brief(text(&it["name"]), 80)));
-        let unique = BTreeMap::from_iter(items(&body["threads"]).iter().filter_map(thread));
-        self.threads = unique.into_iter().take(THREAD_COUNT_MAX).collect();
+    pub fn resume(&mut self, command: &str, thread: i64) {
+        let resumed = self.threads.resume(thread, command != "continue");
+        let arguments = json!({"threadId": thread});
+        (self.link).request(command, arguments, Purpose::Resume(resumed));
+    }
+
+    /// Ignores the program from now on.
+    pub fn begin_ending(&mut self, phase: Phase) {
+        self.phase = self.phase.max(phase);
+        self.threads.release_all();
+        let pending = &mut self.link.requests.pending;
+        pending.retain(|_, it| matches!(it, Purpose::Launch | Purpose::Disconnect));
     }
 
     pub fn disconnect(&mut self, kills: bool) {
         if self.phase != Phase::Disconnecting {
-            self.phase = Phase::Disconnecting;
-            self.is_stopped = false;
-            self.link
-                .requests
-                .pending
-                .retain(|_, it| *it == Purpose::Launch);
+            self.begin_ending(Phase::Disconnecting);
             let arguments = json!({"terminateDebuggee": kills});
             self.link
                 .request("disconnect", arguments, Purpose::Disconnect);

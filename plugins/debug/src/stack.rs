@@ -1,8 +1,8 @@
 //! The frames of the stopped thread that the user is looking at.
 
-use apex_sdk::Result;
 use apex_sdk::proposals::{self, Change};
-use runners::disk;
+use apex_sdk::{Result, session};
+use runners::{Debugging, disk};
 use serde_json::{Value, json};
 
 use crate::json::{self, brief, count, items, text};
@@ -17,6 +17,9 @@ pub struct Frame {
     pub name: String,
     /// In the program's lines.
     pub place: Option<Place>,
+    /// The description of a source that only the adapter has, such as evaluated code.
+    pub source: Option<Value>,
+    line: usize,
 }
 
 #[derive(Default)]
@@ -27,11 +30,20 @@ pub struct Stack {
     pub has_more: bool,
     /// An index into the frames, once the first page has arrived.
     pub selected: Option<usize>,
+    /// Whether the innermost frame's source has been requested.
+    pub has_asked: bool,
 }
 
 impl Stack {
     pub fn frame(&self) -> Option<&Frame> {
         self.frames.get(self.selected?)
+    }
+
+    /// Returns whether the innermost frame is that of a test's failure.
+    pub fn is_at_failure(&self, test: Option<&Debugging>) -> bool {
+        // An adapter may decorate the name.
+        let has_name = |name: &String| self.frames.first().is_some_and(|it| it.name.contains(name));
+        test.is_some_and(|it| it.stop_in.iter().any(has_name))
     }
 
     /// Returns the arguments of the request for more frames.
@@ -49,6 +61,18 @@ impl Stack {
         self.has_more = is_full && !ends.contains(&self.frames.len());
     }
 
+    /// Takes note that a window now has the text of one of the adapter's sources.
+    pub fn locate(&mut self, reference: &Value, window: &str) {
+        for frame in &mut self.frames {
+            if let Some(source) = &frame.source {
+                frame.place = (source["sourceReference"] == *reference).then(|| Place {
+                    path: window.into(),
+                    line: frame.line,
+                });
+            }
+        }
+    }
+
     /// Pages grow, so that a few keys reach the start of a runaway recursion.
     fn page_count(&self) -> usize {
         FIRST_PAGE_COUNT.max(4 * self.frames.len())
@@ -56,14 +80,34 @@ impl Stack {
 }
 
 impl Frame {
+    /// Returns whether its file is a project's own, and not a library's.
+    pub fn is_own(&self, root: &str) -> bool {
+        let path = self
+            .place
+            .as_ref()
+            .and_then(|it| disk::inside(root, &it.path));
+        path.is_some_and(|it| !it.contains("node_modules/") && !it.contains("-packages/"))
+    }
+
+    /// Returns the name of a source that only the adapter has, and the line in it.
+    pub fn source_label(&self) -> Option<String> {
+        let source = self.source.as_ref()?;
+        let name = source["name"].as_str().unwrap_or(text(&source["path"]));
+        Some(format!("{}:{}", name.rsplit('/').next()?, self.line + 1))
+    }
+
     fn new(frame: &Value) -> Self {
         // Compilers record paths such as `/src/build/../a.c`. A relative one is a system library's.
         let path = text(&frame["source"]["path"]);
         let path = path.starts_with('/').then(|| disk::join("", path));
-        let place = path.zip(json::line(&frame["line"]));
+        let line = json::line(&frame["line"]);
+        let is_remote = count(&frame["source"]["sourceReference"]) > 0 && line.is_some();
+        let place = path.filter(|it| !is_remote || disk::is_file(it)).zip(line);
         Self {
             id: frame["id"].as_i64().unwrap_or_default(),
             name: brief(text(&frame["name"]), 80),
+            source: (is_remote && place.is_none()).then(|| frame["source"].clone()),
+            line: line.unwrap_or_default(),
             place: place.map(|(path, line)| Place { path, line }),
         }
     }
@@ -71,6 +115,11 @@ impl Frame {
 
 /// Shows a place, and fails if its file does not exist.
 pub fn show(place: &Place, takes_focus: bool) -> Result {
+    let mut buffers = session::buffers().into_iter();
+    if let Some(source) = buffers.find(|it| it.name == place.path && !it.is_file()) {
+        let line = (place.line + 1).to_string();
+        return proposals::propose(&[Change::Show((source.id, line))]).map(drop);
+    }
     let place = format!("{}:{}", place.path, place.line + 1);
     let body = json!({"place": place, "focus": takes_focus, "existing": true});
     proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)

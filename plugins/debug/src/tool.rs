@@ -6,14 +6,18 @@ use std::rc::Rc;
 
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::types::Saved;
-use apex_sdk::{Call, Event, Progress, Result, Splice, Tool, overlays, session, timers};
+use apex_sdk::{
+    Call, CompletionRequest, Event, Progress, Result, Splice, Tool, overlays, session, timers,
+};
 
 use crate::commands::{self, Finish};
+use crate::completions::Asked;
 use crate::console::PROBLEM;
 use crate::control::Action;
 use crate::debugger::Debugger;
 use crate::marks::{self, StopMark};
 use crate::outline::{self, Item};
+use crate::run::Run;
 use crate::session::Purpose;
 use crate::windows::Windows;
 
@@ -90,7 +94,7 @@ impl Tool for DebugTool {
         match (&*event, &mut debugger.run) {
             (Event::Reset(buffer) | Event::Saved(Saved { buffer, .. }), Some(run)) => {
                 debugger.workspace.needs_drawing = true;
-                session::buffer(*buffer).map_or(Ok(()), |it| run.sources.add(&it))?;
+                session::buffer(*buffer).map_or(Ok(()), |it| run.add_source(&it))?;
             }
             // Replacing the current line removes its mark, and Undo does not bring that back.
             (Event::Edited(edit), _) if self.mark.0 == Some(edit.buffer) => {
@@ -98,6 +102,7 @@ impl Tool for DebugTool {
                 debugger.workspace.needs_drawing |= !edit.splices.iter().all(is_typing);
             }
             (Event::ConsoleInput { text, .. }, _) => evaluate(debugger, text),
+            (Event::CompletionRequested(request), _) => complete(debugger, request),
             _ => {}
         }
         Ok(())
@@ -145,6 +150,23 @@ fn evaluate(debugger: &mut Debugger, expression: &str) {
     }
 }
 
+fn complete(debugger: &mut Debugger, request: &CompletionRequest) {
+    let asked = (debugger.windows.as_ref()).and_then(|it| Asked::new(request, &it.console));
+    let run = debugger.run.as_mut().filter(|it| !it.is_ending());
+    let frame = run
+        .as_ref()
+        .and_then(|it| Some(it.stack.as_ref()?.frame()?.id));
+    match (asked, run.and_then(Run::session), frame) {
+        (Some((asked, mut arguments)), Some(session), Some(frame))
+            if session.capabilities["supportsCompletionsRequest"] == true =>
+        {
+            arguments["frameId"] = frame.into();
+            (session.link).request("completions", arguments, Purpose::Completions(asked));
+        }
+        _ => drop(overlays::complete(request.id, &[], false)),
+    }
+}
+
 fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
     let (status, hint) = debugger.status();
     let workspace = &mut debugger.workspace;
@@ -172,5 +194,7 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
             .update(workspace.variables.rows(selected.is_some()), None)?;
     }
     let current = selected.map(|it| Item::Frame(it).id());
-    windows.stack.update(outline::rows(run, workspace), current)
+    windows
+        .stack
+        .update(outline::rows(run, workspace, &windows.root), current)
 }

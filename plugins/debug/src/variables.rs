@@ -22,6 +22,8 @@ const DEPTH_MAX: u32 = 100;
 /// The ids of the invisible parents.
 const SCOPES: u64 = 0;
 const WATCHES: u64 = 1;
+const RESULTS: u64 = 2;
+const RESULT_COUNT_MAX: usize = 10;
 
 #[derive(Clone, Default)]
 pub struct Node {
@@ -29,7 +31,7 @@ pub struct Node {
     pub name: String,
     pub value: String,
     is_error: bool,
-    /// Whether it is a scope that starts expanded.
+    /// Whether it starts expanded, as the scope of locals does.
     is_local: bool,
     /// The adapter's handle for the children, or 0.
     reference: i64,
@@ -55,6 +57,31 @@ pub type Query = (&'static str, Value, u64);
 impl Variables {
     pub fn clear(&mut self) {
         self.children.clear();
+    }
+
+    /// Has everything read again. The console's results stay valid until the thread runs.
+    pub fn reload(&mut self) {
+        self.children.retain(|id, _| *id == RESULTS);
+    }
+
+    /// Adds an expanded row for a result from the console. Returns false if it has no parts.
+    pub fn add_result(&mut self, expression: &str, body: &Value) -> bool {
+        let name = format!("> {expression}");
+        let node = Node {
+            id: child_id(RESULTS, &name, 0),
+            name,
+            is_local: true,
+            ..Node::new(body)
+        };
+        if !node.is_branch() {
+            return false;
+        }
+        self.toggled.remove(&node.id);
+        let results = self.children.entry(RESULTS).or_default();
+        results.retain(|it| it.id != node.id);
+        results.insert(0, node);
+        results.truncate(RESULT_COUNT_MAX);
+        true
     }
 
     pub fn toggle(&mut self, id: u64) {
@@ -114,7 +141,10 @@ impl Variables {
                 .find(id)
                 .and_then(Node::rest)
                 .filter(|_| variables.len() == BATCH_COUNT);
-            return self.insert(id, variables.iter().map(Node::new).chain(rest));
+            // pytest adds these to a function that asserts.
+            let nodes = variables.iter().map(Node::new);
+            let own = nodes.filter(|it| !it.name.starts_with("@py_"));
+            return self.insert(id, own.chain(rest));
         }
         // This adapter does not page.
         for (index, page) in variables.chunks(PAGE_COUNT).enumerate() {
@@ -182,7 +212,9 @@ impl Variables {
     }
 
     fn visible(&self) -> impl Iterator<Item = (u32, &Node)> {
-        let roots = self.below(WATCHES).iter().chain(self.below(SCOPES));
+        let roots = [RESULTS, WATCHES, SCOPES]
+            .into_iter()
+            .flat_map(|it| self.below(it));
         let mut rest = Vec::from_iter(roots.rev().map(|it| (0, it)));
         let nodes = std::iter::from_fn(move || {
             let (depth, node) = rest.pop()?;

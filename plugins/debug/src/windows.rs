@@ -46,7 +46,7 @@ pub struct Windows {
     pub root: String,
     pub variables: List,
     pub stack: List,
-    console: String,
+    pub console: String,
     status: String,
     /// The timer before which the console gets no more text.
     rest: Option<Event>,

@@ -41,6 +41,11 @@ impl Target {
         words
     }
 
+    /// Returns whether it understands the options of Rust's own test harness.
+    pub(crate) fn has_harness(&self) -> bool {
+        self.kind == "doc" || flag(&self.options, "harness") != Some(false)
+    }
+
     /// Returns whether it is part of its package's tests.
     pub(crate) fn is_tested(&self) -> bool {
         if self.kind != "doc" {
@@ -87,8 +92,7 @@ pub fn target_of(path: &str) -> Option<Target> {
 
 /// Returns the targets of a package, in the order in which cargo tests them.
 pub(crate) fn targets(directory: &str) -> Vec<Target> {
-    let text = disk::read(&format!("{directory}/Cargo.toml")).unwrap_or_default();
-    let manifest: Table = text.parse().unwrap_or_default();
+    let manifest = manifest(directory);
     let table = |key| {
         manifest
             .get(key)
@@ -151,6 +155,36 @@ pub(crate) fn targets(directory: &str) -> Vec<Target> {
         ..it
     }));
     all
+}
+
+/// Returns those of a workspace's features that a package has. `PACKAGE/NAME` is one package's.
+pub(crate) fn own_features(directory: &str, wanted: &[String]) -> Vec<String> {
+    let manifest = manifest(directory);
+    let get = |section: &str, key: &str| manifest.get(section)?.get(key);
+    let package = get("package", "name").and_then(Value::as_str);
+    let names = wanted.iter().filter_map(|it| match it.split_once('/') {
+        Some((owner, name)) => (Some(owner) == package).then_some(name),
+        None => Some(it.as_str()),
+    });
+    let is_optional = |name: &str| get("dependencies", name)?.get("optional")?.as_bool();
+    let own = names.filter(|it| get("features", it).is_some() || is_optional(it) == Some(true));
+    own.map(Into::into).collect()
+}
+
+/// Returns whether a workspace above a package excludes it.
+pub(crate) fn is_excluded(directory: &str) -> bool {
+    disk::ancestors(disk::parent(directory)).any(|root| {
+        let manifest = manifest(root);
+        let workspace = manifest.get("workspace").and_then(Value::as_table);
+        let excluded = workspace.into_iter().flat_map(|it| items(it, "exclude"));
+        let mut paths = excluded.filter_map(|it| Some(disk::join(root, it.as_str()?)));
+        paths.any(|path| disk::ancestors(directory).any(|it| it == path))
+    })
+}
+
+fn manifest(directory: &str) -> Table {
+    let text = disk::read(&format!("{directory}/Cargo.toml")).unwrap_or_default();
+    text.parse().unwrap_or_default()
 }
 
 fn string<'a>(table: &'a Table, key: &str) -> Option<&'a str> {

@@ -1,49 +1,47 @@
 //! The built-in runners and the user's, and the choice among them.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::files;
-use serde::Deserialize;
-use toml::Table;
+use serde::{Deserialize, Serialize};
 
-use crate::disk;
+use crate::definitions::definitions;
+use crate::names::Test;
 use crate::package::{Package, Source};
-use crate::runner::{Runner, is_named};
+use crate::runner::{Naming, Runner, is_named};
+use crate::{cargo, disk};
 
-/// The user's come first.
-pub struct Runners(Vec<Rc<Runner>>);
+/// The files in these are not the project's own tests.
+const FOREIGN: [&str; 5] = [
+    "fixtures",
+    "node_modules",
+    "site-packages",
+    "testdata",
+    "vendor",
+];
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct File {
-    #[serde(default)]
-    runner: BTreeMap<String, Table>,
+/// The meaning of a row of the results, which the service `test.row` returns as JSON.
+#[derive(Clone, Deserialize, Serialize)]
+pub struct Row {
+    pub runner: String,
+    pub directory: String,
+    pub test: Test,
 }
 
-impl Runners {
-    pub fn built_in() -> Self {
-        Self::with("").expect("a test reads the built-in runners")
-    }
+/// The user's come first.
+#[derive(Clone)]
+pub struct Runners(Vec<Rc<Runner>>);
 
+impl Runners {
     /// Adds the runners of a configuration file. Its keys replace those of a built-in runner.
     pub fn with(text: &str) -> Result<Self, String> {
-        let own = parse(text)?;
-        let mut tables = parse(include_str!("runners.toml"))?;
-        let defaults = tables.clone();
-        for (name, table) in &own {
-            tables
-                .entry(name.clone())
-                .or_default()
-                .extend(table.clone());
-        }
         let mut runners = Vec::new();
-        for (name, table) in tables {
-            let runner = define(table, &defaults).map_err(|why| format!("runner.{name}: {why}"))?;
+        for (name, runner) in definitions("runner", include_str!("runners.toml"), text)? {
+            Runner::check(&runner).map_err(|why| format!("runner.{name}: {why}"))?;
             runners.push(Rc::new(Runner { name, ..runner }));
         }
-        runners.sort_by_key(|it| defaults.contains_key(&it.name));
         Ok(Self(runners))
     }
 
@@ -52,6 +50,43 @@ impl Runners {
         if let Some(runner) = self.0.iter().find(|it| it.name == package.runner.name) {
             package.runner = Rc::clone(runner);
         }
+    }
+
+    pub fn package_of(&self, row: &Row) -> Option<Package> {
+        let runner = self.0.iter().find(|it| it.name == row.runner)?;
+        Some(Package {
+            runner: Rc::clone(runner),
+            directory: row.directory.clone(),
+        })
+    }
+
+    /// Keeps one file for each directory and runner that may have tests. Paths start at `root`.
+    pub fn sample(&self, root: &str, mut files: Vec<String>) -> Vec<String> {
+        let mut seen = BTreeSet::new();
+        files.sort();
+        files.retain(|path| {
+            let inner = disk::inside(root, path).unwrap_or_default();
+            let is_foreign = |name: &str| name.starts_with('.') || FOREIGN.contains(&name);
+            let runner = self.0.iter().position(|it| marks_package(it, path));
+            runner.is_some()
+                && !inner.split('/').any(is_foreign)
+                && seen.insert((disk::parent(path).to_owned(), runner))
+        });
+        files
+    }
+
+    /// Returns the package of a file from [`Self::sample`].
+    pub fn package_with(&self, path: &str) -> Option<Package> {
+        let runner = self.0.iter().find(|it| marks_package(it, path))?;
+        if runner.is_for(path) {
+            return Some(self.source(path).ok()?.package);
+        }
+        let directory = disk::parent(path);
+        let is_excluded = runner.naming == Naming::Cargo && cargo::is_excluded(directory);
+        (!is_excluded).then(|| Package {
+            runner: Rc::clone(runner),
+            directory: directory.into(),
+        })
     }
 
     /// Returns a file with its runner and its package.
@@ -78,27 +113,9 @@ impl Runners {
     }
 }
 
-fn parse(text: &str) -> Result<BTreeMap<String, Table>, String> {
-    // The full message would quote the line, which may have a secret in it.
-    toml::from_str(text)
-        .map(|it: File| it.runner)
-        .map_err(|error| {
-            let before = text.bytes().take(error.span().map_or(0, |it| it.start));
-            let line = before.filter(|it| *it == b'\n').count() + 1;
-            format!("line {line}: {}", error.message())
-        })
-}
-
-fn define(mut table: Table, defaults: &BTreeMap<String, Table>) -> Result<Runner, String> {
-    while let Some(name) = table.remove("like") {
-        let base = name.as_str().and_then(|it| defaults.get(it));
-        let base = base.ok_or("`like` must be pytest, go, cargo, vitest or jest")?;
-        table = base.clone().into_iter().chain(table).collect();
-    }
-    let runner: Runner = table
-        .try_into()
-        .map_err(|it| it.to_string().trim().replace('\n', " "))?;
-    runner.check().map(|()| runner)
+fn marks_package(runner: &Runner, path: &str) -> bool {
+    runner.suggests_tests(path)
+        && (runner.is_for(path) || runner.roots.iter().any(|it| is_named(path, it)))
 }
 
 /// Returns the files above a path that mark the root of a package, the nearest first.

@@ -1,14 +1,18 @@
 //! Paths, and the files of open projects. Unit tests read the real disk instead of asking apex.
 
-use apex_sdk::{directories, files};
+use apex_sdk::{Error, Result, directories, files};
 
 const REGULAR_FILE: u32 = 1;
-const IS_TOOL: bool = cfg!(target_family = "wasm");
+pub(crate) const IS_TOOL: bool = cfg!(target_family = "wasm");
 
 pub fn read(path: &str) -> Option<String> {
+    try_read(path).ok()
+}
+
+pub fn try_read(path: &str) -> Result<String> {
     match IS_TOOL {
-        true => files::read(path).ok(),
-        false => std::fs::read_to_string(path).ok(),
+        true => files::read(path),
+        false => std::fs::read_to_string(path).map_err(|it| Error::failed(it.to_string())),
     }
 }
 

@@ -13,6 +13,12 @@ mod saving;
 
 mod trust;
 
+mod definitions;
+
+pub mod environment;
+
+pub mod vscode;
+
 pub mod cargo;
 
 mod names;
@@ -23,17 +29,24 @@ mod outline;
 
 mod package;
 
+mod exclusion;
+
+mod setup;
+
 mod catalogue;
 
 #[cfg(test)]
 mod tests;
 
-pub use catalogue::Runners;
+pub use catalogue::{Row, Runners};
 pub use colour::plain;
+pub use definitions::definitions;
+pub use exclusion::exclusion;
 pub use lines::LineMap;
-pub use names::{ANY, Test};
+pub use names::{ANY, NOTE, Test};
 pub use outline::Item;
 pub use package::{Invocation, Package, Source, python};
-pub use runner::{Format, Naming, Pattern, Runner};
+pub use runner::{Debugging, Format, Naming, Pattern, Runner, is_named};
 pub use saving::save_project;
+pub use setup::Setup;
 pub use trust::{await_trust, is_undecided};

@@ -13,7 +13,8 @@ impl LineMap {
         if from == to {
             return Self::default();
         }
-        let input = InternedInput::new(from, to);
+        let [from, to] = [from, to].map(|it| it.replace("\r\n", "\n"));
+        let input = InternedInput::new(from.as_str(), to.as_str());
         let diff = Diff::compute(Algorithm::Myers, &input);
         Self(diff.hunks().map(|it| (it.before, it.after)).collect())
     }

@@ -1,10 +1,15 @@
 //! The names of tests, which select them and identify their results.
 
+use serde::{Deserialize, Serialize};
+
 /// Stands for a part of a name that is computed when the test runs.
 pub const ANY: char = '…';
 
+/// Starts a part of a name that tells results apart, but by which the runner cannot select a test.
+pub const NOTE: char = '\u{1}';
+
 /// A test, or a group of tests.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Test {
     /// The scope of the names, relative to the package: a file, or the root of a Rust target.
     /// It is empty for Go.
@@ -15,6 +20,16 @@ pub struct Test {
 }
 
 impl Test {
+    /// Returns the smallest test around this one that a runner can select.
+    #[must_use]
+    pub fn selectable(&self) -> Self {
+        let names = self.names.iter().take_while(|it| !it.starts_with(NOTE));
+        Self {
+            names: names.map(|it| without_note(it).into()).collect(),
+            ..self.clone()
+        }
+    }
+
     /// Returns whether a result is this test's, or that of a test inside it.
     pub fn covers(&self, other: &Self) -> bool {
         self.unit == other.unit
@@ -27,7 +42,15 @@ impl Test {
     }
 }
 
+fn without_note(name: &str) -> &str {
+    name.split(NOTE).next().unwrap_or_default()
+}
+
 fn matches(pattern: &str, name: &str) -> bool {
+    if pattern.contains(NOTE) {
+        return pattern == name;
+    }
+    let name = without_note(name);
     let Some((first, rest)) = pattern.split_once(ANY) else {
         return pattern == name;
     };

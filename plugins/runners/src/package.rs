@@ -1,6 +1,5 @@
 //! A package's source files, and the command lines that run its tests.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::names::{self, Test};
@@ -33,6 +32,8 @@ pub struct Invocation {
     pub arguments: Vec<String>,
     /// The unit of results that name none.
     pub unit: String,
+    /// The selected tests. With none, it is for the whole package.
+    pub tests: Vec<Test>,
 }
 
 impl Source {
@@ -104,28 +105,6 @@ impl Package {
         files
     }
 
-    /// Selects the whole file if one of its tests is no longer in it, because pytest would then run
-    /// nothing. The tests of a file must be adjacent.
-    pub fn widen_missing(&self, tests: &[Test]) -> Vec<Test> {
-        if self.runner.naming != Naming::Pytest {
-            return tests.into();
-        }
-        let whole_file = |tests: &[Test]| {
-            let path = disk::join(&self.directory, &tests[0].unit);
-            let source = self.source(&path)?;
-            let items = source.items(&disk::read(&path).unwrap_or_default());
-            let defined = BTreeSet::from_iter(items.iter().map(|it| &it.test.names[..]));
-            let is_missing = |test: &Test| match &test.names[..] {
-                [names @ .., parameters] if parameters.starts_with('[') => !defined.contains(names),
-                names => !defined.contains(names),
-            };
-            tests.iter().any(is_missing).then(|| vec![source.group])
-        };
-        let files = tests.chunk_by(|one, next| one.unit == next.unit);
-        let selected = files.flat_map(|it| whole_file(it).unwrap_or_else(|| it.into()));
-        selected.collect()
-    }
-
     /// Returns whether a test's file has been deleted or renamed.
     pub fn lacks_file(&self, test: &Test) -> bool {
         let path = disk::join(&self.directory, &test.unit);
@@ -137,6 +116,7 @@ impl Package {
         let invocation = |tests: &[Test]| Invocation {
             arguments: self.arguments(tests),
             unit: tests.first().map(|it| it.unit.clone()).unwrap_or_default(),
+            tests: tests.into(),
         };
         if tests.is_empty() && self.runner.naming == Naming::Cargo {
             // Cargo names a target on one stream and its results on the other, in no known order.
@@ -174,12 +154,14 @@ impl Package {
         };
         let pattern = Vec::from_iter(tests.iter().map(|it| self.pattern(it))).join("|");
         let mut words = Vec::new();
+        let mut has_harness = true;
         for word in self.template(first) {
             if word == "{target}" {
                 let mut targets = cargo::targets(&self.directory).into_iter();
                 let target = targets.find(|it| it.root == first.unit);
                 words.extend(target.iter().flat_map(cargo::Target::arguments));
-            } else {
+                has_harness = target.is_none_or(|it| it.has_harness());
+            } else if has_harness || word != "--show-output" {
                 let mut each = Vec::from_iter(tests.iter().map(|it| self.fill(word, it, &pattern)));
                 each.dedup();
                 words.extend(each);
@@ -188,8 +170,23 @@ impl Package {
         words
     }
 
+    /// Returns what to run to repeat some results, which is nothing for the whole package.
+    pub fn selection(&self, results: &[Test]) -> Vec<Test> {
+        let mut tests = Vec::from_iter(results.iter().map(Test::selectable));
+        if tests.iter().any(|it| self.is_all(it)) {
+            tests.clear();
+        }
+        // The name of a documentation test changes with its line.
+        for test in tests.iter_mut().filter(|it| it.unit == cargo::DOCTESTS) {
+            test.names.clear();
+        }
+        tests.sort();
+        tests.dedup_by(|next, kept| kept.covers(next));
+        tests
+    }
+
     /// Returns whether a result can be repeated only by running the whole package.
-    pub fn is_all(&self, test: &Test) -> bool {
+    fn is_all(&self, test: &Test) -> bool {
         test.unit.is_empty() && (test.names.is_empty() || self.runner.naming != Naming::Go)
     }
 

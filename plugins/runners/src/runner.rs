@@ -1,5 +1,7 @@
 //! The definition of a runner, as in `runners.toml`. `docs/running-tests.md` describes the keys.
 
+use std::collections::BTreeMap;
+
 use regex_lite::{Regex, RegexBuilder};
 use serde::Deserialize;
 
@@ -9,6 +11,7 @@ pub struct Runner {
     #[serde(skip)]
     pub name: String,
     pub files: Vec<String>,
+    pub tests: Option<Vec<String>>,
     pub roots: Vec<String>,
     pub mention: Option<String>,
     pub install: String,
@@ -19,6 +22,10 @@ pub struct Runner {
     pub group: Option<Vec<String>>,
     pub file: Option<Vec<String>>,
     pub package: Vec<String>,
+    pub list: Vec<String>,
+    /// The use of each setting in `.vscode/settings.json`, by a glob for its name.
+    pub vscode: BTreeMap<String, String>,
+    pub debug: Option<Debugging>,
 
     pub naming: Naming,
     pub find_test: Option<Pattern>,
@@ -30,6 +37,25 @@ pub struct Runner {
     pub passed: Option<Pattern>,
     pub failed: Option<Pattern>,
     pub skipped: Option<Pattern>,
+    pub finished: Option<Pattern>,
+    pub unmatched: Option<Pattern>,
+    pub codes: Vec<i32>,
+}
+
+/// What differs when a test runs under the debugger.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub struct Debugging {
+    /// As in `launch.json`.
+    #[serde(rename = "type")]
+    pub kind: String,
+    pub remove: Vec<String>,
+    pub add: Vec<String>,
+    /// The names of the function that a failing test calls, or
+    /// else the adapter's filter for its exceptions.
+    pub stop_in: Vec<String>,
+    pub stop_on: Option<String>,
+    pub stop_if: Option<String>,
 }
 
 /// How a runner addresses tests.
@@ -79,8 +105,15 @@ impl Runner {
         self.files.iter().any(|it| is_named(path, it))
     }
 
+    /// Returns whether a file's name shows that its package has tests.
+    pub fn suggests_tests(&self, path: &str) -> bool {
+        let globs = self.tests.as_ref().unwrap_or(&self.files);
+        globs.iter().any(|it| is_named(path, it))
+    }
+
     pub(crate) fn check(&self) -> Result<(), String> {
-        for glob in self.files.iter().chain(&self.roots) {
+        let globs = self.files.iter().chain(&self.roots);
+        for glob in globs.chain(self.tests.iter().flatten()) {
             glob::Pattern::new(glob)
                 .map_err(|why| format!("invalid pattern {glob}: {}", why.msg))?;
         }

@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use crate::{Runners, disk, python};
+use crate::vscode::Settings;
+use crate::{Runners, Setup, disk, exclusion, python};
 
 struct Project(String);
 
@@ -27,7 +28,8 @@ impl Project {
     fn check(&self, file: &str, marked: &str) {
         let lines = Vec::from_iter(marked.lines().map(|it| it.split(" →").next().unwrap()));
         for text in [lines.join("\n"), format!("\u{feff}{}", lines.join("\r\n"))] {
-            let source = Runners::built_in()
+            let source = Runners::with("")
+                .unwrap()
                 .source(&self.write(file, &text))
                 .unwrap();
             for (index, line) in marked.lines().enumerate() {
@@ -49,12 +51,32 @@ impl Project {
 
     /// Returns the directory, the runner and the arguments for a whole file.
     fn command(&self, file: &str) -> String {
-        let source = Runners::built_in()
+        let source = Runners::with("")
+            .unwrap()
             .source(&disk::join(&self.0, file))
             .unwrap();
         let package = &source.package;
         let words = package.arguments(&source.tests("")).join(" ");
         format!("{} {} {words}", package.directory, package.runner.name).replace(&self.0, ".")
+    }
+
+    /// Returns the directory, the variables and the words after the runner's own options.
+    fn start(&self, file: &str, selection: &[&str]) -> (String, Vec<String>) {
+        let source = Runners::with("")
+            .unwrap()
+            .source(&disk::join(&self.0, file));
+        let package = source.unwrap().package;
+        let setup = Setup::new(&package, Settings::find(&package.directory), None);
+        let mut words = vec![setup.directory.clone()];
+        words.extend(
+            setup
+                .environment
+                .iter()
+                .map(|it| format!("{}={}", it.0, it.1)),
+        );
+        words.extend_from_slice(&setup.options[package.runner.options.len()..]);
+        words.extend(setup.arguments(&Vec::from_iter(selection.iter().map(|it| it.to_string()))));
+        (words.join(" ").replace(&self.0, "."), setup.notes)
     }
 }
 
@@ -166,11 +188,15 @@ mod tests { → a::b::tests
         ("p/examples/e.rs", "--example=e"),
     ] {
         assert_eq!(
-            project.command(file),
+            project
+                .command(file)
+                .replace(" --show-output", "")
+                .trim_end_matches(" --"),
             format!("./p cargo --package=p {expected}")
         );
     }
-    let source = Runners::built_in()
+    let source = Runners::with("")
+        .unwrap()
         .source(&project.write("p/src/a.rs", ""))
         .unwrap();
     let units = source
@@ -210,7 +236,8 @@ fn each_package_of_a_monorepo_has_its_runner_and_environment() {
 fn many_tests_are_split_over_command_lines() {
     let project = Project::new("many", &[]);
     let text = String::from_iter((0..3000).map(|it| format!("func Test{it}(t *T) {{}}\n")));
-    let source = Runners::built_in()
+    let source = Runners::with("")
+        .unwrap()
         .source(&project.write("a_test.go", ""))
         .unwrap();
     let all = source.package.invocations(&source.tests(&text));
@@ -239,4 +266,123 @@ fn a_bad_definition_is_named() {
         let error = Runners::with(text).err().unwrap();
         assert!(error.starts_with(expected), "{error}");
     }
+}
+
+#[test]
+fn pytest_gets_the_settings_of_vs_code_but_not_their_paths_beside_a_selection() {
+    let files = [
+        (".env", "A=1\n"),
+        ("api/pytest.ini", ""),
+        ("api/t/a.py", ""),
+        ("src/b.py", ""),
+    ];
+    let project = Project::new("pytest-settings", &files);
+    assert_eq!(project.start("api/t/a.py", &["t/a.py"]).0, "./api t/a.py");
+    let settings = r#"{"python.testing.pytestArgs": ["api/t", "--cov", "src", "-x", "src"],
+        "python.testing.pytestPath": "p", "python.testing.unittestEnabled": false,}"#;
+    project.write(".vscode/settings.json", settings);
+    let (line, notes) = project.start("api/t/a.py", &["t/a.py::b"]);
+    assert_eq!(line, ". A=1 --cov src -x ./api/t/a.py::b");
+    assert!(matches!(&notes[..], [it] if it.starts_with("python.testing.pytestPath in")));
+    assert_eq!(
+        project.start("api/t/a.py", &[]).0,
+        ". A=1 --cov src -x api/t"
+    );
+
+    for (settings, note) in [
+        ("{", "settings.json:1:"),
+        (
+            r#"{"python.testing.pytestArgs": ["-x", "${input:a}"]}"#,
+            "${input:a}",
+        ),
+    ] {
+        project.write(".vscode/settings.json", settings);
+        let (line, notes) = project.start("api/t/a.py", &[]);
+        assert_eq!(line, "./api A=1");
+        assert!(notes[0].contains(note), "{notes:?}");
+    }
+}
+
+#[test]
+fn go_and_cargo_get_the_settings_of_vs_code() {
+    let settings = r#"{"go.testTags": "a,b", "go.testFlags": ["-race", "-args", "-x"],
+        "go.testEnvFile": "${workspaceFolder}/e", "go.testEnvVars": {"B": 3},
+        "rust-analyzer.cargo.features": ["f", "other/g", "p/h", "elsewhere"],
+        "rust-analyzer.cargo.noDefaultFeatures": true}"#;
+    let files = [
+        (".vscode/settings.json", settings),
+        ("e", "A=1\nB=2\n"),
+        ("a_test.go", ""),
+        (
+            "Cargo.toml",
+            "package.name = 'p'\nfeatures = {f = [], g = [], h = []}",
+        ),
+        ("src/lib.rs", ""),
+    ];
+    let project = Project::new("compiled-settings", &files);
+    let go = ". A=1 B=3 -race -tags=a,b -run A -args -x";
+    assert_eq!(project.start("a_test.go", &["-run", "A"]).0, go);
+    let cargo = ". --features=f --features=h --no-default-features";
+    assert_eq!(project.start("src/lib.rs", &[]).0, cargo);
+}
+
+#[test]
+fn a_tag_or_a_feature_explains_a_missing_test() {
+    let files = [
+        (
+            "a_test.go",
+            "//go:build db\n\npackage a\nfunc TestA(t *T) {}",
+        ),
+        ("b_test.go", "package a\n\n\nfunc TestB(t *T) {}"),
+        ("Cargo.toml", "package.name = 'p'"),
+        (
+            "src/lib.rs",
+            "#[cfg(feature = \"f\")]\nmod a;\n#[cfg(test)]\nmod b;",
+        ),
+        ("src/a.rs", "\n\n\n#[test] fn t() {}"),
+        ("src/b.rs", "#[cfg(unix)]\nuse a;\n\n#[test] fn t() {}"),
+    ];
+    let project = Project::new("exclusion", &files);
+    for (file, expected) in [
+        ("a_test.go", "a_test.go has `//go:build db`"),
+        ("b_test.go", ""),
+        ("src/a.rs", "src/lib.rs has `#[cfg(feature = \"f\")]`"),
+        ("src/b.rs", ""),
+    ] {
+        let path = disk::join(&project.0, file);
+        let source = Runners::with("").unwrap().source(&path).unwrap();
+        let test = source.test_at(&disk::read(&path).unwrap(), 3).unwrap();
+        let why = exclusion(&source.package, &test).unwrap_or_default();
+        assert_eq!(why.split(';').next(), Some(expected));
+    }
+}
+
+#[test]
+fn a_project_has_the_packages_whose_files_look_like_tests() {
+    let files = [
+        ("Cargo.toml", "workspace.exclude = ['old']"),
+        ("c/Cargo.toml", ""),
+        ("old/x/Cargo.toml", ""),
+        ("g/a_test.go", ""),
+        ("g/b_test.go", ""),
+        ("g/testdata/a_test.go", ""),
+        ("h/a.go", ""),
+        ("py/tox.ini", ""),
+        ("py/t/test_a.py", ""),
+        ("web/package.json", "\"vitest\""),
+        ("web/a.spec.snap", ""),
+        ("web/a.test.ts", ""),
+    ];
+    let project = Project::new("whole", &files);
+    let runners = Runners::with("").unwrap();
+    let sample = runners.sample(
+        &project.0,
+        files.map(|it| disk::join(&project.0, it.0)).into(),
+    );
+    let packages = sample.iter().filter_map(|it| runners.package_with(it));
+    let names = packages.map(|it| format!("{} {}", it.runner.name, it.directory));
+    assert_eq!(
+        Vec::from_iter(names).join(", ").replace(&project.0, "."),
+        "cargo ., cargo ./c, go ./g, pytest ./py, vitest ./web"
+    );
 }

@@ -49,6 +49,15 @@ impl Parser {
         None
     }
 
+    /// Returns whether tests have begun to run, and the runner's last words are missing.
+    pub fn is_unfinished(&self) -> bool {
+        match self {
+            Self::Json | Self::Jest(_) | Self::Lines(_) => false,
+            Self::Go(parser) => parser.is_unfinished,
+            Self::Cargo(parser) => parser.is_unfinished,
+        }
+    }
+
     pub fn finish(&mut self, reports: &mut Vec<Report>) {
         match self {
             Self::Json | Self::Jest(_) => {}

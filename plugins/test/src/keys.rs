@@ -4,10 +4,11 @@ use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::{Error, Result};
 
 /// A key and its argument of `Test`.
-const KEYS: [(&str, &str); 11] = [
+const KEYS: [(&str, &str); 12] = [
     ("t", "cursor"),
     ("f", "file"),
     ("p", "package"),
+    ("Shift-P", "project"),
     ("x", "failed"),
     ("a", "last"),
     ("s", "stop"),

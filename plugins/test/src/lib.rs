@@ -12,7 +12,13 @@ mod places;
 
 mod results;
 
+mod recorder;
+
+mod state;
+
 mod program;
+
+mod package_run;
 
 mod run;
 

@@ -1,51 +1,62 @@
-//! Starts a runner, with the package's own interpreter and with a reporter if it needs one.
+//! Starts a runner with one of the command lines that the manifest allows.
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, programs};
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use runners::{Package, disk};
+use runners::{Setup, disk};
 
-/// Fails unless the runner is installed and its project is trusted.
-pub fn check(package: &Package) -> Result {
-    let words = command(package);
-    if programs::is_installed(&words, &package.directory)? {
-        return Ok(());
+const LAUNCHER: [&str; 3] = ["python3", "-c", include_str!("launcher.py")];
+
+pub fn check_trust(setup: &Setup) -> Result {
+    let words = direct(setup).unwrap_or_else(|| LAUNCHER.map(String::from).into());
+    programs::is_installed(&words, &setup.directory).map(drop)
+}
+
+/// Fails unless the runner is installed.
+pub fn check(setup: &Setup) -> Result {
+    let is_installed = |words: &[String]| programs::is_installed(words, &setup.directory);
+    let direct = direct(setup);
+    if let Some(words) = &direct
+        && !is_installed(words)?
+    {
+        return Err(Error::failed(match setup.package.runner.install.as_str() {
+            "" => format!("{} is not installed; add it to PATH", words[0]),
+            install => format!("{} is not installed; run `{install}`", words[0]),
+        }));
     }
-    Err(Error::failed(match package.runner.install.as_str() {
-        "" => format!("{} is not installed; add it to PATH", words[0]),
-        install => format!("{} is not installed; run `{install}`", words[0]),
-    }))
+    if (direct.is_none() || !setup.environment.is_empty())
+        && !is_installed(&LAUNCHER.map(String::from))?
+    {
+        let problem = "python3 is needed to apply .vscode/settings.json; install it";
+        return Err(Error::failed(problem));
+    }
+    Ok(())
 }
 
 /// Returns the id of the process.
-pub fn start(package: &Package, arguments: &[String]) -> Result<u64> {
-    let runner = Program::new(&[], &package.directory).arguments(&command(package));
+pub fn start(setup: &Setup, arguments: &[String]) -> Result<u64> {
+    let runner = match direct(setup).filter(|_| setup.environment.is_empty()) {
+        Some(words) => Program::new(&[], &setup.directory).arguments(&words),
+        None => {
+            let variables = setup.environment.iter();
+            let input = String::from_iter(variables.map(|(name, it)| format!("{name}={it}\0")));
+            let launcher = Program::new(&LAUNCHER, &setup.directory).input(input.as_bytes());
+            launcher.arguments(&setup.command).arguments(&setup.options)
+        }
+    };
     Ok(runner.arguments(arguments).start_contained()?.release())
 }
 
-fn command(package: &Package) -> Vec<String> {
-    let mut words = package.runner.command.clone();
-    // The final "...".
-    words.pop();
-    words.extend(package.runner.options.iter().map(|it| with_reporter(it)));
-    if words.starts_with(&["python3".into(), "-c".into()])
-        && let Some(python) = runners::python(&package.directory)
-    {
+/// Returns the command with its options, unless only the launcher can start its interpreter.
+fn direct(setup: &Setup) -> Option<Vec<String>> {
+    let mut words = [&setup.command[..], &setup.options].concat();
+    if words[0] != setup.package.runner.command[0] {
+        let python = words.first().filter(|it| it.ends_with("/bin/python"))?;
         // A manifest must name its programs, and env would take a path with `=` for a variable.
-        let mut above = disk::ancestors(&package.directory).enumerate();
+        let mut above = disk::ancestors(&setup.directory).enumerate();
         let relative =
-            above.find_map(|(count, it)| Some("../".repeat(count) + disk::inside(it, &python)?));
-        words.splice(..1, ["env".into(), relative.unwrap_or(python)]);
+            above.find_map(|(count, it)| Some("../".repeat(count) + disk::inside(it, python)?));
+        let relative = relative.filter(|it| !it.contains('=') && it.ends_with("/bin/python"))?;
+        words.splice(..1, ["env".into(), relative]);
     }
-    words
-}
-
-/// The reporters travel in the command line, so that nothing is written to the project.
-fn with_reporter(word: &str) -> String {
-    let vitest = utf8_percent_encode(include_str!("reporters/for_vitest.js"), NON_ALPHANUMERIC);
-    word.replace(
-        "{vitest-reporter}",
-        &format!("data:text/javascript,{vitest}"),
-    )
-    .replace("{pytest-reporter}", include_str!("reporters/for_pytest.py"))
+    Some(words)
 }

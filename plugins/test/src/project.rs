@@ -7,12 +7,13 @@ use apex_sdk::panels::{self, Panel};
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::{Call, ChildEvent, Error, ErrorKind, Event, Result, process, show_output, status};
-use runners::Test;
+use runners::{Row, Test};
 
 use crate::marks::Marks;
-use crate::results::{Selection, Suite};
-use crate::run::{self, Phase, State};
-use crate::tree::{Node, Tree};
+use crate::results::Suite;
+use crate::run::{self, Request};
+use crate::state::{Phase, State};
+use crate::tree::{Node, SUMMARY, Tree};
 use crate::{document, keys};
 
 pub const PANEL_SUFFIX: &str = "/+Tests";
@@ -26,7 +27,7 @@ pub struct Project {
     root: String,
     state: Rc<RefCell<State>>,
     run: Task<()>,
-    pub last: Vec<Selection>,
+    pub last: Option<Request>,
     /// The failure that `Test next` went to, with the index of its suite.
     visited: Option<(usize, Test)>,
     tree: Tree,
@@ -52,16 +53,30 @@ impl Project {
         self.tree.node(&panels::row_of(call.call)?).cloned()
     }
 
+    /// Returns the test in a line of the panel, for the debugger.
+    pub fn row(&self, line: usize, text: &str) -> Option<Row> {
+        let node = self.tree.node_at(line, text)?;
+        let suite = &self.suites()[node.suite];
+        Some(Row {
+            runner: suite.package.runner.name.clone(),
+            directory: suite.package.directory.clone(),
+            test: Test {
+                is_group: suite.is_group(&node.test),
+                ..node.test.clone()
+            },
+        })
+    }
+
     /// Replaces the current run. It finishes the call.
-    pub fn start(&mut self, selections: Vec<Selection>, call: Call) -> Result {
+    pub fn start(&mut self, request: Request, call: Call) -> Result {
         self.stop();
         self.show(None)?;
-        self.last.clone_from(&selections);
+        self.last = Some(request.clone());
         self.visited = None;
         self.run.start(run::run(
             Rc::clone(&self.state),
             self.root.clone(),
-            selections,
+            request,
             call,
         ));
         Ok(())
@@ -81,6 +96,7 @@ impl Project {
         self.marks.clear();
         self.tree = Tree::default();
         self.state.borrow_mut().suites.clear();
+        self.state.borrow_mut().latest.notes.clear();
         self.state.borrow_mut().enter(Phase::Idle);
         self.hide()
     }
@@ -103,7 +119,7 @@ impl Project {
         panels::close(&self.panel())
     }
 
-    /// Shows the output of the current row's failure, or else that of the whole run.
+    /// Shows the output of the current row's test, or else that of the whole run.
     pub fn show_output(&self, call: &Call) -> Result {
         let state = self.state.borrow();
         let outcome = self
@@ -112,7 +128,7 @@ impl Project {
         let text = outcome
             .map(|it| &it.detail)
             .filter(|it| !it.is_empty())
-            .unwrap_or(&state.log);
+            .unwrap_or(&state.latest.log);
         if text.is_empty() {
             return Err(Error::failed("there is no output; run a test first"));
         }
@@ -124,8 +140,11 @@ impl Project {
             return self.open(node.suite, &node.test, call);
         }
         let missing = || Error::failed("there is no result here; run `Test results`");
-        self.tree
-            .toggle(panels::row_of(call.call).ok_or_else(missing)?);
+        let id = panels::row_of(call.call).ok_or_else(missing)?;
+        if id.starts_with(SUMMARY) {
+            return self.show_output(call);
+        }
+        self.tree.toggle(id);
         self.update_panel()
     }
 
@@ -172,7 +191,10 @@ impl Project {
             Phase::Idle => String::new(),
             Phase::Untrusted | Phase::Refused(_) => "tests: not run".into(),
             Phase::Running | Phase::Stopped | Phase::Finished => {
-                format!("tests: {}", state.summary())
+                // The status row has room for no more.
+                let summary = state.summary();
+                let parts = Vec::from_iter(summary.split(", ").take(3));
+                format!("tests: {}", parts.join(", "))
             }
         };
         panel
@@ -202,7 +224,8 @@ impl Project {
 
     fn build_tree(&mut self) {
         let state = self.state.borrow();
-        self.tree.build(&self.root, &state.summary(), &state.suites);
+        let notes = &state.latest.notes;
+        (self.tree).build(&self.root, &state.summary(), notes, &state.suites);
     }
 
     fn panel(&self) -> String {

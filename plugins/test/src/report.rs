@@ -1,10 +1,14 @@
 //! A runner's report on one test, in any format.
 
+use std::collections::BTreeMap;
+
 pub use runners::plain;
 use serde::Deserialize;
 
 /// The most bytes that are kept of one test's output.
 pub const DETAIL_LEN_MAX: usize = 16 << 10;
+/// Further results are only counted, and so are failures beyond twice as many.
+pub const RESULT_COUNT_MAX: usize = 100_000;
 const LINE_LEN_MAX: usize = 200;
 
 /// A group has the greatest status of its tests.
@@ -38,20 +42,55 @@ impl Status {
     }
 }
 
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "lowercase")]
+pub enum Kind {
+    #[default]
+    Result,
+    /// The test or the file exists, and is to run.
+    Listed,
+    Started,
+    /// Something has failed outside any test. Its name says what.
+    Error,
+}
+
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct Report {
+    pub kind: Kind,
     /// Absolute, or relative to the package. Empty for the unit that was started.
     pub file: String,
     /// With none, the whole file has failed.
     pub names: Vec<String>,
+    /// A part of the test that has its own result, but cannot run alone.
+    pub subtest: Option<String>,
+    /// The number of earlier tests with the same names.
+    pub occurrence: usize,
     pub status: Status,
+    /// Whether a failure is in the test's set-up or teardown, which runners count as an error.
+    pub error: bool,
+    /// Why it has failed or was skipped.
     pub message: String,
     /// Its output, in which the place of a failure comes before other places.
     pub detail: String,
     /// Whether it only shows progress until an exact report arrives.
     #[serde(skip)]
     pub is_provisional: bool,
+}
+
+/// Numbers the tests that have the same names.
+#[derive(Default)]
+pub struct Namesakes(BTreeMap<(String, Vec<String>), usize>);
+
+impl Namesakes {
+    pub fn number(&mut self, mut report: Report) -> Report {
+        let key = (report.file.clone(), report.names.clone());
+        if self.0.len() < RESULT_COUNT_MAX || self.0.contains_key(&key) {
+            let count = self.0.entry(key).or_default();
+            report.occurrence = std::mem::replace(count, *count + 1);
+        }
+        report
+    }
 }
 
 /// Returns a text as one short line.

@@ -6,9 +6,10 @@ use std::rc::Rc;
 use runners::{Package, Runner, Runners, Test};
 
 use crate::document::Document;
-use crate::output::Output;
+use crate::output::{End, Output};
 use crate::places::{Place, Snapshot, Tested};
-use crate::results::{Counts, Recorder, Suite};
+use crate::recorder::Recorder;
+use crate::results::{Counts, Suite};
 use crate::tree::Tree;
 
 fn suite(name: &str) -> Suite {
@@ -46,13 +47,20 @@ fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> 
             .chunks(7)
             .flat_map(|it| output.read(0, it).reports),
     );
-    reports.extend(output.finish(code).reports);
+    let (rest, end) = output.finish(code);
+    reports.extend(rest.reports);
     reports
         .into_iter()
         .for_each(|it| recorder.record(suite, "", it));
+    let notes = Vec::from_iter(recorder.close(suite, &end));
     recorder.end(suite);
     let mut tree = Tree::default();
-    tree.build("/p", &recorder.counts.text(), std::slice::from_ref(suite));
+    tree.build(
+        "/p",
+        &recorder.counts.text(),
+        &notes,
+        std::slice::from_ref(suite),
+    );
     let rows = tree.rows.into_iter();
     rows.map(|row| {
         row.segments
@@ -65,7 +73,8 @@ fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> 
 #[track_caller]
 fn check(runner: &str, text: &str, expected: &[&str]) {
     for text in [text, text.trim_end(), &text.replace('\n', "\r\n")] {
-        let rows = run(&mut suite(runner), &[], text, 1);
+        let code = if runner == "cargo" { 101 } else { 1 };
+        let rows = run(&mut suite(runner), &[], text, code);
         for row in expected {
             assert!(rows.iter().any(|it| it == row), "{row} in {rows:#?}");
         }
@@ -75,7 +84,7 @@ fn check(runner: &str, text: &str, expected: &[&str]) {
 #[test]
 fn pytest_has_parameters_teardowns_and_collection_errors() {
     let rows = [
-        "3 failed, 1 passed, 1 skipped",
+        "2 failed, 1 error, 1 passed, 1 skipped",
         "   ✓ [ok]",
         " ✗ test_t  OSError: teardown",
         "✗ test_b.py  ModuleNotFoundError: No module named 'nothing'",
@@ -109,15 +118,15 @@ fn cargo_has_doctests_and_output_that_looks_like_a_result() {
     check("cargo", include_str!("../fixtures/cargo.txt"), &rows);
     check(
         "cargo",
-        "test a ... noise\nok\ntest b ... ",
-        &[" ✓ a", "1 failed, 1 passed"],
+        "running 2 tests\ntest a ... noise\nok\ntest b ... ",
+        &[" ✓ a", "cargo exited with code 101"],
     );
 }
 
 #[test]
 fn jest_and_vitest_count_a_repeated_report_once() {
     let rows = [
-        "2 failed, 1 passed, 1 skipped",
+        "1 failed, 1 error, 1 passed, 1 skipped",
         "  ✓ is \"1\"",
         "  ○ two lines",
         "✗ b.test.js  early",
@@ -133,12 +142,13 @@ fn jest_and_vitest_count_a_repeated_report_once() {
 #[test]
 fn a_runner_of_the_user_is_read_by_its_expressions() {
     let text = "\x1b[32mok\x1b[0m 1 a\nnot ok 2 b\nwrong\nok 3 c # skip\nok 4 b\n";
-    check("tap", text, &[" ✓ a", " ✗ b  wrong", " ○ c"]);
+    check("tap", text, &[" ✓ a", " ✗ b  wrong", " ○ c", " ✓ b (2)"]);
 }
 
 #[test]
 fn a_parent_does_not_pass_for_a_missing_subtest() {
-    let text = "{\"Action\":\"run\",\"Test\":\"A\"}\n{\"Action\":\"pass\",\"Test\":\"A\"}";
+    let text = "{\"Action\":\"run\",\"Test\":\"A\"}\n{\"Action\":\"pass\",\"Test\":\"A\"}\n\
+        {\"Action\":\"pass\"}";
     assert_eq!(
         run(&mut suite("go"), &[test("", &["A", "b"])], text, 0),
         [""]
@@ -152,20 +162,29 @@ fn a_run_replaces_only_its_results_and_a_broken_one_outdates_them() {
     run(suite, &[], "ok 1 a\nok 2 b\n", 0);
     assert_eq!(
         run(suite, &b, "error: x\n", 1),
-        ["1 failed", "✗ tap  error: x  1 passed", " ✓ a", " · b"]
+        [
+            "1 failed",
+            "✗ tap  error: x  1 passed, 1 not run",
+            " ✓ a",
+            " · b"
+        ]
     );
     assert_eq!(run(suite, &b, "", 0), ["", "✓ tap  1 passed", " ✓ a"]);
 }
 
 #[test]
-fn failures_run_again_without_parameters_which_can_be_random() {
+fn failures_run_again_with_their_parameters() {
     let suite = &mut suite("pytest");
     run(suite, &[], include_str!("../fixtures/pytest.txt"), 1);
     let all = suite.package.invocations(&suite.failed().unwrap().tests);
     let words = Vec::from_iter(all.into_iter().flat_map(|it| it.arguments));
     assert_eq!(
         words,
-        ["test_a.py::TestA::test_p", "test_a.py::test_t", "test_b.py"]
+        [
+            "test_a.py::TestA::test_p[a::b[]",
+            "test_a.py::test_t",
+            "test_b.py"
+        ]
     );
 }
 
@@ -207,5 +226,98 @@ fn a_failure_is_found_inside_its_test_after_edits() {
             document.line_in(&test("a.py", &["test_a", "[1]"]), &places),
             expected
         );
+    }
+}
+
+fn json_lines(reports: &[&str]) -> String {
+    String::from_iter(
+        reports
+            .iter()
+            .map(|it| format!("##apex {{\"file\": \"a.py\", {it}}}\n")),
+    )
+}
+
+#[test]
+fn a_crash_is_shown_beside_a_failure_with_the_tests_that_it_cut_off() {
+    let text = json_lines(&[
+        r#""kind": "listed", "names": ["a"]"#,
+        r#""kind": "listed", "names": ["b"]"#,
+        r#""kind": "listed", "names": ["c"]"#,
+        r#""names": ["a"], "status": "failed", "message": "no""#,
+        r#""kind": "started", "names": ["b"]"#,
+    ]);
+    for (code, why) in [
+        (139, "pytest was killed by SIGSEGV"),
+        (3, "pytest exited with code 3"),
+        (0, "pytest exited with code 0"),
+    ] {
+        let rows = run(&mut suite("pytest"), &[], &text, code);
+        assert_eq!(rows[0], "2 failed, 1 not run");
+        assert!(rows[1].starts_with(why));
+        assert_eq!(rows[4..], [&format!(" ✗ b  did not finish: {why}"), " · c"]);
+    }
+}
+
+#[test]
+fn a_compiled_test_that_dies_ends_its_run_early() {
+    let overflow = "running 3 tests\ntest a ... FAILED\nthread 'b' has overflowed its stack\n";
+    let why = "cargo exited with code 101: thread 'b' has overflowed its stack";
+    check("cargo", overflow, &[why, " ✗ b  stack overflow"]);
+    let why = "go exited with code 1: panic: boom [recovered, repanicked]";
+    check("go", include_str!("../fixtures/go.txt"), &[why]);
+    let listing = "a::b: test\nsrc/lib.rs - f (line 1): test\n\n2 tests, 0 benchmarks\n";
+    assert_eq!(run(&mut suite("cargo"), &[], listing, 0)[0], "2 not run");
+}
+
+#[test]
+fn jest_keeps_its_progress_if_its_results_never_come() {
+    let text = include_str!("../fixtures/jest.txt");
+    let (progress, _) = text.split_once("FAIL ./b.test.js").unwrap();
+    check(
+        "jest",
+        progress,
+        &["1 failed, 1 passed", "jest exited with code 1"],
+    );
+}
+
+#[test]
+fn namesakes_subtests_and_errors_have_their_own_rows_and_run_with_their_test() {
+    let text = json_lines(&[
+        r#""names": ["a"], "status": "failed", "message": "one""#,
+        r#""names": ["a"], "status": "failed", "message": "two", "occurrence": 1"#,
+        r#""names": ["b"], "subtest": "[x]", "status": "failed", "message": "three""#,
+        r#""names": ["c"], "status": "skipped", "message": "why", "detail": "printed""#,
+    ]);
+    let suite = &mut suite("pytest");
+    let rows = run(suite, &[], &text, 1);
+    let expected = [
+        " ✗ a  one",
+        " ✗ a (2)  two",
+        " ✗ b  1 failed",
+        "  ✗ [x]  three",
+        " ○ c  why",
+    ];
+    assert_eq!(rows[2..], expected);
+    assert_eq!(suite.outcomes[&test("a.py", &["c"])].detail, "printed");
+    let again = suite.package.arguments(&suite.failed().unwrap().tests);
+    assert_eq!(again, ["a.py::a", "a.py::b"]);
+
+    let error = json_lines(&[r#""kind": "error", "names": ["Rejection"], "message": "late""#]);
+    let rows = run(suite, &[], &(text.clone() + &error + &error), 1);
+    assert_eq!(rows[0], "3 failed, 2 errors, 1 skipped");
+    assert_eq!(rows[2..4], [" ✗ Rejection  late", " ✗ Rejection (2)  late"]);
+    assert_eq!(run(suite, &[], &text, 1)[2..], expected);
+}
+
+#[test]
+fn the_runner_says_why_nothing_has_matched() {
+    for (text, code) in [
+        ("ERROR: not found: a.py::b", 4),
+        ("2 deselected by -m fast", 0),
+    ] {
+        let mut output = Output::new(&suite("pytest").package.runner);
+        output.read(0, format!("{text}\nno tests ran\n").as_bytes());
+        let (rest, end) = output.finish(code);
+        assert_eq!((rest.reports.len(), end), (0, End::Unmatched(text.into())));
     }
 }

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_sdk::{Call, Error, Event, Progress, Result, Tool, config, positions, session};
+use apex_sdk::{
+    Call, Error, Event, Progress, Result, ServiceCall, Tool, config, positions, services, session,
+};
 use runners::Runners;
 
 use crate::document::real_path;
@@ -11,6 +13,7 @@ use crate::keys;
 use crate::places::FILE_LEN_MAX;
 use crate::project::{OUTPUT_SUFFIX, PANEL_SUFFIX, Project};
 use crate::results::{Selection, Suite};
+use crate::run::Request;
 
 /// The projects by their roots.
 #[derive(Default)]
@@ -21,12 +24,13 @@ impl Tool for Tests {
     const COMMANDS: &[(&str, &str)] = &[
         (
             "Test",
-            "run the test at the cursor, the file, the package or the failures",
+            "run the test at the cursor, a file, a package, the project or the failures",
         ),
         ("TestRow", "open the current row of the test results"),
     ];
 
     fn start(&mut self) -> Result {
+        services::provide("row")?;
         // The panel of an earlier instance would go on saying that tests run.
         for buffer in session::buffers().iter().filter(|it| !it.is_file()) {
             if let Some(root) = buffer.name.strip_suffix(PANEL_SUFFIX) {
@@ -61,6 +65,18 @@ impl Tool for Tests {
         Ok(Progress::Done)
     }
 
+    /// Takes a line of a results panel, as its number and its text.
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        let name = session::buffer(call.buffer.unwrap_or_default())?.name;
+        let (line, text): (usize, String) = serde_json::from_str(&call.request).unwrap_or_default();
+        let project = name
+            .strip_suffix(PANEL_SUFFIX)
+            .and_then(|it| self.0.get(it));
+        let row = project.and_then(|it| it.row(line, &text));
+        let missing = || Error::failed("there is no test in this row; move to one");
+        Ok(serde_json::json!(row.ok_or_else(missing)?).to_string())
+    }
+
     fn wants_edits(&self, _buffer: apex_sdk::BufferId) -> bool {
         self.0.values().any(|it| !it.suites().is_empty())
     }
@@ -85,18 +101,21 @@ impl Tests {
     }
 }
 
-fn select(project: &Project, call: &Call) -> Result<Vec<Selection>> {
+fn select(project: &Project, call: &Call) -> Result<Request> {
     let file = config::read()?;
     let runners =
         Runners::with(&file.text).map_err(|why| Error::failed(format!("{}: {why}", file.path)))?;
     let suites = project.suites();
     let mut selections = match (call.arguments(), project.node(call)) {
-        ("last", _) if project.last.is_empty() => {
-            return Err(Error::failed(
-                "no test has run yet; run `Test cursor` in one",
-            ));
-        }
-        ("last", _) => project.last.clone(),
+        ("last", _) => match &project.last {
+            Some(Request::Exact(selections) | Request::Again(selections)) => selections.clone(),
+            Some(Request::Project(_)) => return Ok(Request::Project(runners)),
+            None => {
+                let problem = "no test has run yet; run `Test cursor` in one";
+                return Err(Error::failed(problem));
+            }
+        },
+        ("project", _) => return Ok(Request::Project(runners)),
         ("failed", _) => suites.iter().filter_map(Suite::failed).collect(),
         ("cursor", Some(node)) => vec![suites[node.suite].select(vec![node.test])],
         ("file", Some(mut node)) => {
@@ -113,7 +132,10 @@ fn select(project: &Project, call: &Call) -> Result<Vec<Selection>> {
     selections
         .iter_mut()
         .for_each(|it| runners.refresh(&mut it.package));
-    Ok(selections)
+    Ok(match call.arguments() {
+        "last" | "failed" => Request::Again(selections),
+        _ => Request::Exact(selections),
+    })
 }
 
 fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use apex_sdk::panels::Row;
-use runners::{Test, disk};
+use runners::{NOTE, Test, disk};
 
 use crate::report::{Status, one_line};
 use crate::results::{Counts, Outcome, Suite};
@@ -15,6 +15,9 @@ const SMALL_COUNT: usize = 30;
 const PAGE_COUNT: usize = 100;
 /// Keeps the text below a panel's 2 MiB.
 const ROW_COUNT_MAX: usize = 4000;
+
+/// Starts the ids of the rows about the whole run.
+pub const SUMMARY: &str = "summary";
 
 type Entry<'a> = (&'a Test, &'a Outcome);
 
@@ -44,8 +47,12 @@ struct Context<'a> {
 }
 
 impl Tree {
-    pub fn build(&mut self, root: &str, summary: &str, suites: &[Suite]) {
-        self.rows = vec![Row::new("summary", 0).text(one_line(summary), "")];
+    pub fn build(&mut self, root: &str, summary: &str, notes: &[String], suites: &[Suite]) {
+        self.rows = vec![Row::new(format!("{SUMMARY} 0"), 0).text(one_line(summary), "")];
+        for (note, number) in notes.iter().zip(1..) {
+            let row = Row::new(format!("{SUMMARY} {number}"), 0);
+            self.rows.push(row.text(note, "warning"));
+        }
         self.nodes.clear();
         self.first_failure = None;
         let mut suites = Vec::from_iter(suites.iter().enumerate());
@@ -63,6 +70,13 @@ impl Tree {
 
     pub fn node(&self, id: &str) -> Option<&Node> {
         self.nodes.get(id)
+    }
+
+    /// Returns the test in a line of the panel, unless that no longer has this text.
+    pub fn node_at(&self, line: usize, text: &str) -> Option<&Node> {
+        let row = self.rows.get(line)?;
+        let label = row.segments.get(1)?.text.split(char::is_control).next()?;
+        self.node(&row.id).filter(|_| text.contains(label))
     }
 
     /// Opens or closes a branch, or shows the rows that one stands for.
@@ -113,16 +127,18 @@ impl Tree {
         if *first == test && outcome.status() == Status::Failed {
             row = row.text(format!("  {}", outcome.message), "error");
             self.first_failure.get_or_insert_with(|| id.clone());
+        } else if *first == test && outcome.status() == Status::Skipped {
+            row = row.text(format!("  {}", outcome.message).trim_end(), "ui.virtual");
         }
         // A failure that runs again stays open, so that the current row stays on it.
         let is_wanted = status == Status::Failed
-            || entries.iter().any(|it| !it.1.message.is_empty())
+            || entries.iter().any(|it| it.1.reported == Status::Failed)
             || context.suite.outcomes.len() <= SMALL_COUNT;
         let chosen = self.expanded.get(&id).copied();
         let is_expanded = chosen.unwrap_or(is_wanted && self.rows.len() < PAGE_COUNT);
         if !inner.is_empty() {
             let mut counts = Counts::default();
-            inner.iter().for_each(|it| counts.add(it.1.status()));
+            inner.iter().for_each(|it| counts.add(it.1));
             row = row
                 .branch(is_expanded)
                 .text(format!("  {}", counts.text()), "ui.virtual");
@@ -147,7 +163,7 @@ impl Context<'_> {
         let package = &self.suite.package;
         let path = disk::join(&package.directory, &test.unit);
         let unit = disk::inside(self.root, &path).unwrap_or(&package.runner.name);
-        one_line(test.names.last().map_or(unit, |it| it))
+        one_line(&test.names.last().map_or(unit, |it| it).replace(NOTE, ""))
     }
 }
 

@@ -2,9 +2,12 @@
 
 mod breakpoints;
 mod launch;
+mod node;
+mod protocol;
 mod python;
 mod real;
 mod scenario;
+mod tests;
 
 use apex_tests::harness::home::{Daemon, Patience};
 use apex_tests::harness::processes::command_line;
@@ -52,6 +55,12 @@ impl Project {
             programs: programs.into(),
             _daemon: daemon,
         }
+    }
+
+    /// Runs a command as a script, and returns all that it prints.
+    fn run(&self, command: &str) -> String {
+        let ended = self.editor.window(&["exec", "--wait", command]);
+        ended.text() + &ended.stderr
     }
 
     fn python(text: &str) -> Self {

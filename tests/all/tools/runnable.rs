@@ -22,6 +22,13 @@ pub(super) fn open(tool: &str, programs: &[&str], files: &[(&str, &str)]) -> (Ed
     (editor, daemon)
 }
 
+/// Writes a tool's configuration file.
+pub(super) fn configure(home: &Home, tool: &str, text: &str) {
+    let directory = home.path().join("config/apex/tools");
+    fs::create_dir_all(&directory).unwrap();
+    fs::write(directory.join(format!("{tool}.toml")), text).unwrap();
+}
+
 /// Starts a UI that gets the keys from now on, and returns the old one.
 pub(super) fn attach(editor: &mut Editor, programs: &[&str], proxy: Option<&Proxy>) -> Pty {
     let ui = Pty::apex_of(&editor.home, &[text(&editor.path)], |ui| {

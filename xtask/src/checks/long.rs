@@ -121,7 +121,10 @@ const PARTS: &[Part] = &[
                 .run_quietly()?;
             build_programs()
         },
-        steps: &[Work::Named(INTEGRATION, "testing::real:: debug::real::")],
+        steps: &[Work::Named(
+            INTEGRATION,
+            "testing::real:: debug::real:: debug::node::",
+        )],
     },
     Part {
         name: "recipes",

@@ -1,13 +1,15 @@
-//! Configurations for a file, a test or a process that has none.
+//! What to debug for a file, a cursor or a process that has no configuration.
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, files};
-use runners::Runners;
+use runners::{Naming, Runners, cargo};
 use serde_json::{Value, json};
 
+use super::adapters::Adapter;
+use super::testing::Chosen;
 use super::variables::Variables;
 use super::workspace::Workspace;
-use super::{c, path, python};
+use super::{c, path};
 
 const C_EXTENSIONS: [&str; 6] = [".c", ".C", ".cc", ".cpp", ".cxx", ".c++"];
 
@@ -25,10 +27,6 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
         .take(1)
         .any(|it| it.starts_with("#!") && it.contains("python"));
     let configuration = match path::extension(file) {
-        ".py" if name.starts_with("test_") || name.ends_with("_test.py") => {
-            let source = Runners::built_in().source(file).map_err(Error::failed)?;
-            pytest(workspace, &source.package.directory, vec![file.into()]).await?
-        }
         // Relative imports work only in a module.
         ".py" if text.lines().any(|it| it.starts_with("from .")) => {
             let top = path::having("__init__.py", &directory, &workspace.folder).last();
@@ -43,56 +41,65 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
             json!({"type": "go", "mode": "auto", "program": program})
         }
         ".rs" => rust(workspace, file).await?,
-        extension if C_EXTENSIONS.contains(&extension) => {
+        _ if is_c(file) => {
             let (program, cwd) = c::build(workspace, file).await?;
             json!({"type": "lldb", "program": program, "cwd": cwd})
         }
-        _ => return Err(unsupported()),
+        _ => {
+            return Err(Error::failed(
+                "there is nothing to debug here; open a Python, JavaScript, Go, Rust, C or C++ \
+                 source file, or add an adapter (`Help debug-configurations`)",
+            ));
+        }
     };
     Ok(launch(name, configuration))
 }
 
-pub async fn test(workspace: &Workspace<'_>, at: &Variables, text: &str) -> Result<Value> {
-    let extension = path::extension(&at.file);
-    if C_EXTENSIONS.contains(&extension) {
-        let mut configuration = file(workspace, &at.file).await?;
-        // Other frameworks with a TEST macro would refuse the flag, but ignore the variable.
-        if let Some(name) = c::google_test(text, at.line) {
-            configuration["env"] = json!({"GTEST_FILTER": name});
-        }
-        return Ok(configuration);
-    }
-    if ![".py", ".go", ".rs"].contains(&extension) {
-        return Err(unsupported());
-    }
-    let source = Runners::built_in()
-        .source(&at.file)
-        .map_err(Error::failed)?;
+/// Returns the tests of a file whose name shows that it has some.
+pub fn tests_in(runners: &Runners, file: &str) -> Option<Chosen> {
+    let source = runners.source(file).ok()?;
+    let runner = &source.package.runner;
+    let is_target = || cargo::target_of(file).is_some_and(|it| matches!(it.kind, "test" | "bench"));
+    let is_test = runner.suggests_tests(file) || runner.naming == Naming::Cargo && is_target();
+    (is_test && runner.debug.is_some()).then(|| Chosen {
+        tests: source.tests(&files::read(file).unwrap_or_default()),
+        package: source.package.clone(),
+    })
+}
+
+pub fn test_at(runners: &Runners, at: &Variables, text: &str) -> Result<Chosen> {
+    let source = runners.source(&at.file).map_err(Error::failed)?;
     let missing = || Error::failed("there is no test at the cursor; move into one, or use Debug");
-    let test = source.test_at(text, at.line).ok_or_else(missing)?;
-    let name = test
-        .names
-        .last()
-        .cloned()
-        .unwrap_or(path::name(&at.file).into());
-    let directory = &source.package.directory;
-    let mut arguments = source.package.arguments(&[test]);
-    let configuration = match extension {
-        ".py" => pytest(workspace, directory, arguments).await?,
-        ".go" => {
-            let rename = |it: String| {
-                it.strip_prefix('-')
-                    .map_or(it.clone(), |it| format!("-test.{it}"))
-            };
-            let arguments: Vec<String> = arguments.into_iter().map(rename).collect();
-            json!({"type": "go", "mode": "test", "program": directory, "args": arguments})
-        }
-        _ => {
-            arguments.push("--nocapture".into());
-            cargo("test", directory, arguments)
-        }
-    };
-    Ok(launch(&name, configuration))
+    Ok(Chosen {
+        tests: vec![source.test_at(text, at.line).ok_or_else(missing)?],
+        package: source.package,
+    })
+}
+
+pub fn is_c(file: &str) -> bool {
+    C_EXTENSIONS.contains(&path::extension(file))
+}
+
+pub async fn c_test(workspace: &Workspace<'_>, at: &Variables, text: &str) -> Result<Value> {
+    let mut configuration = file(workspace, &at.file).await?;
+    // Other frameworks with a TEST macro would refuse the flag, but ignore the variable.
+    if let Some(name) = c::google_test(text, at.line) {
+        configuration["env"] = json!({"GTEST_FILTER": name});
+    }
+    Ok(configuration)
+}
+
+/// Returns the configuration for a file that an adapter's definition names.
+pub fn defined(workspace: &Workspace<'_>, adapter: &Adapter, file: &str) -> Value {
+    let mut configuration = json!({"type": adapter.types[0], "program": file});
+    // Node runs only some TypeScript by itself, and only since version 22.18.
+    let is_typed = [".ts", ".mts", ".cts", ".tsx", ".jsx"].contains(&path::extension(file));
+    if adapter.types[0] == "node" && is_typed {
+        let local = workspace.local_program("tsx", &path::parent(file));
+        let tsx = local.or_else(|| workspace.is_installed("tsx").then(|| "tsx".into()));
+        configuration["runtimeExecutable"] = tsx.into();
+    }
+    launch(path::name(file), configuration)
 }
 
 /// A process's name shows whether it is Python. Only the current file suggests that it is Go.
@@ -125,28 +132,8 @@ fn launch(name: &str, mut configuration: Value) -> Value {
     configuration
 }
 
-fn unsupported() -> Error {
-    Error::failed("there is nothing to debug here; open a Python, Go, Rust, C or C++ source file")
-}
-
-async fn pytest(workspace: &Workspace<'_>, cwd: &str, mut args: Vec<String>) -> Result<Value> {
-    let python = python::interpreter(cwd);
-    if python::locate(workspace, &python, "pytest").await.is_none() {
-        let message = format!("pytest is not installed; run `{python} -m pip install pytest`");
-        return Err(Error::failed(message));
-    }
-    args.insert(0, "--capture=no".into());
-    // Coverage replaces the debugger's trace function, and xdist's workers have none.
-    for (plugin, off) in [("pytest_cov", "--no-cov"), ("xdist", "-n0")] {
-        if python::locate(workspace, &python, plugin).await.is_some() {
-            args.insert(0, off.into());
-        }
-    }
-    Ok(json!({"type": "debugpy", "module": "pytest", "args": args, "cwd": cwd}))
-}
-
 async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
-    let Some(target) = runners::cargo::target_of(file) else {
+    let Some(target) = cargo::target_of(file) else {
         let program = workspace.build_directory(&workspace.folder).await? + "/program";
         let words = ["rustc", "-g", "--edition=2021", "-o", &program, file];
         workspace
@@ -155,15 +142,14 @@ async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
         return Ok(json!({"type": "lldb", "program": program, "sourceLanguages": ["rust"]}));
     };
     Ok(match target.kind {
-        "lib" => cargo("build", &target.directory, vec!["--bins".into()]),
-        "test" | "bench" => cargo("test", &target.directory, target.arguments()),
-        _ => cargo("build", &target.directory, target.arguments()),
+        "lib" => cargo_build(&target.directory, vec!["--bins".into()]),
+        _ => cargo_build(&target.directory, target.arguments()),
     })
 }
 
-fn cargo(verb: &str, cwd: &str, mut args: Vec<String>) -> Value {
-    args.insert(0, verb.into());
-    // These are cargo's defaults, so only a project that has changed them is built again.
-    let env = json!({"CARGO_PROFILE_DEV_DEBUG": "true", "CARGO_PROFILE_TEST_DEBUG": "true"});
+fn cargo_build(cwd: &str, mut args: Vec<String>) -> Value {
+    args.insert(0, "build".into());
+    // This is cargo's default, so only a project that has changed it is built again.
+    let env = json!({"CARGO_PROFILE_DEV_DEBUG": "true"});
     json!({"type": "lldb", "cargo": {"args": args, "cwd": cwd, "env": env}, "cwd": cwd})
 }

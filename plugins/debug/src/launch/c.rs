@@ -2,9 +2,9 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
+use runners::vscode::{list, text};
 use serde_json::{Deserializer, Value};
 
-use super::configuration::{list, text};
 use super::path;
 use super::workspace::Workspace;
 

@@ -1,29 +1,23 @@
 //! One configuration. Reading a key removes it, so the keys that remain are the unsupported ones.
 
 use apex_sdk::{Error, Result, files};
+use runners::environment::{self, Environment};
+use runners::vscode::{is_blank, list, text};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use super::environment::{self, Environment};
+use super::adapters::{Adapter, Adapters};
 use super::path::join;
 use super::workspace::Workspace;
 
-const TYPES: [&str; 8] = [
-    "debugpy",
-    "python",
-    "go",
-    "lldb",
-    "lldb-dap",
-    "lldb-vscode",
-    "cppdbg",
-    "gdb",
-];
 /// Keys that only arrange VS Code's windows, or ask for what apex does anyway.
 const COSMETIC: &str = "console consoleTitle externalConsole internalConsoleOptions presentation \
     purpose runInTerminal terminal";
 /// Unsupported keys without which another program would run, or on another machine.
 const ESSENTIAL: &str = "coreDumpPath coreFile customLaunchSetupCommands debugServerPath \
     pipeTransport processCreateCommands ssh targetCreateCommands";
+/// Keys that an editor acts on, and that no adapter reads.
+const EDITORS: &str = "debugServer postDebugTask postRestartTask preRestartTask serverReadyAction";
 
 pub struct Configuration {
     pub name: String,
@@ -31,16 +25,20 @@ pub struct Configuration {
     pub kind: String,
     pub is_attach: bool,
     pub warnings: Vec<String>,
-    keys: Map<String, Value>,
+    /// The variables that its own replace.
+    pub environment: Environment,
+    pub keys: Map<String, Value>,
 }
 
 impl Configuration {
-    pub fn new(value: Value) -> Result<Self> {
+    /// Also returns the adapter for its type.
+    pub fn new(value: Value, adapters: &Adapters) -> Result<(Self, &Adapter)> {
         let mut new = Self {
             name: "launch.json".into(),
             kind: String::new(),
             is_attach: false,
             warnings: Vec::new(),
+            environment: Environment::new(),
             keys: serde_json::from_value(value).unwrap_or_default(),
         };
         new.name = new.require("name")?;
@@ -48,23 +46,18 @@ impl Configuration {
             return Err(new.error("compounds are not supported; debug one of its configurations"));
         }
         new.kind = new.require("type")?;
-        if !TYPES.contains(&new.kind.as_str()) {
-            return Err(new.error(&format!(
-                "the type {:?} is not supported; run `Debug file`, or use one of {}",
-                new.kind,
-                TYPES.join(", ")
-            )));
-        }
+        let adapter = adapters.for_type(&new.kind).map_err(|it| new.error(&it))?;
         new.is_attach = match new.require::<String>("request")?.as_str() {
             "launch" => false,
             "attach" => true,
             other => return Err(new.error(&format!("the request {other:?} is not supported"))),
         };
-        if let Some(key) = ESSENTIAL.split(' ').find(|key| new.has(key)) {
+        let essential = adapter.prepare.map_or("", |_| ESSENTIAL);
+        let mut refused = essential.split(' ').chain(adapter.refused.split(' '));
+        if let Some(key) = refused.find(|key| new.has(key)) {
             return Err(new.error(&format!("{key:?} is not supported")));
         }
-        new.take_all(COSMETIC);
-        Ok(new)
+        Ok((new, adapter))
     }
 
     pub fn error(&self, message: &str) -> Error {
@@ -145,7 +138,7 @@ impl Configuration {
 
     /// Takes `envFile`, and then `env` or cppdbg's `environment`.
     pub fn take_environment(&mut self, folder: &str, outer: &Environment) -> Result<Environment> {
-        let mut set = Environment::new();
+        let mut set = std::mem::take(&mut self.environment);
         for path in list(&self.take_or_default("envFile")?) {
             let path = join(folder, &text(path));
             // It is often ignored by git, and so missing from a new clone.
@@ -175,8 +168,20 @@ impl Configuration {
         Ok(set)
     }
 
+    /// Takes the keys that an adapter receives unchanged.
+    pub fn take_options(&mut self, adapter: &Adapter) -> Map<String, Value> {
+        match &adapter.options {
+            Some(names) => self.take_all(names),
+            None => {
+                let rest = self.take_all(EDITORS);
+                std::mem::replace(&mut self.keys, rest)
+            }
+        }
+    }
+
     /// Returns the warnings, with one for each key that nothing has read.
     pub fn finish(mut self, adapter: &str) -> Vec<String> {
+        self.take_all(COSMETIC);
         let unread = self
             .keys
             .iter()
@@ -184,27 +189,5 @@ impl Configuration {
         let warn = |(key, _)| format!("{key:?} is not supported with {adapter}, and has no effect");
         self.warnings.extend(unread.map(warn));
         self.warnings
-    }
-}
-
-/// Templates fill unused keys with these values.
-fn is_blank(value: &Value) -> bool {
-    list(value).is_empty() || value == "" || value.as_object().is_some_and(Map::is_empty)
-}
-
-/// Returns the items of an array, or any other value as one item.
-pub fn list(value: &Value) -> &[Value] {
-    match value {
-        Value::Null => &[],
-        Value::Array(items) => items,
-        item => std::slice::from_ref(item),
-    }
-}
-
-pub fn text(value: &Value) -> String {
-    match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        other => other.to_string(),
     }
 }

@@ -1,59 +1,85 @@
 //! Go, with delve.
 
-use std::hash::{BuildHasher, RandomState};
-
 use apex_sdk::Result;
 use apex_sdk::program::Program;
+use runners::vscode::{Settings, is_blank, list};
 use serde_json::{Value, json};
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
-use super::path;
-use super::plan::{Plan, Transport};
+use super::plan::Plan;
 use super::workspace::Workspace;
+use super::{path, remote};
+
+/// The flags with which a build has all its lines and variables.
+pub const BUILD_FLAGS: [&str; 2] = ["-gcflags=all=-N -l", "-trimpath=false"];
 
 pub async fn plan(
     workspace: &Workspace<'_>,
+    adapter: &Adapter,
     mut configuration: Configuration,
     file: &str,
 ) -> Result<Plan> {
-    let mode: String = configuration.take_or_default("mode")?;
-    if mode == "remote" {
-        return Err(configuration.error("connecting to a port is not supported; use \"processId\""));
+    if let Some(address) = remote::endpoint(&configuration) {
+        let python = Program::new(&["python3"], &workspace.folder);
+        let arguments = json!({"mode": "remote"});
+        return Ok(remote::plan(
+            adapter,
+            python,
+            address,
+            arguments,
+            configuration,
+        ));
     }
-    let dlv = find_delve(workspace)
-        .await
-        .ok_or_else(|| Adapter::missing("dlv"))?;
+    let mode: String = configuration.take_or_default("mode")?;
+    let command = find_delve(workspace, adapter).await;
+    let mut command = command.ok_or_else(|| adapter.missing())?;
     let arguments = if configuration.is_attach {
         json!({"mode": "local", "processId": configuration.take_pid(workspace).await?})
     } else {
         launch(workspace, &mut configuration, &mode, file).await?
     };
-    // The system gives outgoing connections higher ports than these.
-    let port = 12_000 + (RandomState::new().hash_one(()) % 20_000) as u16;
-    let listen = format!("--listen=127.0.0.1:{port}");
-    let mut adapter = Program::new(&[&dlv, "dap", &listen], &workspace.folder);
-    adapter.words.extend(configuration.take_words("dlvFlags")?);
-    Ok(Plan {
-        transport: Transport::Port(port),
-        ..Plan::new("dlv", adapter, arguments, configuration)
-    })
+    command.words.extend(configuration.take_words("dlvFlags")?);
+    Ok(Plan::new(adapter, command, arguments, configuration))
+}
+
+/// Gives a configuration without `buildFlags` those of the project's settings.
+pub fn add_build_flags(settings: &mut Settings, to: &mut Configuration) {
+    if !is_blank(&settings.values["go.delveConfig"]) {
+        settings.ignore("go.delveConfig", "apex does not support it");
+    }
+    let mut flags = Vec::new();
+    for (key, prefix) in [("go.buildFlags", ""), ("go.buildTags", "-tags=")] {
+        let value = settings.values[key].clone();
+        let words = list(&value)
+            .iter()
+            .filter_map(|it| settings.expand(key, it));
+        flags.extend(
+            words
+                .filter(|it| !it.is_empty())
+                .map(|it| format!("{prefix}{it}")),
+        );
+    }
+    if !to.is_attach && !to.has("buildFlags") && to.keys.get("mode").is_none_or(|it| it != "exec") {
+        to.keys.insert("buildFlags".into(), flags.into());
+    }
 }
 
 /// Also looks where `go install` puts it, which is often not on the PATH.
-async fn find_delve(workspace: &Workspace<'_>) -> Option<String> {
-    if workspace.is_installed("dlv") {
-        return Some("dlv".into());
+async fn find_delve(workspace: &Workspace<'_>, adapter: &Adapter) -> Option<Program> {
+    if let Some(command) = workspace.command(adapter).await {
+        return Some(command);
     }
     let directories = workspace
         .output(&["go", "env", "GOBIN", "GOPATH"])
         .await
         .ok()?;
     let candidates = |it| [format!("{it}/dlv"), format!("{it}/bin/dlv")];
-    directories
+    let dlv = directories
         .split(['\n', ':'])
         .flat_map(candidates)
-        .find(|it| workspace.is_installed(it))
+        .find(|it| workspace.is_installed(it))?;
+    Some(Program::new(&[&dlv], &workspace.folder).arguments(&adapter.command[1..]))
 }
 
 /// Builds the program. delve could do that, but leaves it in the project when it is killed.
@@ -89,10 +115,8 @@ async fn launch(
         let output = workspace.build_directory(folder).await? + "/program";
         // Go succeeds without a new file if there are no tests.
         workspace.output(&["rm", "-f", &output]).await?;
-        let mut build = Program::new(words, &package);
-        build
-            .words
-            .extend(["-gcflags=all=-N -l", "-trimpath=false", "-o", &output].map(String::from));
+        let build = Program::new(words, &package).arguments(&BUILD_FLAGS);
+        let mut build = build.arguments(&["-o", &output]);
         build.words.extend(configuration.take_words("buildFlags")?);
         build.words.push(if is_file && !is_test {
             program

@@ -2,9 +2,8 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Call, Error, Result, ask};
+use runners::vscode::{list, text};
 use serde_json::Value;
-
-use super::configuration::{list, text};
 
 /// Offers rows of a label, a detail and the value to return.
 pub async fn pick<T>(

@@ -2,12 +2,13 @@
 
 use apex_sdk::program::{Process, Program};
 use apex_sdk::{ChildEvent, Error, Result, terminal};
+use runners::environment::Environment;
+use runners::vscode::{list, text};
 use serde_json::{Value, json};
 
-use super::adapters::Adapter;
-use super::configuration::{Configuration, list, text};
-use super::environment::Environment;
-use super::plan::Plan;
+use super::adapters::{Adapter, Adapters};
+use super::configuration::Configuration;
+use super::plan::{IdleTerminal, Plan};
 use super::workspace::{self, Workspace};
 use super::{cargo, path};
 
@@ -27,32 +28,40 @@ struct Debuggee {
     printers: Option<String>,
 }
 
-pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -> Result<Plan> {
+pub async fn plan(
+    workspace: &Workspace<'_>,
+    adapters: &Adapters,
+    mut configuration: Configuration,
+) -> Result<Plan> {
     let mode = configuration
         .take("MIMode")?
         .unwrap_or(configuration.kind.clone());
-    let lldb_names = Adapter::named("lldb-dap").programs;
-    let lldb = lldb_names.iter().find(|it| workspace.is_installed(it));
-    if lldb.is_none() || !mode.starts_with("lldb") {
+    let [lldb, gdb] = ["lldb-dap", "gdb"].map(|it| adapters.built_in(it));
+    let lldb_command = workspace.command(lldb).await;
+    if lldb_command.is_none() || !lldb.types.contains(&mode) {
         let named: Option<String> = configuration.take("miDebuggerPath gdbpath")?;
-        for gdb in named.as_deref().into_iter().chain(["gdb"]) {
-            let mut check = Program::new(&[gdb], &workspace.folder);
-            check.words.extend(Adapter::named("gdb").check);
-            if let Ok(version) = workspace::output(&check).await {
+        let found = workspace
+            .command(gdb)
+            .await
+            .map(|mut it| it.words.remove(0));
+        for name in named
+            .iter()
+            .chain([found.as_ref().unwrap_or(&gdb.command[0])])
+        {
+            let command = Program::new(&[name], &workspace.folder);
+            if let Ok(version) = workspace::output(&command.clone().arguments(&gdb.check)).await {
                 let program = Debuggee::build(workspace, &mut configuration).await?;
-                return with_gdb(workspace, gdb, &version, program, configuration).await;
+                let command = command.arguments(&gdb.command[1..]);
+                return with_gdb(workspace, (gdb, command), &version, program, configuration).await;
             }
-            let warning = format!("{gdb} is missing or has no DAP, so another debugger is used");
+            let warning = format!("{name} is missing or has no DAP, so another debugger is used");
             configuration.warnings.push(warning);
         }
     }
-    let lldb = lldb.ok_or_else(|| {
-        Error::failed(Adapter::missing("lldb-dap").message + ", or install gdb 14 or later")
-    })?;
+    let missing = || Error::failed(lldb.missing().message + ", or install gdb 14 or later");
+    let command = lldb_command.ok_or_else(missing)?;
     let program = Debuggee::build(workspace, &mut configuration).await?;
-    // Otherwise `n` or `c` in the console could be taken for a command that resumes the program.
-    let adapter = Program::new(&[lldb, "--repl-mode", "variable"], &workspace.folder);
-    with_lldb(adapter, program, configuration)
+    with_lldb((lldb, command), program, configuration)
 }
 
 impl Debuggee {
@@ -120,7 +129,7 @@ impl Debuggee {
 }
 
 fn with_lldb(
-    adapter: Program,
+    (adapter, command): (&Adapter, Program),
     program: Debuggee,
     mut configuration: Configuration,
 ) -> Result<Plan> {
@@ -147,12 +156,12 @@ fn with_lldb(
         "sourceMap": Some(program.source_map).filter(|it| !it.is_empty()),
         "runInTerminal": !configuration.is_attach && !configuration.has("launchCommands"),
     });
-    Ok(Plan::new("lldb-dap", adapter, arguments, configuration))
+    Ok(Plan::new(adapter, command, arguments, configuration))
 }
 
 async fn with_gdb(
     workspace: &Workspace<'_>,
-    gdb: &str,
+    (adapter, mut command): (&Adapter, Program),
     version: &str,
     program: Debuggee,
     mut configuration: Configuration,
@@ -182,8 +191,8 @@ async fn with_gdb(
     let arguments = if configuration.is_attach {
         json!({"pid": program.pid, "target": program.server})
     } else {
-        let (running, tty) = open_terminal(workspace).await?;
-        terminal = Some(running.release());
+        let (idle, tty) = open_terminal(workspace).await?;
+        terminal = Some(idle);
         // `set inferior-tty` would print a warning, because the terminal already has a session.
         commands.push(format!(
             r#"set exec-wrapper /bin/sh -c 'exec "$0" "$@" <>{tty} >&0 2>&0'"#
@@ -199,35 +208,44 @@ async fn with_gdb(
             "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
         })
     };
-    let mut adapter = Program::new(&[gdb, "-q", "-i", "dap"], &workspace.folder);
-    adapter
+    command
         .words
         .extend(commands.into_iter().flat_map(|it| ["-iex".into(), it]));
     // Breakpoints are set before the launch, and need its symbols.
-    adapter.words.extend(program.path);
-    adapter.environment.push(("SHELL".into(), "/bin/sh".into()));
+    command.words.extend(program.path);
+    command.environment.push(("SHELL".into(), "/bin/sh".into()));
     Ok(Plan {
         terminal,
-        ..Plan::new("gdb", adapter, arguments, configuration)
+        ..Plan::new(adapter, command, arguments, configuration)
     })
 }
 
 /// Opens an idle terminal for gdb, which never asks for one, and returns its device.
-async fn open_terminal(workspace: &Workspace<'_>) -> Result<(Process, String)> {
-    let idle = [
-        "sh",
-        "-c",
-        r"printf '\033]2;program\007'; exec sleep 2147483647",
-    ]
-    .map(String::from);
+async fn open_terminal(workspace: &Workspace<'_>) -> Result<(IdleTerminal, String)> {
+    let status = workspace.build_directory(&workspace.folder).await? + "/status-";
+    let script = r#"printf '\033]2;program\007'; trap 'exit $(cat "$0$$"; rm "$0$$")' TERM
+        sleep 2147483647 & wait"#;
+    let idle = ["sh", "-c", script, &status].map(String::from);
     let mut running = Process::from_id(terminal::open(&idle, &workspace.folder, &[], None)?);
     if let ChildEvent::Stderr(why) = running.event().await {
         return Err(Error::failed(String::from_utf8_lossy(&why)));
     }
     let closed = || Error::failed("the program's terminal was closed");
-    let pid = terminal::started(running.id()).ok_or_else(closed)?.pid;
-    let name = workspace
-        .output(&["ps", "-o", "tty=", "-p", &pid.to_string()])
-        .await?;
-    Ok((running, format!("/dev/{name}")))
+    let pid = terminal::started(running.id())
+        .ok_or_else(closed)?
+        .pid
+        .to_string();
+    let name = workspace.output(&["ps", "-o", "tty=", "-p", &pid]).await?;
+    let end = [
+        "sh",
+        "-c",
+        r#"echo "$2" >"$0$1" && kill "$1""#,
+        &status,
+        &pid,
+    ];
+    let idle = IdleTerminal {
+        process: running.release(),
+        ender: Program::new(&end, &workspace.folder),
+    };
+    Ok((idle, format!("/dev/{name}")))
 }

@@ -1,6 +1,9 @@
 //! How to start an adapter, and what to ask of it.
 
+use std::hash::{BuildHasher, RandomState};
+
 use apex_sdk::program::Program;
+use runners::Debugging;
 use serde_json::Value;
 
 use super::adapters::Adapter;
@@ -18,39 +21,62 @@ pub struct Plan {
     /// The arguments of `launch` or `attach`.
     pub arguments: Value,
     pub warnings: Vec<String>,
-    /// The process of a terminal that is already open for the program. The debugger kills it.
-    pub terminal: Option<u64>,
+    /// Whether the adapter runs in a terminal, which its program inherits.
+    pub needs_terminal: bool,
+    pub terminal: Option<IdleTerminal>,
+    /// How to stop at a failure, if the program is a test.
+    pub test: Option<Debugging>,
 }
 
 pub enum Transport {
     Stdio,
-    /// The adapter listens on this port. A program that it launches inherits its terminal.
+    /// The adapter listens on this port.
     Port(u16),
+    /// The command passes its input and output on to an adapter elsewhere.
+    Relay,
+}
+
+/// A terminal that is already open for the program.
+pub struct IdleTerminal {
+    /// The debugger kills it.
+    pub process: u64,
+    /// Takes the program's exit code as a further argument, and has the terminal end with that.
+    pub ender: Program,
 }
 
 impl Plan {
     /// Adds the adapter's own options to `arguments`, and leaves out those that are null.
     pub(super) fn new(
-        adapter: &str,
+        adapter: &Adapter,
         command: Program,
         mut arguments: Value,
         mut configuration: Configuration,
     ) -> Self {
         if let Some(arguments) = arguments.as_object_mut() {
-            arguments.extend(configuration.take_all(&Adapter::named(adapter).options));
+            arguments.extend(configuration.take_options(adapter));
             arguments.retain(|_, value| !value.is_null());
         }
+        // The system gives outgoing connections higher ports than these.
+        let port = 12_000 + (RandomState::new().hash_one(()) % 20_000) as u16;
+        let listens = command.words.iter().any(|it| it.contains("{port}"));
+        let words = command.words.iter();
         Self {
             name: configuration.name.clone(),
-            adapter_id: adapter.into(),
-            command: command.words,
+            adapter_id: adapter.name.clone(),
+            command: Vec::from_iter(words.map(|it| it.replace("{port}", &port.to_string()))),
             directory: command.directory,
             environment: command.environment,
-            transport: Transport::Stdio,
+            transport: match listens {
+                true => Transport::Port(port),
+                false => Transport::Stdio,
+            },
             is_attach: configuration.is_attach,
+            // One that attaches must be on pipes, to have time to detach if the tool crashes.
+            needs_terminal: adapter.terminal && listens && !configuration.is_attach,
             arguments,
-            warnings: configuration.finish(adapter),
+            warnings: configuration.finish(&adapter.name),
             terminal: None,
+            test: None,
         }
     }
 }

@@ -2,56 +2,88 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
+use runners::disk;
+use runners::vscode::{Settings, list, text};
 use serde_json::json;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
-use super::path;
 use super::plan::Plan;
+use super::variables::Variables;
 use super::workspace::Workspace;
+use super::{path, remote};
 
 /// Prints a package's directory. The project's own modules must not hide the standard ones.
 const LOCATE: &str = "import sys; sys.path = [it for it in sys.path if it]; \
     import importlib.util as it; print(it.find_spec(sys.argv[1]).submodule_search_locations[0])";
 
-pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -> Result<Plan> {
+pub async fn plan(
+    workspace: &Workspace<'_>,
+    adapter: &Adapter,
+    variables: &Variables,
+    mut configuration: Configuration,
+) -> Result<Plan> {
     let folder = &workspace.folder;
     let cwd = configuration
         .take_path("cwd", folder)?
         .unwrap_or(folder.clone());
     let program = configuration.take_path("program", &cwd)?;
-    let python = match configuration.take::<String>("python pythonPath")? {
-        Some(python) if python.contains('/') => path::join(folder, &python),
-        Some(python) => python,
-        None => interpreter(&program.as_deref().map_or(cwd.clone(), path::parent)),
-    };
+    let usual = variables.interpreter(&program.as_deref().map_or(cwd.clone(), path::parent));
+    let given = configuration.take_or_default("python pythonPath")?;
+    let mut words = Vec::from_iter(list(&given).iter().map(text));
+    match words.first_mut() {
+        Some(python) if python.contains('/') => *python = path::join(folder, python),
+        Some(_) => {}
+        None => words.push(usual.clone()),
+    }
+    // Several words are a wrapper, such as `poetry run python`, which only the program needs.
+    let python = if words.len() == 1 { &words[0] } else { &usual };
+    if let Some((host, port)) = remote::endpoint(&configuration) {
+        let arguments = json!({"connect": {"host": host, "port": port.parse::<u16>().ok()}});
+        let python = Program::new(&[python], folder);
+        return Ok(remote::plan(
+            adapter,
+            python,
+            (host, port),
+            arguments,
+            configuration,
+        ));
+    }
     let arguments = if configuration.is_attach {
-        if configuration.has("connect") || configuration.has("port") {
-            return Err(configuration
-                .error("connecting to a port is not supported; use \"listen\" or \"processId\""));
-        }
         json!({"processId": configuration.take_pid(workspace).await?})
     } else {
+        let is_test = configuration.environment.contains_key("APEX_DEBUG_TEST");
         let mut env = configuration.take_environment(folder, &workspace.environment)?;
+        // pytest's reporter does this itself.
         if let (Some((bin, _)), Some(rest)) = (python.rsplit_once('/'), workspace.variable("PATH"))
+            && !is_test
         {
             env.entry("PATH".into()).or_insert(format!("{bin}:{rest}"));
         }
         json!({
             "program": program, "args": configuration.take_words("args")?, "cwd": cwd, "env": env,
-            "python": python, "console": "integratedTerminal",
+            "python": words, "debugLauncherPython": python, "console": "integratedTerminal",
         })
     };
-    let adapter = adapter(workspace, &python).await?;
-    Ok(Plan::new("debugpy", adapter, arguments, configuration))
+    let command = command(workspace, adapter, python).await?;
+    Ok(Plan::new(adapter, command, arguments, configuration))
 }
 
-pub fn interpreter(directory: &str) -> String {
-    runners::python(directory).unwrap_or("python3".into())
+/// Gives a configuration without `envFile` the default one.
+pub fn add_env_file(settings: Option<&mut Settings>, folder: &str, to: &mut Configuration) {
+    match settings {
+        _ if to.is_attach || to.has("envFile") => {}
+        Some(settings) => settings.read_env_file("python.envFile", &mut to.environment),
+        None if disk::is_file(&format!("{folder}/.env")) => {
+            let warning = ".env is not read, because the project has no files in .vscode";
+            to.warnings.push(warning.into());
+        }
+        None => {}
+    }
 }
 
 /// Returns the directory of a package, if this Python has it.
-pub async fn locate(workspace: &Workspace<'_>, python: &str, package: &str) -> Option<String> {
+async fn locate(workspace: &Workspace<'_>, python: &str, package: &str) -> Option<String> {
     workspace
         .output(&[python, "-c", LOCATE, package])
         .await
@@ -59,7 +91,13 @@ pub async fn locate(workspace: &Workspace<'_>, python: &str, package: &str) -> O
 }
 
 /// Finds any copy of debugpy, because it need not be in the program's environment.
-async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Program> {
+async fn command(workspace: &Workspace<'_>, adapter: &Adapter, python: &str) -> Result<Program> {
+    if adapter.command[0] != "python3" {
+        return workspace
+            .command(adapter)
+            .await
+            .ok_or_else(|| adapter.missing());
+    }
     if !workspace.is_installed(python) {
         return Err(Error::failed(format!("there is no Python at {python}")));
     }
@@ -69,10 +107,9 @@ async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Program> {
         .chain(bins.map(|it| format!("{it}/python3")))
     {
         if let Some(package) = locate(workspace, &python, "debugpy").await {
-            return Ok(Program::new(
-                &[&python, &format!("{package}/adapter")],
-                &workspace.folder,
-            ));
+            let words = adapter.command[1..].iter();
+            let arguments = Vec::from_iter(words.map(|it| it.replace("{debugpy}", &package)));
+            return Ok(Program::new(&[&python], &workspace.folder).arguments(&arguments));
         }
     }
     // pipx and uv install only this script.
@@ -84,8 +121,6 @@ async fn adapter(workspace: &Workspace<'_>, python: &str) -> Result<Program> {
         .unwrap_or(python);
     let python = shlex::try_quote(python).unwrap_or_default();
     Err(Error::failed(
-        Adapter::missing("debugpy")
-            .message
-            .replace("python3", &python),
+        adapter.missing().message.replace("python3", &python),
     ))
 }

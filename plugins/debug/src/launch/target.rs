@@ -1,19 +1,30 @@
 //! Decides what a command is to debug, and asks the user for what is missing.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use apex_sdk::program::Program;
-use apex_sdk::{BufferInfo, Call, Error, Result, Span, positions};
+use apex_sdk::{
+    BufferInfo, Call, Error, Result, Span, permissions, positions, services, session, tasks,
+};
+use runners::Row;
+use runners::vscode::{list, text};
 use serde_json::{Value, json};
 
-use super::configuration::{Configuration, list, text};
+use super::adapters::Adapters;
+use super::configuration::Configuration;
+use super::remote::Consent;
 use super::variables::Variables;
 use super::{inputs, path, vscode};
 
+const ROW_SERVICE: &str = "test.row";
 const SELECTION_LEN_MAX: u64 = 64 << 10;
 
 #[derive(Clone)]
 pub struct Target {
     pub(super) subject: Subject,
     pub(super) variables: Variables,
+    pub(super) consent: Consent,
 }
 
 #[derive(Clone)]
@@ -21,6 +32,8 @@ pub enum Subject {
     File,
     /// The test at the cursor in this text. A restart finds the same test, even after edits.
     Test(String),
+    /// A row of `+Tests`.
+    Result(Row),
     Process(u32),
     /// The name and index of a configuration. A restart reads it again.
     Configured(String, usize),
@@ -30,6 +43,7 @@ pub enum Subject {
 pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
     let mut variables = Variables {
         folder: root.into(),
+        platform: platform(root).await?,
         ..Variables::default()
     };
     let body = call.body().ok().filter(BufferInfo::is_file);
@@ -37,15 +51,24 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         let Span { q0, q1 } = call.body_selection;
         let q1 = q1.min(q0 + SELECTION_LEN_MAX).min(body.length);
         let q0 = q0.min(q1);
-        variables.file.clone_from(&body.name);
+        // Compilers and interpreters know a file by its path without symbolic links.
+        let real = body.settings()?.remove("project.file");
+        variables.file = real.unwrap_or(body.name.clone());
         variables.line = positions::to_line_column(body.id, q0, 0)?.line as usize;
         variables.selection = body.read(Span { q0, q1 })?;
     }
-    let pid = call
-        .arguments()
+    let mut parts = call.arguments().split("--connect ");
+    let arguments = parts.next().unwrap_or_default().trim();
+    let consent = Consent {
+        allowed: Rc::new(RefCell::new(parts.map(|it| it.trim().into()).collect())),
+        can_ask: call.is_interactive(),
+    };
+    let pid = arguments
         .strip_prefix("attach ")
         .and_then(|it| it.trim().parse().ok());
-    let subject = match call.arguments() {
+    let is_in_results = body.is_none() && call.body().is_ok_and(|it| it.name.ends_with("/+Tests"));
+    let subject = match arguments {
+        _ if call.name() == "DebugTest" && is_in_results => Some(Subject::Result(row(call).await?)),
         _ if call.name() == "DebugTest" => Some(Subject::Test(
             body.map_or(Ok(String::new()), |it| it.text())?,
         )),
@@ -54,7 +77,32 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         "attach" => inputs::process(call, root).await?.map(Subject::Process),
         name => configured(call, name, &mut variables).await?,
     };
-    Ok(subject.map(|subject| Target { subject, variables }))
+    Ok(subject.map(|subject| Target {
+        subject,
+        variables,
+        consent,
+    }))
+}
+
+async fn platform(root: &str) -> Result<&'static str> {
+    let system = Program::new(&["uname"], root).text().await?;
+    Ok(if system == "Darwin" { "osx" } else { "linux" })
+}
+
+/// Asks the tool `test` for the test in the current row of its panel.
+async fn row(call: &Call) -> Result<Row> {
+    if !permissions::is_granted("service.call", ROW_SERVICE) {
+        return Err(Error::failed(
+            "debug may not ask which test this is; run `Grant debug`, or debug it from its file",
+        ));
+    }
+    let panel = call.body()?;
+    let at = call.body_selection.q0.min(panel.length);
+    let line = positions::to_line_column(panel.id, at, 0)?.line;
+    let request = json!([line, session::lines(panel.id, line, 1)?.concat()]).to_string();
+    let request = services::call(ROW_SERVICE, Some(panel.id), &request, 60_000)?;
+    let answer = tasks::finished(request).await?.output;
+    serde_json::from_str(&answer).map_err(|why| Error::failed(format!("{ROW_SERVICE}: {why}")))
 }
 
 async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Result<Option<Subject>> {
@@ -62,7 +110,8 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let nearest = path::having(".vscode/launch.json", &path::parent(&variables.file), &root).next();
     let folder = nearest.unwrap_or(root);
     let file = vscode::read(&folder, "launch.json")?;
-    let mut rows = offers(&file, name)?;
+    let adapters = Adapters::load()?;
+    let mut rows = offers(&file, name, &adapters)?;
     let subject = if rows.len() > 1 {
         rows.push(("The current file".into(), String::new(), Subject::File));
         inputs::pick(call, "Debug", rows).await?
@@ -72,23 +121,26 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let Some(Subject::Configured(name, index)) = &subject else {
         return Ok(subject);
     };
-    let system = Program::new(&["uname"], &folder).text().await?;
-    variables.platform = if system == "Darwin" { "osx" } else { "linux" };
     variables.folder = folder;
     let configuration = find(variables, name, *index)?;
     // An unsupported configuration is refused before any question.
-    Configuration::new(configuration.clone())?;
+    Configuration::new(configuration.clone(), &adapters)?;
     let is_answered = ask_variables(call, &configuration, &file["inputs"], variables).await?;
     Ok(subject.filter(|_| is_answered))
 }
 
 /// Returns the picker's rows for the configurations with a name, or for all if it is empty.
-pub fn offers(file: &Value, name: &str) -> Result<Vec<(String, String, Subject)>> {
+pub fn offers(
+    file: &Value,
+    name: &str,
+    adapters: &Adapters,
+) -> Result<Vec<(String, String, Subject)>> {
     let all = vscode::configurations(file);
     let mut rows = Vec::new();
     for (index, it) in all.iter().enumerate() {
-        if it["name"] == name || name.is_empty() {
-            let detail = Configuration::new((*it).clone()).map(|it| it.kind);
+        let has_program = !it["program"].is_null() || !it["module"].is_null();
+        if it["name"] == name || name.is_empty() && (has_program || !vscode::is_for_tests(it)) {
+            let detail = Configuration::new((*it).clone(), adapters).map(|it| it.0.kind);
             let subject = Subject::Configured(text(&it["name"]), index);
             rows.push((
                 text(&it["name"]),

@@ -2,10 +2,10 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
+use runners::environment::substitute;
+use runners::vscode::{list, text};
 use serde_json::Value;
 
-use super::configuration::{list, text};
-use super::environment::substitute;
 use super::variables::Variables;
 use super::workspace::Workspace;
 use super::{path, vscode};

@@ -1,16 +1,23 @@
 //! Tests of the steps that need no daemon.
 
 use apex_sdk::program::Program;
+use runners::environment::{self, Environment};
+use runners::vscode::parse;
 use serde_json::{Value, json};
 
+use super::adapters::Adapters;
 use super::configuration::Configuration;
-use super::environment::{self, Environment};
+use super::testing::Start;
 use super::variables::Variables;
-use super::{Plan, c, cargo, target, task, vscode};
+use super::{Plan, c, cargo, remote, target, task, vscode};
+
+fn adapters() -> Adapters {
+    Adapters::with("").unwrap()
+}
 
 fn configuration(keys: &Value) -> apex_sdk::Result<Configuration> {
     let base = json!({"name": "Run", "type": "go", "request": "launch", "linux": keys});
-    Configuration::new(vscode::for_platform(&base, "linux"))
+    Configuration::new(vscode::for_platform(&base, "linux"), &adapters()).map(|it| it.0)
 }
 
 fn variables(file: &str) -> Variables {
@@ -27,22 +34,19 @@ fn variables(file: &str) -> Variables {
 #[test]
 fn files_may_have_comments_trailing_commas_and_a_byte_order_mark() {
     let text = "\u{feff}// a\r\n{\"a\": [\"http://b/*\", /* c */],}";
-    assert_eq!(vscode::parse(text), Ok(json!({"a": ["http://b/*"]})));
-    assert_eq!(vscode::parse("// nothing"), Ok(Value::Null));
-    assert!(
-        vscode::parse("{\n\"a\": ]}")
-            .unwrap_err()
-            .starts_with("2:6: ")
-    );
-    assert!(vscode::parse("[]").is_err());
-    assert!(vscode::parse(&"[".repeat(100_000)).is_err());
+    assert_eq!(parse(text), Ok(json!({"a": ["http://b/*"]})));
+    assert_eq!(parse("// nothing"), Ok(Value::Null));
+    assert!(parse("{\n\"a\": ]}").unwrap_err().starts_with("2:6: "));
+    assert!(parse("[]").is_err());
+    assert!(parse(&"[".repeat(100_000)).is_err());
 }
 
 #[test]
 fn configurations_are_offered_or_found_by_name() {
     let file = json!({"configurations": [{"name": "a"}], "compounds": [{"name": "b"}]});
-    let offers =
-        |name| target::offers(&file, name).map(|it| it.into_iter().map(|it| it.0).collect());
+    let offers = |name| {
+        target::offers(&file, name, &adapters()).map(|it| it.into_iter().map(|it| it.0).collect())
+    };
     assert_eq!(offers(""), Ok("ab".to_owned()));
     assert_eq!(offers("b"), Ok("b".to_owned()));
     assert!(
@@ -56,7 +60,8 @@ fn configurations_are_offered_or_found_by_name() {
 #[test]
 fn what_is_unsupported_is_named() {
     for (keys, word) in [
-        (json!({"type": "node"}), "\"node\""),
+        (json!({"type": "chrome"}), "\"chrome\""),
+        (json!({"type": "node", "processId": 1}), "\"processId\""),
         (json!({"type": 1}), "\"type\""),
         (json!({"request": "custom"}), "\"custom\""),
         (json!({"pipeTransport": {"a": 1}}), "\"pipeTransport\""),
@@ -67,7 +72,7 @@ fn what_is_unsupported_is_named() {
     let keys = json!({"postDebugTask": "a", "console": "b", "blank": [], "stopOnEntry": true});
     let adapter = Program::new(&["dlv"], "/p");
     let plan = Plan::new(
-        "dlv",
+        adapters().built_in("dlv"),
         adapter,
         json!({"pid": null}),
         configuration(&keys).unwrap(),
@@ -213,4 +218,65 @@ fn a_c_file_leads_to_its_program_and_its_test() {
     assert!(c::executable(&two, "/p", "/p/lib.c").is_err());
     let text = "TEST(A, B) {}\nTEST_F(C, D) {\n  f(a, b);\n}\nTEST(E, F) {}";
     assert_eq!(c::google_test(text, 2).unwrap(), "C.D");
+}
+
+#[test]
+fn every_address_in_a_configuration_is_found() {
+    for (keys, expected) in [
+        (json!({"port": 1}), ""),
+        (json!({"mode": "remote"}), "connect to localhost:2345"),
+        (json!({"type": "node"}), "connect to localhost:9229"),
+        (
+            json!({"type": "node", "address": "a", "port": 1}),
+            "connect to a:1",
+        ),
+        (
+            json!({"type": "python", "connect": {"host": "a", "port": 1}}),
+            "connect to a:1",
+        ),
+        (
+            json!({"type": "python", "listen": {"host": "127.0.0.1", "port": 1}}),
+            "",
+        ),
+        (
+            json!({"type": "python", "listen": {"host": "::", "port": 1}}),
+            "listen on :::1",
+        ),
+        (json!({"type": "gdb", "target": "12"}), ""),
+        (json!({"type": "gdb", "target": ":1"}), "connect to :1"),
+        (
+            json!({"type": "cppdbg", "miDebuggerServerAddress": "a:1"}),
+            "connect to a:1",
+        ),
+        (
+            json!({"type": "gdb", "setupCommands": [{"text": "target  remote a:1"}]}),
+            "connect to a:1",
+        ),
+        (
+            json!({"type": "lldb", "initCommands": ["?gdb-remote a:1"]}),
+            "connect to a:1",
+        ),
+        (
+            json!({"type": "lldb", "gdb-remote-port": 1}),
+            "connect to localhost:1",
+        ),
+    ] {
+        let mut configuration = configuration(&keys).unwrap();
+        configuration.is_attach = true;
+        let all = remote::addresses(&configuration).into_iter();
+        let found = String::from_iter(all.map(|(verb, it)| format!("{verb} {it}")));
+        assert_eq!(found, expected, "{keys}");
+    }
+}
+
+#[test]
+fn a_probe_reports_empty_arguments_and_any_value() {
+    let output = "noise apex-probe\0/p\x003\0t\0\0A=b\0A=c\nd\0B-C=\0\0apex-probe\nok";
+    let expected = Start {
+        directory: "/p".into(),
+        words: vec!["t".into(), String::new(), "A=b".into()],
+        environment: [("A".into(), "c\nd".into()), ("B-C".into(), String::new())].into(),
+    };
+    assert_eq!(Start::parse(output), Some(expected));
+    assert_eq!(Start::parse(&output[..30]), None);
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::{Error, Result};
+use runners::environment::{Environment, substitute};
+use runners::vscode::text;
 use serde_json::Value;
 
-use super::configuration::text;
-use super::environment::{Environment, substitute};
 use super::{path, vscode};
 
 #[derive(Clone, Default)]
@@ -23,6 +23,8 @@ pub struct Variables {
     /// Whether one of the answers is a password.
     pub has_password: bool,
     pub environment: Environment,
+    /// The interpreter from the project's settings.
+    pub python: Option<String>,
     /// The name of the section for this system.
     pub platform: &'static str,
 }
@@ -56,9 +58,7 @@ impl Variables {
             Some(("workspaceFolder", it)) if it == path::name(&self.folder) => {
                 Ok(self.folder.clone())
             }
-            Some(("command", "python.interpreterPath")) => {
-                Ok(runners::python(&self.folder).unwrap_or("python3".into()))
-            }
+            Some(("command", "python.interpreterPath")) => Ok(self.interpreter(&self.folder)),
             Some(("config", key)) => match &vscode::read(&self.folder, "settings.json")?[key] {
                 Value::Null => Err(error("is not set in .vscode/settings.json")),
                 value => substitute(&text(value), |name| self.predefined(name)),
@@ -68,6 +68,11 @@ impl Variables {
             }
             _ => self.predefined(name),
         }
+    }
+
+    pub fn interpreter(&self, directory: &str) -> String {
+        let python = self.python.clone().or_else(|| runners::python(directory));
+        python.unwrap_or("python3".into())
     }
 
     fn predefined(&self, name: &str) -> Result<String> {

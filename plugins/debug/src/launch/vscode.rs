@@ -1,38 +1,8 @@
-//! The files in `.vscode`.
+//! The structure of `launch.json` and `tasks.json`.
 
-use apex_sdk::{Error, Result, files, session};
+use runners::vscode::list;
+pub use runners::vscode::read;
 use serde_json::Value;
-
-use super::configuration::list;
-
-/// Reads a file, with its unsaved changes. A missing or empty file is null.
-pub fn read(folder: &str, name: &str) -> Result<Value> {
-    let path = format!("{folder}/.vscode/{name}");
-    let mut buffers = session::buffers().into_iter();
-    let text = match buffers.find(|it| it.name == path && it.is_modified()) {
-        Some(buffer) => buffer.text()?,
-        None if files::kind(&path)? == 0 => return Ok(Value::Null),
-        None => files::read(&path)?,
-    };
-    parse(&text).map_err(|why| Error::failed(format!(".vscode/{name}:{why}")))
-}
-
-pub fn parse(text: &str) -> Result<Value, String> {
-    let text = text.trim_start_matches('\u{feff}');
-    let value: Option<Value> = jsonc_parser::parse_to_serde_value(text, &Default::default())
-        .map_err(|it| {
-            format!(
-                "{}:{}: {}",
-                it.line_display(),
-                it.column_display(),
-                it.kind()
-            )
-        })?;
-    match value {
-        Some(value) if !value.is_object() => Err("1: expected an object in braces".into()),
-        value => Ok(value.unwrap_or_default()),
-    }
-}
 
 /// Returns the configurations of a `launch.json`, and then its compounds.
 pub fn configurations(file: &Value) -> Vec<&Value> {
@@ -48,4 +18,10 @@ pub fn for_platform(value: &Value, platform: &str) -> Value {
     keys.extend(value[platform].as_object().cloned().unwrap_or_default());
     keys.retain(|key, _| !["linux", "osx", "windows"].contains(&key.as_str()));
     keys.into()
+}
+
+/// Returns whether a configuration has the settings for debugging tests.
+pub fn is_for_tests(configuration: &Value) -> bool {
+    configuration["request"] == "test"
+        || list(&configuration["purpose"]).contains(&"debug-test".into())
 }

@@ -2,9 +2,12 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{ChildEvent, Error, ExitStatus, Result, programs};
+use runners::environment::{self, Environment};
 
-use super::environment::Environment;
+use super::adapters::Adapter;
 
+/// Is in the script that reports how a test would start, and around its output.
+pub const PROBE_MARK: &str = "apex-probe";
 const CAPTURE_LEN_MAX: usize = 32 << 20;
 
 pub struct Workspace<'a> {
@@ -20,12 +23,9 @@ impl<'a> Workspace<'a> {
     /// Fails unless the project is trusted.
     pub async fn open(folder: &str, say: &'a dyn Fn(&str)) -> Result<Self> {
         let all = output(&Program::new(&["/usr/bin/env", "-0"], folder)).await?;
-        let pairs = all.split('\0').filter_map(|it| it.split_once('='));
         Ok(Self {
             folder: folder.into(),
-            environment: pairs
-                .map(|(name, value)| (name.into(), value.into()))
-                .collect(),
+            environment: environment::parse(&all),
             say,
             has_password: false,
         })
@@ -37,6 +37,34 @@ impl<'a> Workspace<'a> {
 
     pub fn is_installed(&self, program: &str) -> bool {
         programs::is_installed(&[program.into()], &self.folder) == Ok(true)
+    }
+
+    /// Returns the command that starts an adapter, if it is installed.
+    pub async fn command(&self, adapter: &Adapter) -> Option<Program> {
+        let home = self.variable("HOME").unwrap_or_default();
+        let expand = |word: &String| match word.strip_prefix("~/") {
+            Some(rest) => format!("{home}/{rest}"),
+            None => word.clone(),
+        };
+        let arguments = Vec::from_iter(adapter.command[1..].iter().map(expand));
+        for name in adapter.command[..1].iter().chain(&adapter.programs) {
+            let program = expand(name);
+            let is_script = program.ends_with(".js");
+            let words: &[&str] = match is_script {
+                true if self.output(&["test", "-f", &program]).await.is_ok() => &["node", &program],
+                false if self.is_installed(&program) => &[&program],
+                _ => continue,
+            };
+            return Some(Program::new(words, &self.folder).arguments(&arguments));
+        }
+        None
+    }
+
+    /// Returns the copy of a program that npm has installed for a directory.
+    pub fn local_program(&self, name: &str, directory: &str) -> Option<String> {
+        let above = runners::disk::ancestors(directory);
+        let mut paths = above.map(|it| format!("{it}/node_modules/.bin/{name}"));
+        paths.find(|it| self.is_installed(it))
     }
 
     pub fn variable(&self, name: &str) -> Option<&str> {
@@ -68,7 +96,9 @@ impl<'a> Workspace<'a> {
 
     async fn run_visibly(&self, program: &Program, captures: bool) -> Result<String> {
         if !self.has_password {
-            (self.say)(&format!("$ {}\n", program.words.join(" ")));
+            let words = program.words.iter();
+            let shown = words.map(|it| if it.contains(PROBE_MARK) { "…" } else { it });
+            (self.say)(&format!("$ {}\n", Vec::from_iter(shown).join(" ")));
         }
         let output = run(program, captures, self.say).await?;
         output.ok_or_else(|| Error::failed("the build failed; its errors are in +Debug"))

@@ -1,13 +1,16 @@
 //! The text of Rust's test harness, whose JSON needs a nightly compiler.
 
-use crate::report::{DETAIL_LEN_MAX, Report, Status, append};
+use crate::report::{DETAIL_LEN_MAX, Kind, Report, Status, append};
 
 #[derive(Default)]
 pub struct Parser {
     /// A test whose own output has come between its name and its status.
     unfinished: Option<String>,
-    /// The failure whose output is being read, after all tests have run.
-    failure: Option<Report>,
+    /// The test whose output is being read, after all tests have run.
+    shown: Option<Report>,
+    /// The status of the tests in the current section of output.
+    section: Status,
+    pub is_unfinished: bool,
 }
 
 impl Parser {
@@ -15,18 +18,37 @@ impl Parser {
         let heading = line
             .strip_prefix("---- ")
             .and_then(|it| it.strip_suffix(" stdout ----"));
-        if heading.is_some() || line == "failures:" {
+        let section = match line {
+            "successes:" => Some(Status::Passed),
+            "failures:" => Some(Status::Failed),
+            _ => None,
+        };
+        if heading.is_some() || section.is_some() {
             self.finish(reports);
-            self.failure = heading.map(|name| report(name, Status::Failed));
-        } else if let Some(failure) = &mut self.failure {
-            append(&mut failure.detail, &format!("{line}\n"), DETAIL_LEN_MAX);
+            self.section = section.unwrap_or(self.section);
+            self.shown = heading.map(|name| report(name, self.section));
+        } else if let Some(shown) = &mut self.shown {
+            append(&mut shown.detail, &format!("{line}\n"), DETAIL_LEN_MAX);
+        } else if line.starts_with("running ") || line.starts_with("test result: ") {
+            self.is_unfinished = line.starts_with("running ") && line.contains(" test");
+        } else if let Some(name) = line.strip_suffix(": test").filter(|_| !self.is_unfinished) {
+            reports.push(Report {
+                kind: Kind::Listed,
+                ..report(name, Status::Unknown)
+            });
+        } else if let Some(name) = overflowing(line) {
+            reports.push(Report {
+                message: "stack overflow".into(),
+                ..report(name, Status::Failed)
+            });
         } else {
             reports.extend(self.result(line));
         }
     }
 
     pub fn finish(&mut self, reports: &mut Vec<Report>) {
-        if let Some(mut failure) = self.failure.take() {
+        reports.extend(self.shown.take_if(|it| it.status == Status::Passed));
+        if let Some(mut failure) = self.shown.take() {
             let detail = &failure.detail;
             let cause = detail
                 .rsplit_once(" panicked at ")
@@ -52,14 +74,25 @@ impl Parser {
             self.unfinished = Some(name.into());
             line = rest;
         }
-        let status = match line.split(',').next()? {
+        let (word, reason) = line.split_once(", ").unwrap_or((line, ""));
+        let status = match word {
             "ok" => Status::Passed,
             "FAILED" => Status::Failed,
             "ignored" => Status::Skipped,
             _ => return None,
         };
-        Some(report(&self.unfinished.take()?, status))
+        Some(Report {
+            message: reason.into(),
+            ..report(&self.unfinished.take()?, status)
+        })
     }
+}
+
+/// Returns the name of a test's thread, which is the test's own.
+fn overflowing(line: &str) -> Option<&str> {
+    let rest = line.strip_suffix(" has overflowed its stack")?;
+    let (name, _) = rest.strip_prefix("thread '")?.rsplit_once('\'')?;
+    Some(name).filter(|it| *it != "main" && !it.contains(['<', '-', ' ']))
 }
 
 fn report(name: &str, status: Status) -> Report {
@@ -76,7 +109,9 @@ fn report(name: &str, status: Status) -> Report {
         && let Some((_, line)) = item.rsplit_once("(line ")
     {
         report.names = vec![file.into(), item.into()];
-        report.detail = format!("{file}:{}\n", line.trim_end_matches(')'));
+        if status == Status::Failed {
+            report.detail = format!("{file}:{}\n", line.trim_end_matches(')'));
+        }
     } else {
         report.names = name.split("::").map(Into::into).collect();
     }

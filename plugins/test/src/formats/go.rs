@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use crate::report::{DETAIL_LEN_MAX, Report, Status, append};
+use crate::report::{DETAIL_LEN_MAX, Kind, Report, Status, append};
 
 /// Further parallel tests have a result, but no output of their own.
 const RUNNING_COUNT_MAX: usize = 10_000;
@@ -12,6 +12,7 @@ const RUNNING_COUNT_MAX: usize = 10_000;
 #[derive(Default)]
 pub struct Parser {
     running: BTreeMap<String, Running>,
+    pub is_unfinished: bool,
 }
 
 #[derive(Default)]
@@ -39,8 +40,15 @@ impl Parser {
         } = serde_json::from_str(line).ok()?;
         match (action.as_str(), test) {
             ("run", Some(name)) if self.running.len() < RUNNING_COUNT_MAX => {
-                drop(self.running.insert(name, Running::default()))
+                self.is_unfinished = true;
+                self.running.insert(name, Running::default());
             }
+            // After a crash there is only the line that also names the package.
+            ("output", None) if output == "PASS\n" || output == "FAIL\n" => {
+                self.is_unfinished = false;
+            }
+            ("pass", None) => self.is_unfinished = false,
+            ("output", None) if !self.is_unfinished => reports.extend(listed(output.trim_end())),
             ("pass", Some(name)) => reports.extend(self.end(&name, Status::Passed)),
             ("skip", Some(name)) => reports.extend(self.end(&name, Status::Skipped)),
             ("fail", Some(name)) => reports.extend(self.end(&name, Status::Failed)),
@@ -76,11 +84,27 @@ impl Parser {
         (inner.is_none() || has_own_failure).then(|| Report {
             names: name.split('/').map(Into::into).collect(),
             status,
-            message: cause(&output).into(),
+            message: match status {
+                Status::Passed => String::new(),
+                _ => cause(&output).into(),
+            },
             detail: output,
             ..Report::default()
         })
     }
+}
+
+/// Reads a line of `-list`.
+fn listed(line: &str) -> Option<Report> {
+    let has_prefix = ["Test", "Example", "Fuzz"]
+        .iter()
+        .any(|it| line.starts_with(it));
+    let is_name = line.chars().all(|it| it.is_alphanumeric() || it == '_');
+    (has_prefix && is_name).then(|| Report {
+        kind: Kind::Listed,
+        names: vec![line.into()],
+        ..Report::default()
+    })
 }
 
 /// Returns the panic, or else the last message. Logs look like errors, but tend to come first.

@@ -2,13 +2,16 @@
 
 use serde::Deserialize;
 
-use crate::report::{Report, Status, plain};
+use crate::report::{Kind, Namesakes, Report, Status, plain};
+
+const FILE_FAILURE: &str = "● Test suite failed to run";
 
 #[derive(Default)]
 pub struct Parser {
     /// The file whose list is being read.
     file: Option<String>,
     groups: Vec<String>,
+    namesakes: Namesakes,
 }
 
 #[derive(Deserialize)]
@@ -38,7 +41,8 @@ struct Assertion {
 impl Parser {
     pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) -> Option<String> {
         let Some(start) = line.find("{\"numFailedTestSuites\"") else {
-            reports.extend(self.progress(line));
+            reports.extend(self.progress(line).map(|it| self.namesakes.number(it)));
+            reports.extend(listed(line));
             return None;
         };
         let run: Run = serde_json::from_str(&line[start..]).ok()?;
@@ -49,16 +53,23 @@ impl Parser {
                 status,
                 message: cause(&plain(&detail)),
                 detail,
-                is_provisional: false,
+                ..Report::default()
             };
+            let mut namesakes = Namesakes::default();
             let tests = file.assertion_results;
             if file.status == Status::Failed && tests.iter().all(|it| it.status != Status::Failed) {
                 reports.push(report(Vec::new(), Status::Failed, file.message));
+            } else if let Some(start) = plain(&file.message).find(FILE_FAILURE) {
+                let detail = plain(&file.message).split_off(start);
+                reports.push(Report {
+                    kind: Kind::Error,
+                    ..report(vec!["Error outside a test".into()], Status::Failed, detail)
+                });
             }
             for mut test in tests {
                 test.ancestor_titles.push(test.title);
                 let detail = test.failure_messages.unwrap_or_default().join("\n");
-                reports.push(report(test.ancestor_titles, test.status, detail));
+                reports.push(namesakes.number(report(test.ancestor_titles, test.status, detail)));
             }
         }
         Some(line[..start].into())
@@ -93,6 +104,17 @@ impl Parser {
             ..Report::default()
         })
     }
+}
+
+/// Reads the JSON of `--listTests`.
+fn listed(line: &str) -> impl Iterator<Item = Report> {
+    let files: Vec<String> = serde_json::from_str(line).unwrap_or_default();
+    let paths = files.into_iter().filter(|it| it.starts_with('/'));
+    paths.map(|file| Report {
+        kind: Kind::Listed,
+        file,
+        ..Report::default()
+    })
 }
 
 /// Returns a failure without its stack, and without a heading that every failure has.

@@ -4,11 +4,12 @@ use std::rc::Rc;
 
 use runners::Runner;
 
-use crate::report::{DETAIL_LEN_MAX, Report, Status, append};
+use crate::report::{DETAIL_LEN_MAX, Namesakes, Report, Status, append};
 
 pub struct Parser {
     runner: Rc<Runner>,
     failure: Option<Report>,
+    namesakes: Namesakes,
 }
 
 impl Parser {
@@ -16,11 +17,13 @@ impl Parser {
         Self {
             runner,
             failure: None,
+            namesakes: Namesakes::default(),
         }
     }
 
     pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) {
         if let Some(report) = self.report(line) {
+            let report = self.namesakes.number(report);
             self.finish(reports);
             match report.status {
                 Status::Failed => self.failure = Some(report),

@@ -142,3 +142,42 @@ fn a_row_expands_while_the_variables_are_being_read_again() {
     project.keys(&[PANEL, END, UP, "asleep(1)\r", "\r"]);
     project.read("+Variables", "0 = 77");
 }
+
+#[test]
+fn each_process_of_a_reloading_server_has_its_own_lines() {
+    let text = "\
+import os, subprocess, sys
+if not sys.argv[1:]:
+    for _ in 'ab': subprocess.run([sys.executable, __file__, 'worker'])
+    sys.exit()
+step = 1
+step = 2
+step = 3
+";
+    let mut project = Project::python(text);
+    project.keys_at(6, &[BREAK, DEBUG]);
+    project.see_stop("step = 2");
+    project.keys_at(1, &["\r\r"]);
+    project.editor.sync();
+    assert!(project.run("Put").is_empty());
+    assert!(project.run("Continue").ends_with("a.py:8\n"));
+    project.read("+Stack", "<module> a.py:8");
+    project.keys(&[CONSOLE, "step * 1001\r"]);
+    project.read("+Debug", "\n1001\n");
+}
+
+#[test]
+fn a_file_that_was_opened_through_a_link_has_breakpoints_and_another_project_has_its_own() {
+    let mut project = Project::python("a = 1\nb = 2\n");
+    let files = project.editor.home.files();
+    std::os::unix::fs::symlink("a.py", files.join("link.py")).unwrap();
+    std::fs::create_dir_all(files.join("other/.git")).unwrap();
+    project.editor.home.file("other/far.py", b"far = 1\n");
+    project.editor.command("New other/far.py");
+    project.keys(&[BREAK]);
+    project.see_sign('◆', "far = 1");
+    project.editor.command("New ../link.py");
+    project.keys_at(2, &[BREAK, DEBUG]);
+    project.see_stop("b = 2");
+    assert!(!project.read("+Stack", "◆").contains("far.py"));
+}

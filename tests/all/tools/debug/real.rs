@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use apex_tests::harness::{self, running};
 
-use super::{BREAK, DEBUG, DEBUG_TEST, DOWN, PANEL, Project, STOP, scenario};
+use super::{BREAK, DEBUG, DEBUG_TEST, DOWN, PANEL, Project, STOP, scenario, tests};
 
 const GO: &str = r#"package main
 
@@ -69,6 +69,10 @@ long_tests! {
     lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST, 1_000_000);
     // Rust's printer for gdb reads a whole vector to show any part of it.
     gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG, 20_000);
+    delve_starts_a_test_alike_and_stops_at_its_failure: go_failure();
+    lldb_starts_a_test_alike_and_stops_at_its_failure: rust_failure("lldb-dap");
+    gdb_starts_a_test_alike_and_stops_at_its_failure: rust_failure("gdb");
+    gdb_names_a_signal_and_reports_the_exit_code: gdb_endings();
     lldb_stops_in_a_cmake_target: cmake_test();
     delve_attaches: attach_go();
     lldb_attaches: attach_c("lldb-dap", "Debug attach");
@@ -94,7 +98,7 @@ fn c_with_gdb() -> Project {
 
 fn go_project(name: &str, text: &str) -> Project {
     let project = Project::new(
-        &["dlv"],
+        &["dlv", "python"],
         &[(name, text), ("go.mod", "module a\n\ngo 1.21\n")],
     );
     // The first unoptimized build of the standard library can outlast a test's patience.
@@ -133,6 +137,84 @@ fn rust_test(adapter: &'static str, key: &str, count: usize) {
         (".vscode/launch.json", &launch),
     ];
     stop_in_test(Project::new(&[adapter], &files), key);
+}
+
+fn go_failure() {
+    let text = r#"package a
+import ("fmt"; "os"; "strings"; "testing")
+func TestA(*testing.T) {
+	directory, _ := os.Getwd()
+	lines := append(append(os.Environ(), directory), os.Args[1:]...)
+	os.WriteFile("seen", []byte(strings.Join(lines, "\n")), 0666)
+}
+func TestB(t *testing.T) {
+	for _, n := range []int{1, 2} {
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			t.Error(n) // here
+		})
+	}
+}
+"#;
+    let mut project = go_project("a_test.go", text);
+    set(&project, r#"{"go.testEnvVars": {"SETTING": "1"}}"#);
+    let added = ["-test.v=", "-test.timeout="];
+    tests::starts_alike(&project, 3, "go test -run '^TestA$'", &added);
+    tests::debug_failure(&mut project, 1);
+    project.see_sign('▷', " here");
+    project.read("+Variables", "n = 2");
+}
+
+fn rust_failure(adapter: &'static str) {
+    let text = r#"#[test]
+fn a() {
+    let mut lines = vec![format!("{:?}", std::env::current_dir())];
+    lines.extend(std::env::args().skip(1));
+    lines.extend(std::env::vars().map(|(name, value)| format!("{name}={value}")));
+    std::fs::write("seen", lines.join("\n")).unwrap();
+}
+#[test]
+fn b() {
+    assert_eq!(1, 2); // here
+}
+"#;
+    let files = [
+        ("src/lib.rs", text),
+        ("Cargo.toml", "package.name = 'a'\nworkspace = {}\n"),
+        (".cargo/config.toml", "env.OWN = '1'"),
+    ];
+    let mut project = Project::new(&[adapter, "python"], &files);
+    if adapter == "gdb" {
+        let without_lldb = "adapter.lldb-dap = {command = ['absent'], programs = []}";
+        crate::tools::runnable::configure(&project.editor.home, "debug", without_lldb);
+    }
+    set(
+        &project,
+        r#"{"rust-analyzer.runnables.extraEnv": {"SETTING": "1"}}"#,
+    );
+    let shell = "cargo test --lib -- --show-output --exact --include-ignored a";
+    tests::starts_alike(&project, 2, shell, &["--nocapture"]);
+    tests::debug_failure(&mut project, 0);
+    project.see_sign('▷', " here");
+}
+
+fn set(project: &Project, settings: &str) {
+    let home = &project.editor.home;
+    std::fs::create_dir(home.files().join(".vscode")).unwrap();
+    home.file(".vscode/settings.json", settings.as_bytes());
+}
+
+fn gdb_endings() {
+    let text = "#include <signal.h>\nint main(void) {
+        signal(SIGUSR1, SIG_IGN); raise(SIGUSR1); return 3; }";
+    let launch = cppdbg(r#""request": "launch", "program": "a.out""#);
+    let files = [("a.c", text), (".vscode/launch.json", &launch)];
+    let mut project = Project::new(&["gdb"], &files);
+    assert!(shell(&project, "cc -g a.c").status().unwrap().success());
+    project.keys(&[DEBUG]);
+    project.read("+Debug", "SIGUSR1, User defined signal 1");
+    project.keys(&[super::CONTINUE]);
+    project.read("+Debug", "[exited with code 3]");
+    project.see("ended with 3");
 }
 
 fn cmake_test() {

@@ -5,14 +5,12 @@ use std::fs;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::running;
 
-use super::{MENU, Project};
+use super::{MENU, Project, runnable};
 
 const CONFIG: &str = include_str!("../../../../plugins/test/fixtures/config-1.toml");
 
 fn configure(project: &Project, text: &str) {
-    let directory = project.editor.home.path().join("config/apex/tools");
-    fs::create_dir_all(&directory).unwrap();
-    fs::write(directory.join("test.toml"), text).unwrap();
+    runnable::configure(&project.editor.home, "test", text);
 }
 
 #[test]
@@ -123,4 +121,76 @@ fn a_failure_that_a_run_did_not_reach_is_still_a_failure() {
     assert!(project.fail("Test failed").contains("1 failed"));
     project.editor.home.file("ok", b"");
     assert!(project.fail("Test failed").contains("1 failed, 1 passed"));
+}
+
+#[test]
+fn a_crash_a_skip_and_a_missing_test_each_have_their_reason() {
+    let text = "import os, pytest
+def test_fails(): assert 0
+def test_skips(): pytest.skip('no database')
+def test_prints(): print('some' + 'thing')
+def test_dies(): os._exit(0)
+def test_never(): pass
+class Helper:
+    def test_unseen(self): pass
+";
+    let mut project = Project::new(&[("test_a.py", text)]);
+    assert!(project.fail("Test file").contains("exited with code 0"));
+    project.wait_summary("incomplete, 2 failed, 1 passed, 1 skipped, 1 not run");
+    project.wait_text("+Tests", |it| {
+        it.contains("test_skips  no database") && it.contains("test_dies  did not finish")
+    });
+    project.keys(&[MENU, "r", "\x1b[1;5F\x1b[A", "o"]);
+    project.wait_text("+TestOutput", |it| it.ends_with("call:\nsomething\n"));
+    project.editor.window(&["select", "8"]);
+    let missing = project.fail("Test cursor");
+    assert!(
+        missing.contains("no test matched; ERROR: not found"),
+        "{missing}"
+    );
+}
+
+#[test]
+fn a_project_runs_each_package_once_and_names_a_runner_that_is_missing() {
+    let project = Project::new(&[
+        ("test_a.py", "def test_a(): pass"),
+        ("inner/tox.ini", ""),
+        ("inner/test_b.py", "def test_b(): pass"),
+        ("vendor/a.t", "echo not ok 1 foreign"),
+    ]);
+    let passed = project.editor.window(&["exec", "--wait", "Test project"]);
+    assert_eq!(passed.text(), "2 passed\n");
+    project.editor.home.file("a.t", b"");
+    let other = "runner.t = {files = ['*.t'], command = ['absent', '...'], output = 'json'}";
+    configure(&project, other);
+    let error = project.fail("Test last");
+    assert!(
+        error.contains("incomplete, 2 passed; absent is not installed"),
+        "{error}"
+    );
+}
+
+#[test]
+fn the_counts_are_those_of_pytest() {
+    let text = "import pytest
+@pytest.fixture
+def before(): raise OSError
+@pytest.fixture
+def after():
+    yield
+    raise OSError
+def test_a(before): pass
+def test_b(after): pass
+def test_c(subtests):
+    with subtests.test(): assert 0
+    with subtests.test(): assert 0
+";
+    let project = Project::new(&[("test_a.py", text), ("test_b.py", "import absent")]);
+    project.fail("Test package");
+    project.wait_summary("3 failed, 3 errors, 1 passed");
+    let window = project.editor.window(&["exec", "--wait", "Test output"]);
+    assert_eq!(window.code, Some(0));
+    project.wait_text("+TestOutput", |it| {
+        it.contains("3 failed, 1 passed, 3 errors")
+    });
 }

@@ -1,6 +1,7 @@
 //! Looks for the test runners and debug adapters in the tables of `test` and `debug`.
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_client::config;
@@ -18,10 +19,11 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Row {
-    /// A runner's command line. If that starts Python, the runner is a module.
+    /// If it starts Python, the runner or adapter is a module.
     command: Vec<String>,
+    #[serde(skip)]
     module: Option<String>,
-    /// The names that an adapter may have.
+    /// The other names that an adapter may have.
     programs: Vec<String>,
     /// Arguments with which a version that is too old fails.
     check: Vec<String>,
@@ -43,11 +45,24 @@ async fn check(file: &str, programs: &Programs) -> Vec<Finding> {
     for (name, mut row) in tables.into_values().flatten() {
         match row.command.first() {
             Some(program) if program == "python3" => row.module = Some(name.clone()),
-            program => row.programs.extend(program.cloned()),
+            program => drop(row.programs.splice(..0, program.cloned())),
+        }
+        // An adapter that is written for Node is of no use without it.
+        let needs_node = row.programs.iter().any(|it| it.ends_with(".js"));
+        if needs_node && programs.find("node").is_none() {
+            continue;
         }
         findings.push(examine(&name, row, programs).await);
     }
     findings
+}
+
+/// Also finds a script in the home directory, which need not be executable.
+fn find(name: &str, programs: &Programs) -> Option<PathBuf> {
+    match name.strip_prefix("~/") {
+        Some(rest) => Some(std::env::home_dir()?.join(rest)).filter(|it| it.is_file()),
+        None => programs.find(name),
+    }
 }
 
 async fn examine(name: &str, row: Row, programs: &Programs) -> Finding {
@@ -57,7 +72,7 @@ async fn examine(name: &str, row: Row, programs: &Programs) -> Finding {
             vec!["-c".into(), format!("import {module}")],
         ),
         None => (
-            row.programs.iter().find_map(|it| programs.find(it)),
+            row.programs.iter().find_map(|it| find(it, programs)),
             row.check,
         ),
     };

@@ -7,6 +7,12 @@ use std::collections::BTreeMap;
 
 pub type Environment = BTreeMap<String, String>;
 
+/// Reads `NAME=VALUE` pairs that are separated by NUL.
+pub fn parse(all: &str) -> Environment {
+    let pairs = all.split('\0').filter_map(|it| it.split_once('='));
+    pairs.map(|it| (it.0.into(), it.1.into())).collect()
+}
+
 /// Adds a file's variables to `set`. An error does not quote the line, which may have a secret.
 pub fn read(text: &str, outer: &Environment, set: &mut Environment) -> Result<(), String> {
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");

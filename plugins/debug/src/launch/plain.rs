@@ -1,0 +1,31 @@
+//! Any adapter that needs only its definition.
+
+use apex_sdk::Result;
+use serde_json::json;
+
+use super::adapters::Adapter;
+use super::configuration::Configuration;
+use super::plan::Plan;
+use super::workspace::Workspace;
+
+pub async fn plan(
+    workspace: &Workspace<'_>,
+    adapter: &Adapter,
+    mut configuration: Configuration,
+) -> Result<Plan> {
+    let command = workspace.command(adapter).await;
+    let command = command.ok_or_else(|| adapter.missing())?;
+    let folder = &workspace.folder;
+    let env = configuration.take_environment(folder, &workspace.environment)?;
+    let cwd = configuration.take_path("cwd", folder)?;
+    let request = if configuration.is_attach {
+        "attach"
+    } else {
+        "launch"
+    };
+    let arguments = json!({
+        "name": configuration.name, "type": configuration.kind, "request": request,
+        "cwd": cwd, "env": Some(env).filter(|it| !it.is_empty()),
+    });
+    Ok(Plan::new(adapter, command, arguments, configuration))
+}

@@ -1,0 +1,192 @@
+//! How a package's tests are started. Running and debugging both begin with this.
+
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde_json::Value;
+
+use crate::environment::Environment;
+use crate::package::{Package, python};
+use crate::runner::{Naming, is_named};
+use crate::vscode::{Settings, is_blank, list};
+use crate::{cargo, disk};
+
+/// The options of pytest and its usual plugins whose value can look like the path of a test.
+const VALUE_OPTIONS: &str = "-c -k -m -o -p --basetemp --confcutdir --config-file --cov \
+    --cov-config --deselect --ds --html --ignore --ignore-glob --junit-xml --junitxml --log-file \
+    --rootdir";
+
+pub struct Setup {
+    pub package: Package,
+    /// The runner's command, with the project's interpreter.
+    pub command: Vec<String>,
+    /// The runner's own options, and then those from the project's settings.
+    pub options: Vec<String>,
+    pub directory: String,
+    /// The variables that are added to the project's.
+    pub environment: Environment,
+    /// One for each setting that cannot be used.
+    pub notes: Vec<String>,
+    /// The tests that the settings select, unless the user selects others.
+    paths: Vec<String>,
+    /// The arguments after the selection.
+    last: Vec<String>,
+}
+
+impl Setup {
+    pub async fn load(package: &Package) -> Self {
+        let mut settings = Settings::load(&package.directory).await;
+        let mut interpreter = None;
+        let uses = package.runner.vscode.iter();
+        for (key, _) in uses.filter(|it| it.1 == "interpreter") {
+            if let Some(settings) = settings.as_mut().filter(|_| interpreter.is_none()) {
+                interpreter = settings.interpreter(key).await;
+            }
+        }
+        Self::new(package, settings, interpreter)
+    }
+
+    pub fn new(package: &Package, settings: Option<Settings>, interpreter: Option<String>) -> Self {
+        let runner = &package.runner;
+        let mut setup = Self {
+            package: package.clone(),
+            // Without the final "...".
+            command: runner.command[..runner.command.len() - 1].into(),
+            options: runner.options.iter().map(|it| with_reporter(it)).collect(),
+            directory: package.directory.clone(),
+            environment: Environment::new(),
+            notes: Vec::new(),
+            paths: Vec::new(),
+            last: Vec::new(),
+        };
+        if setup.command == ["python3"]
+            && let Some(python) = interpreter.or_else(|| python(&package.directory))
+        {
+            setup.command = vec![python];
+        }
+        if let Some(mut settings) = settings {
+            setup.apply(&mut settings);
+            setup.notes = settings.notes;
+        }
+        setup
+    }
+
+    /// Returns the arguments after the options. `selection` is empty for the whole package.
+    pub fn arguments(&self, selection: &[String]) -> Vec<String> {
+        let package = &self.package.directory;
+        let mut words = selection.to_vec();
+        if self.directory != *package {
+            words = Vec::from_iter(words.iter().map(|it| format!("{package}/{it}")));
+        }
+        if words.is_empty() {
+            let is_inside = |path: &&String| {
+                disk::ancestors(&disk::join(&self.directory, path)).any(|it| it == package)
+            };
+            words.extend(self.paths.iter().filter(is_inside).cloned());
+        }
+        if words.is_empty() && self.directory != *package {
+            words.push(package.clone());
+        }
+        words.extend_from_slice(&self.last);
+        words
+    }
+
+    fn apply(&mut self, settings: &mut Settings) {
+        let runner = std::rc::Rc::clone(&self.package.runner);
+        // Variables that are set directly replace those from a file.
+        for (key, _) in runner.vscode.iter().filter(|it| it.1 == "env-file") {
+            settings.read_env_file(key, &mut self.environment);
+        }
+        let values = settings.values.as_object().cloned().unwrap_or_default();
+        let mut directory = None;
+        let start = self.options.len();
+        for (key, value) in values.iter().filter(|it| !is_blank(it.1) && it.1 != false) {
+            let Some((_, usage)) = runner.vscode.iter().find(|it| is_named(key, it.0)) else {
+                continue;
+            };
+            match usage.as_str() {
+                "interpreter" | "env-file" => {}
+                "ignored" => settings.ignore(key, "apex does not support it"),
+                "directory" => directory = settings.path(key),
+                "environment" => self.add_variables(settings, key, value),
+                usage => self.add_words(usage, words(settings, key, value, usage)),
+            }
+        }
+        if runner.naming == Naming::Pytest {
+            // The paths in the arguments start there.
+            let folder = (self.options.len() > start).then(|| settings.folder.clone());
+            self.directory = directory.or(folder).unwrap_or(self.directory.clone());
+            self.separate_paths(start);
+        }
+    }
+
+    fn add_variables(&mut self, settings: &mut Settings, key: &str, value: &Value) {
+        let Some(all) = value.as_object() else {
+            return settings.ignore(key, "it must be an object of names and values");
+        };
+        for (name, value) in all.iter().filter(|it| !it.1.is_null()) {
+            let value = settings.expand(key, value);
+            self.environment.extend(value.map(|it| (name.clone(), it)));
+        }
+    }
+
+    fn add_words(&mut self, usage: &str, mut words: Vec<String>) {
+        match usage {
+            "arguments" => {
+                // Go passes on all that follows.
+                let end = words.iter().position(|it| it == "-args");
+                self.last.extend(words.drain(end.unwrap_or(words.len())..));
+                self.options.append(&mut words);
+            }
+            "final-arguments" => {
+                // These would hide the output from the results.
+                words.retain(|it| it != "--nocapture" && it != "--show-output");
+                self.last.append(&mut words);
+            }
+            "features" if words == ["all"] => self.options.push("--all-features".into()),
+            "features" => {
+                let own = cargo::own_features(&self.package.directory, &words);
+                let options = own.iter().map(|it| format!("--features={it}"));
+                self.options.extend(options);
+            }
+            template => {
+                let options = words.iter().map(|it| template.replace("{}", it));
+                self.options.extend(options);
+            }
+        }
+    }
+
+    /// Takes the paths of tests out of the options, or they would run beside any selected test.
+    fn separate_paths(&mut self, start: usize) {
+        let mut is_value = false;
+        for word in self.options.split_off(start) {
+            let path = disk::join(&self.directory, word.split("::").next().unwrap_or_default());
+            let exists = disk::is_file(&path) || !disk::list(&path).is_empty();
+            let is_path = exists && !is_value;
+            is_value = VALUE_OPTIONS.split_whitespace().any(|it| it == word);
+            match is_path {
+                true => self.paths.push(word),
+                false => self.options.push(word),
+            }
+        }
+    }
+}
+
+/// Returns all words of a setting, or none if one of them cannot be used.
+fn words(settings: &mut Settings, key: &str, value: &Value, usage: &str) -> Vec<String> {
+    let split = match value {
+        Value::String(line) if usage == "arguments" => shlex::split(line).map(Value::from),
+        _ => None,
+    };
+    let items = list(split.as_ref().unwrap_or(value)).iter();
+    let words: Option<_> = items.map(|it| settings.expand(key, it)).collect();
+    words.unwrap_or_default()
+}
+
+/// The reporters travel in the command line, so that nothing is written to the project.
+fn with_reporter(word: &str) -> String {
+    let vitest = utf8_percent_encode(include_str!("reporters/for_vitest.js"), NON_ALPHANUMERIC);
+    word.replace(
+        "{vitest-reporter}",
+        &format!("data:text/javascript,{vitest}"),
+    )
+    .replace("{pytest-reporter}", include_str!("reporters/for_pytest.py"))
+}

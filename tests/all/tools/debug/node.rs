@@ -1,0 +1,97 @@
+//! js-debug. No registry has it, so `APEX_JS_DEBUG` must name its `dapDebugServer.js`.
+
+use apex_tests::harness::{self, running};
+
+use super::{BREAK, CONTINUE, DEBUG_TEST, Project, scenario, tests};
+use crate::tools::runnable;
+
+const PROGRAM: &str = "function twice(n) {
+  return n * 2 // inside
+}
+
+function main() {
+  const a = 20 // first
+  const b = a + 1
+  const c = twice(b) // call
+  const d = input() // read
+  console.log(c + d) // last
+}
+
+function input(line = Buffer.alloc(9)) {
+  require('fs').readSync(0, line)
+  return parseInt(line)
+}
+main()
+";
+
+const TESTS: &str = "it('a', () => {
+  const all = Object.entries(process.env)
+  const lines = all.map((it) => it.join('='))
+  lines.push(process.cwd())
+  fs.writeFileSync('seen', lines.join('\\n'))
+})
+it('b', () => {
+  const n = 4 // first
+  expect(n).toBe(5) // here
+})
+";
+
+fn project(files: &[(&str, &str)]) -> Option<Project> {
+    if harness::is_left_to_long("running") {
+        return None;
+    }
+    let Ok(server) = std::env::var("APEX_JS_DEBUG") else {
+        harness::skip("APEX_JS_DEBUG does not name js-debug's dapDebugServer.js");
+        return None;
+    };
+    let project = Project::new(&["python"], files);
+    let home = &project.editor.home;
+    let config = format!("adapter.js-debug.command = [{server:?}, '{{port}}', '127.0.0.1']");
+    runnable::configure(home, "debug", &config);
+    let modules = running::directory("node").join("node_modules");
+    std::os::unix::fs::symlink(modules, home.files().join("node_modules")).unwrap();
+    Some(project)
+}
+
+#[test]
+fn node_passes_the_scenario() {
+    if let Some(project) = project(&[("a.js", PROGRAM)]) {
+        scenario::run(project);
+    }
+}
+
+#[test]
+fn vitest_stops_in_typescript() {
+    let imports = "import fs from 'fs'\nimport {it, expect} from 'vitest'\ntype A = 1\n\n";
+    stop_in_test("vitest", "a.test.ts", imports, "run -t '^a$'");
+}
+
+#[test]
+fn jest_stops_in_a_test() {
+    let imports = "const fs = require('fs')\n";
+    stop_in_test("jest", "a.test.js", imports, "-t '^a$'");
+}
+
+fn stop_in_test(runner: &str, file: &str, imports: &str, arguments: &str) {
+    let text = format!("{imports}{TESTS}");
+    let package = format!(r#"{{"devDependencies": {{"{runner}": "*"}}}}"#);
+    let settings = format!(r#"{{"{runner}.nodeEnv": {{"SETTING": "1"}}}}"#);
+    let files = [
+        (file, text.as_str()),
+        ("package.json", &package),
+        (".vscode/settings.json", &settings),
+    ];
+    let Some(mut project) = project(&files) else {
+        return;
+    };
+    let shell = format!("node_modules/.bin/{runner} {arguments}");
+    tests::starts_alike(&project, project.line("it('a'"), &shell, &[]);
+    project.keys_at(project.line(" first"), &[BREAK, DEBUG_TEST]);
+    project.see_stop(" first");
+    project.keys(&[CONTINUE]);
+    project.see_sign('▷', " here");
+    project.read("+Variables", "n = 4");
+    project.keys(&[CONTINUE]);
+    project.read("+Debug", "[exited with code 1]");
+    project.wait_no_process();
+}
