@@ -51,6 +51,9 @@ pub struct Declaration {
     pub is_hidden: bool,
 }
 
+/// The values of `on`.
+const OCCASIONS: [&str; 3] = ["question", "transcript", "dismissal"];
+
 type Declarations = BTreeMap<String, Declaration>;
 
 struct Bundled {
@@ -138,11 +141,13 @@ fn parse_row(name: &str, row: &Value) -> Result<Declaration, &'static str> {
             "hidden" => {
                 declaration.is_hidden = value.as_bool().ok_or("hidden must be true or false")?;
             }
+            "on" if value.as_str().is_some_and(|it| OCCASIONS.contains(&it)) => {}
+            "on" => return Err(r#"on must be "question", "transcript" or "dismissal""#),
             "file-menu" => declaration.file_label = Some(parse_label(value)?),
             "panel-menu" => declaration.panel_label = Some(parse_label(value)?),
             _ => {
                 return Err(
-                    "unknown key; use effect, fallback-for, takes-lines, hidden, file-menu or \
+                    "unknown key; use effect, fallback-for, takes-lines, hidden, on, file-menu or \
                      panel-menu",
                 );
             }
@@ -226,6 +231,17 @@ pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)>
             .filter(move |(name, _)| is_own(name))
             .map(move |(name, it)| (tool, name, it))
     })
+}
+
+/// Internal: returns the command that a tool offers for one of the values of `on`.
+#[doc(hidden)]
+#[must_use]
+pub fn on(meta: &Meta, tool: &str, occasion: &str) -> Option<String> {
+    let table: Table = TOOL_COMMANDS.at(tool).get(meta)?.parse().ok()?;
+    let mut rows = table.into_iter();
+    let (name, _) =
+        rows.find(|(_, row)| row.get("on").and_then(Value::as_str) == Some(occasion))?;
+    (meta.offers(tool, &name) && !apex_core::exec::is_reserved(&name)).then_some(name)
 }
 
 /// Returns the granted tool that declares a command line's command, if no tool offers it now.

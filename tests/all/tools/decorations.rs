@@ -165,3 +165,44 @@ apex.provide('nodes', async () => {
     ui.wait_for("last();");
     ui.wait_for("function outer");
 }
+
+#[test]
+fn escape_dismisses_a_suggestion_and_its_key_with_either_keymap() {
+    let tool = "// apex-tool
+// summary = ''
+// commands.Suggest = {}
+// commands.Dismissed = { on = 'dismissal' }
+// want = [
+//   { cap = 'shard.follow', scope = 'buffer:*' },
+//   { cap = 'shard.propose', scope = 'buffer:*' },
+//   { cap = 'keys.bind', scope = 'buffer:*' },
+// ]
+import apex from 'apex';
+let count = 0;
+apex.command('Accept', '', () => apex.fail('accepted'));
+apex.command('Dismissed', '', () => { count++; });
+apex.command('Suggest', '', (call) => {
+  const { start } = call.selection;
+  call.buffer.decorate('next', [{ start, end: start, kind: 'ghost', text: `idea${count}` }]);
+  apex.bind({ window: call.window }, { Tab: 'Accept' });
+});
+";
+    let home = Home::new();
+    let path = home.file("guess.js", tool.as_bytes());
+    home.ok(&["tool", "install", text(&path)]);
+    home.ok(&["tool", "grant", "guess"]);
+    home.file("a.txt", b"text\n");
+    let mut ui = Pty::apex(&home, &["a.txt"]);
+    ui.wait_for("text");
+    home.wait_tool("guess", |tool| super::state(tool) == "running");
+    home.ok(&["window", "-w", &home.window_id("a.txt"), "exec", "Suggest"]);
+    ui.wait_for("idea0text");
+    ui.keys("\x1b[27u\tx");
+    ui.wait_for(" xtext");
+    home.ok(&["set", "keys", "vim"]);
+    ui.wait_for("NORMAL");
+    ui.keys(":Suggest\ri");
+    ui.wait_for("idea1");
+    ui.keys("\x1b[27u");
+    ui.wait_gone("idea1");
+}

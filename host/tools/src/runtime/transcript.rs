@@ -9,7 +9,7 @@ use apex_core::ids::{BufferId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::model::proposal::Change;
-use apex_core::text::edit::Splice;
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
 /// The most code points in a transcript. They fit into one proposal.
@@ -62,20 +62,22 @@ impl Transcript {
         if self.written == self.end || buffer.version() < self.version {
             return None;
         }
-        let dropped = if self.written < self.start() {
-            Span::new(0, buffer.text().len())
+        let (splice, added) = if self.written < self.start() {
+            replacement(buffer.text(), &self.unwritten)
         } else {
-            excess(buffer.text(), self.unwritten.len())
+            let dropped = excess(buffer.text(), self.unwritten.len());
+            (Splice::new(dropped, ""), self.unwritten.to_string())
         };
+        let is_empty = splice.at.is_empty() && splice.text.is_empty();
         // Even an empty edit keeps the append from creating a window that the user has closed.
         let edit = Change::Edit {
             buffer: id,
             base: buffer.version(),
-            splices: Vec::from_iter((!dropped.is_empty()).then(|| Splice::new(dropped, ""))),
+            splices: Vec::from_iter((!is_empty).then_some(splice)),
         };
-        let append = (!self.unwritten.is_empty()).then(|| Change::Append {
+        let append = (!added.is_empty()).then(|| Change::Append {
             name: buffer.name().into(),
-            text: self.unwritten.to_string(),
+            text: added,
         });
         Some(([edit].into_iter().chain(append).collect(), self.end))
     }
@@ -123,6 +125,22 @@ impl Transcript {
 
     fn start(&self) -> u64 {
         self.end - self.unwritten.len()
+    }
+}
+
+/// Returns the splice and the appended text that turn a transcript into another. What they have in
+/// common stays, so a tool can write all again to change one row, and the reader keeps their place.
+fn replacement(old: &Text, new: &Text) -> (Splice, String) {
+    match edit::difference(old, new) {
+        // A window follows only text that is appended.
+        Some(splice) if old.len() - splice.at.q1 <= 1 => {
+            let rest = new.slice(Span::new(splice.at.q0, new.len()));
+            (Splice::new(Span::new(splice.at.q0, old.len()), ""), rest)
+        }
+        splice => (
+            splice.unwrap_or(Splice::new(Span::at(0), "")),
+            String::new(),
+        ),
     }
 }
 

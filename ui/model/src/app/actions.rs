@@ -144,7 +144,7 @@ const TABLE: &[(&str, &[Row])] = &[
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
             |ui, ws| ui.overlays.protected.trust.reopen(ws)).reserved()
             .label("Ask about trust again", "workspace trust"),
-        call("answer-question", "", "open the question of a tool or a program",
+        ask("answer-question", "", "open the question of a tool or a program",
             |ui, ws| ui.overlays.protected.open_announced(ws))
             .label("Answer a question", "").menu(", q", "Tools"),
         command("build", "Alt-B", "build the project", "Build")

@@ -37,6 +37,9 @@ impl Contents {
             WindowKind::List => ws.set_focus(view),
             WindowKind::Terminal => return Outcome::Left(()),
             WindowKind::File | WindowKind::Side | WindowKind::Console { .. } => {
+                if let Some(intent) = consoles::click(ws, view, mouse) {
+                    return Outcome::Used(Some(intent));
+                }
                 if pins::click(ws, view, mouse).is_none() && !folding::click(ws, view, mouse) {
                     let commands = gutter::click(ws, view, mouse).map(Intent::Choose);
                     return commands.map_or(Outcome::Left(()), |all| Outcome::Used(Some(all)));
@@ -56,7 +59,10 @@ impl Contents {
     ) -> Result<Outcome<(ViewId, Edit)>> {
         Ok(match ws.kind(view) {
             WindowKind::List => rows::on_edit(ws, view, edit)?,
-            WindowKind::Console { .. } => Outcome::Left((consoles::aim(ws, view, &edit), edit)),
+            WindowKind::Console { .. } => match consoles::activation(ws, view) {
+                Some(intent) if edit == Edit::Newline => Outcome::Used(Some(intent)),
+                _ => Outcome::Left((consoles::aim(ws, view, &edit), edit)),
+            },
             // A program in `win` reads the lines of an ordinary text.
             WindowKind::Terminal | WindowKind::File => {
                 let left = self.terminal.filter(ws, view, edit, clipboard)?;

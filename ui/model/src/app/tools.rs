@@ -8,6 +8,7 @@ pub(super) mod pins;
 pub(super) mod questions;
 pub(super) mod rows;
 pub(super) mod segments;
+pub(super) mod suggestions;
 pub(super) mod viewports;
 
 use apex_config::commands::{self, Effect};

@@ -26,9 +26,12 @@ use apex_config::settings;
 use apex_core::editing::{Context, Kept, Plan, Selections, Shelf};
 use apex_core::exec;
 use apex_core::exec::causes::Causes;
-use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
+use apex_core::ids::{
+    AttachmentId, BufferId, GroupId, Millis, Shard, TermId, Version, ViewId, WindowId,
+};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::console;
+use apex_core::model::decoration::LayerId;
 use apex_core::model::records::{Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
@@ -88,6 +91,8 @@ pub(super) struct Workspace {
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
+    /// The layer whose suggestion Esc has hidden, and the version of its buffer then.
+    pub(super) dismissed: Option<(LayerId, Version)>,
     /// Each tool's texts for the status row.
     pub(super) segments: SmallMap<AttachmentId, Vec<StatusSegment>>,
     pub(super) outlines: Outlines,
@@ -153,6 +158,7 @@ impl Workspace {
             placement: History::default(),
             recent: RecentWindows::default(),
             decorations: Store::default(),
+            dismissed: None,
             segments: SmallMap::new(),
             outlines: Outlines::default(),
             comparisons: Comparisons::default(),

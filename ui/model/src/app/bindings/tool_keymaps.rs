@@ -208,6 +208,7 @@ impl ToolKeymaps {
                 name == buffer.name() && (is_panel || is_output_of(ws, buffer, map.tool))
             }
             Scope::Window(_) if self.hung.contains(&map.tool) => false,
+            Scope::Window(_) if tools::suggestions::is_dismissed(ws, map.tool) => false,
             Scope::Window(window) => view == ViewId::Body(*window) && map.covers(buffer),
             Scope::Everywhere => is_panel || map.covers(buffer),
             Scope::Vim(mode) => vim == Some(layer_of(*mode)) && map.covers(buffer),

@@ -28,6 +28,7 @@ use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::editor::Editor;
 use crate::app::failure::{Result, fail};
 use crate::app::input::choice::{Choice, Insertion};
+use crate::app::intent::Intent;
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
@@ -62,6 +63,8 @@ pub(crate) struct Assist {
     /// Whether a macro is playing. It makes its recorded choices, so no menu opens.
     pub(crate) is_suspended: bool,
     pub(crate) used: Option<Used>,
+    /// The command that tells a tool about Esc, until it is routed.
+    pub(crate) dismissal: Option<Intent>,
     menu: Option<Menu>,
     popup: Option<Popup>,
     colours: TextColours,
@@ -77,6 +80,10 @@ impl Assist {
         }
         self.follow(cx.ws);
         let is_escape = bound == Some(&Input::Edit(Edit::Escape));
+        // With vim keys, Esc is not an edit.
+        if is_escape || input.is_key("Esc") {
+            self.dismissal = tools::suggestions::dismiss(cx.ws);
+        }
         if self.is_suspended || is_escape && self.is_escape_for_selections(cx.ws) {
             self.menu = None;
             self.popup = None;

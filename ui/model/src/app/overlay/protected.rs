@@ -56,12 +56,12 @@ impl Protected {
         Some(format!("{text} ({OPEN_QUESTION})"))
     }
 
-    pub(crate) fn open_announced(&mut self, ws: &mut Workspace) -> Result {
+    pub(crate) fn open_announced(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
         ws.clear_message();
         if self.secret.open_announced() {
-            return Ok(());
+            return Ok(None);
         }
-        self.choice.open_announced()
+        self.choice.open_announced(ws)
     }
 
     /// Sees each input as it arrives from the front end.
@@ -84,8 +84,7 @@ impl Protected {
             return self.choice.take(ws, &input).map(Outcome::Used);
         }
         if cx.gate.is_empty() && self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION) {
-            self.open_announced(ws)?;
-            return Ok(Outcome::Used(None));
+            return self.open_announced(ws).map(Outcome::Used);
         }
         let may_be_two =
             cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);

@@ -145,6 +145,10 @@ impl Router {
         let intent = self.overlays.dialogs.advance(ws, &self.gate.queue);
         let result = intent.and_then(|intent| self.route(ws, intent));
         self.conclude(ws, result);
+        if let Some(intent) = self.overlays.assist.dismissal.take() {
+            let result = self.route(ws, Some(intent));
+            self.conclude(ws, result);
+        }
         if self.overlays.assist.advance(ws) {
             let result = self.completer.complete_at_cursor(ws);
             self.gate.conclude(ws, result, false);

@@ -1,5 +1,6 @@
 //! Keys in a console. Its field is edited like any text, so only sending is special.
 
+use apex_config::commands;
 use apex_core::editing::Plan;
 use apex_core::ids::ViewId;
 use apex_core::model::console;
@@ -9,10 +10,11 @@ use apex_core::text::edit::Splice;
 
 use super::rows;
 use crate::app::failure::{Failure, Result, fail};
+use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
-use crate::input::{Edit, Input, Motion};
+use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
 
 const HISTORY_COUNT_MAX: usize = 100;
 const MESSAGE_LEN_MAX: usize = 1 << 20;
@@ -108,6 +110,34 @@ pub(crate) fn line_break(input: &Input) -> Option<Input> {
     let Input::Key(key) = input else { return None };
     let breaks = key.code == Code::Enter && (key.shift || key.alt) || key.is_ctrl('j');
     breaks.then(|| Input::Edit(Edit::Insert("\n".into())))
+}
+
+/// Returns the tool's command for the cursor's line, if the view is a transcript that has one.
+pub(crate) fn activation(ws: &Workspace, view: ViewId) -> Option<Intent> {
+    let [transcript, _] = views(ws, view)?;
+    let tool = ws
+        .state()
+        .any_dock_of(view)
+        .filter(|_| view == transcript)?
+        .tool;
+    let command = commands::on(ws.state().meta(), tool, "transcript")?;
+    Some(Intent::tool(ws, view, tool, &command))
+}
+
+/// Runs that command for a click on an expander at the start of a row.
+pub(crate) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> Option<Intent> {
+    let area = ws.geometry.text_area(view)?;
+    let is_press = mouse.kind == MouseKind::Down(Button::First) && !mouse.is_marked;
+    let ((flow, _), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
+    let at = (shown.origin, mouse.y.checked_sub(area.y)?);
+    let start = flow.read_row(buffer.text(), at, |row| row.start)?;
+    let is_expander = matches!(buffer.text().char_at(start), Some('▸' | '▾'));
+    if !is_press || !is_expander || mouse.x.checked_sub(area.x)? > 1 {
+        return None;
+    }
+    activation(ws, view)?;
+    ws.set_dot(view, Span::at(start));
+    activation(ws, view)
 }
 
 /// Moves the focus from a transcript to its field, if an edit writes. Returns the edit's view.

@@ -247,6 +247,7 @@ pub(crate) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
             && (ws.leads_text(*view) || ws.is_local(*view))
     });
     let cursor = view.and_then(|view| visible_cursor(ws, view));
+    ws.dismissed.take_if(|it| it.0 == id);
     ws.decorations.set(id, layer);
     if let Some((view, q)) = view.zip(cursor) {
         reveal(ws, view, q, Reveal::Near);

@@ -5,6 +5,7 @@
 //!    a second one answers, so the rest of a double click that opened the box is harmless.
 //! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
+use apex_config::commands;
 use apex_core::ids::{AttachmentId, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
@@ -67,10 +68,16 @@ impl ChoicePrompt {
         Some(format!("{} asks: {title}{more}", tools::name(ws, *tool)))
     }
 
-    pub(crate) fn open_announced(&mut self) -> Result {
+    /// Returns the command with which the tool shows more about the question.
+    pub(crate) fn open_announced(&mut self, ws: &Workspace) -> Result<Option<Intent>> {
         let Some(asked) = self.waiting.first().cloned() else {
             return miss("no tool or program is waiting for an answer");
         };
+        let tool = tools::name(ws, asked.0);
+        let command = commands::on(ws.state().meta(), tool, "question");
+        let line = command.filter(|_| !ws.session.is_offline() && ws.session.client.can_lead());
+        let line = line.map(|it| format!("{it} {}", asked.1.id));
+        let intent = line.map(|it| Intent::tool(ws, ws.command_view(), tool, &it));
         // If the user leaves it for later, the others come first.
         self.waiting.rotate_left(1);
         self.open = Some(Open {
@@ -79,7 +86,7 @@ impl ChoicePrompt {
             top: 0,
             selected: None,
         });
-        Ok(())
+        Ok(intent)
     }
 
     pub(crate) fn offer(&mut self, title: String, detail: String, choices: Vec<(String, String)>) {
