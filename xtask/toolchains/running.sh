@@ -1,5 +1,6 @@
 #!/bin/sh
-# Installs test runners and debug adapters, each in FOLDER/running/NAME: running.sh FOLDER NAME...
+# Installs test runners, debug adapters and coding agents,
+# each in FOLDER/running/NAME: running.sh FOLDER NAME...
 set -eu
 here=$(dirname "$0")
 folder=$1/running
@@ -43,6 +44,10 @@ for name; do
   # Debian 12's gdb has no debug adapter.
   gdb) sh "$here/conda.sh" "$prefix" gdb=18.1 gdb ;;
   lldb-dap) install_lldb ;;
+  agents)
+    sh "$here/conda.sh" "$prefix" nodejs=22 node
+    from_npm @agentclientprotocol/claude-agent-acp@0.117.1 @google/gemini-cli@0.72.0
+    ;;
   *) echo "unknown runner or adapter $name" >&2 && exit 2 ;;
   esac
 done

@@ -2,6 +2,7 @@
 
 use apex_sdk::{Call, Error, Result, files, positions, session};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use runners::disk;
 use serde_json::{Value, json};
 
 /// The most bytes that are attached to one message.
@@ -47,6 +48,22 @@ impl Attachment {
             lines: None,
             text,
         })
+    }
+
+    /// Returns the files of a project that a message names as `@PATH`, or why each cannot be read.
+    pub fn mentioned(root: &str, message: &str) -> Vec<Result<Self>> {
+        let names = message
+            .split_whitespace()
+            .filter_map(|it| it.strip_prefix('@'));
+        let paths = names.filter_map(|name| {
+            let names = [
+                name,
+                name.trim_end_matches(['.', ',', ':', ';', '?', '!', ')']),
+            ];
+            let mut paths = names.into_iter().map(|it| disk::join(root, it));
+            paths.find(|it| disk::inside(root, it).is_some() && disk::is_file(it))
+        });
+        paths.map(Self::of_file).collect()
     }
 
     pub fn add_to(self, all: &mut Vec<Self>) -> Result {

@@ -6,30 +6,45 @@ use std::rc::Rc;
 use apex_sdk::tasks::Task;
 use apex_sdk::{Call, Error, Event, Result};
 
-use crate::config;
+use crate::choices;
+use crate::config::Agents;
 use crate::context::Attachment;
 use crate::dialogue::{Dialogue, Message, Phase};
+use crate::json::one_line;
 use crate::review::{self, Reversal};
 use crate::session::{AGENT, ID};
-use crate::transcript::{Transcript, Voice, one_line};
+use crate::transcript::{Transcript, Voice};
 
 const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it can read and \
     change all your files and use the network. Only changes in this project can be taken back.";
 
 enum Job {
+    /// Starts the agent before the first message, so that the user sees its mode in time.
+    Connect,
+    LogIn,
     Send(Message),
     Revert(Call, Reversal),
     Recover,
     Background,
 }
 
+/// A conversation that the user has chosen.
+enum Next {
+    Agent(String),
+    Earlier(String),
+}
+
 pub struct Conversation {
-    dialogue: Rc<Dialogue>,
+    pub dialogue: Rc<Dialogue>,
     /// For the next message.
     pub attachments: Vec<Attachment>,
     queue: VecDeque<Job>,
     task: Task<Result>,
+    /// The commands that choose something. They also work during a turn.
+    choosing: Vec<(Call, Task<Result<Option<Next>>>)>,
+    /// Whether the task needs the agent.
     is_in_turn: bool,
+    is_connecting: bool,
     is_cancelled: bool,
 }
 
@@ -40,7 +55,9 @@ impl Conversation {
             attachments: Vec::new(),
             queue: VecDeque::new(),
             task: Task::default(),
+            choosing: Vec::new(),
             is_in_turn: false,
+            is_connecting: false,
             is_cancelled: false,
         }
     }
@@ -60,30 +77,89 @@ impl Conversation {
             AGENT.set(&self.dialogue.root, None)?;
             ID.set(&self.dialogue.root, None)?;
             self.transcript().line(Voice::Note, WELCOME);
-            if let Err(error) = config::find(None) {
-                self.transcript().line(Voice::Problem, &error.message);
-            }
         }
         self.transcript().show(focus)
     }
 
-    /// Starts a new conversation, with the named agent or else the default one.
-    pub fn restart(&mut self, name: Option<&str>, focus: Option<&Call>) -> Result {
-        let name = config::find(name)?.name;
-        self.show(focus)?;
-        self.stop();
-        if !self.is_in_turn {
-            self.dialogue.disconnect();
+    pub fn connect(&mut self) {
+        let is_coming = self.is_in_turn || self.queue.iter().any(|it| matches!(it, Job::Connect));
+        if !is_coming && self.dialogue.current().is_none() {
+            self.queue.push_back(Job::Connect);
         }
-        self.transcript()
-            .line(Voice::Note, &format!("\nNew conversation with {name}."));
-        AGENT.set(&self.dialogue.root, Some(&name))?;
-        ID.set(&self.dialogue.root, None)
+    }
+
+    pub fn log_in(&mut self) {
+        self.queue.push_back(Job::LogIn);
+    }
+
+    /// Starts a new conversation, with the named agent or else the same one.
+    pub fn restart(&mut self, name: Option<&str>, focus: Option<&Call>) -> Result {
+        let root = self.dialogue.root.clone();
+        let agents = Agents::load()?;
+        let name = match name {
+            Some(name) => Some(agents.named(name)?.name),
+            None => match agents.candidates(&root).as_deref() {
+                Ok([only]) => Some(only.name.clone()),
+                _ => AGENT.get(&root),
+            },
+        };
+        self.show(focus)?;
+        // An agent that is only starting gives way, and the messages that wait for it go on.
+        let is_unused = self.dialogue.agent().is_none() && self.is_connecting;
+        let waiting = if is_unused {
+            std::mem::take(&mut self.queue)
+        } else {
+            VecDeque::new()
+        };
+        self.leave();
+        let with = name
+            .as_ref()
+            .map(|it| format!(" with {it}"))
+            .unwrap_or_default();
+        (self.transcript()).line(Voice::Note, &format!("\nNew conversation{with}."));
+        AGENT.set(&root, name.as_deref())?;
+        ID.set(&root, None)?;
+        self.queue.extend(focus.map(|_| Job::Connect));
+        self.queue.extend(waiting);
+        Ok(())
+    }
+
+    /// Runs and finishes `mode`, `model`, `options`, `history` or `choose`.
+    pub fn choose(&mut self, call: Call, verb: &str, argument: &str) {
+        let [verb, argument] = [verb, argument].map(String::from);
+        let (dialogue, own) = (Rc::clone(&self.dialogue), call.clone());
+        let mut task = Task::default();
+        let result = task.start(async move {
+            let category = match verb.as_str() {
+                "choose" => {
+                    return Ok(choices::agent(&dialogue.root, &own).await?.map(Next::Agent));
+                }
+                "history" => {
+                    let id = choices::conversation(&dialogue, &own, &argument).await?;
+                    return Ok(id.map(Next::Earlier));
+                }
+                "options" => "",
+                category => category,
+            };
+            choices::switch(&dialogue, &own, category, &argument)
+                .await
+                .map(|()| None)
+        });
+        match result {
+            Some(result) => self.chosen(&call, result),
+            None => self.choosing.push((call, task)),
+        }
     }
 
     pub fn send(&mut self, text: &str) {
-        let attachments = std::mem::take(&mut self.attachments);
+        let mut attachments = std::mem::take(&mut self.attachments);
         self.transcript().line(Voice::User, &format!("\n> {text}"));
+        for mention in Attachment::mentioned(&self.dialogue.root, text) {
+            if let Err(error) = mention.and_then(|it| it.add_to(&mut attachments)) {
+                let problem = format!("Not attached: {}", error.message);
+                self.transcript().line(Voice::Problem, &problem);
+            }
+        }
         for attachment in &attachments {
             self.transcript()
                 .line(Voice::Note, &format!("+ {}", one_line(&attachment.label())));
@@ -94,10 +170,11 @@ impl Conversation {
     }
 
     pub fn revert(&mut self, call: Call, what: Reversal) -> Result {
+        if self.is_connecting && self.waiting_count() == 0 {
+            self.cancel();
+        }
         if self.is_in_turn || self.waiting_count() > 0 {
-            return Err(Error::failed(
-                "the agent is working; wait, or run `Agent cancel`",
-            ));
+            return Err(busy());
         }
         self.queue.push_back(Job::Revert(call, what));
         Ok(())
@@ -113,7 +190,12 @@ impl Conversation {
             Phase::Starting => {
                 self.task = Task::default();
                 self.dialogue.disconnect();
-                self.finish(Err(Error::failed("Cancelled before the message was sent.")));
+                let cancelled = Error::failed("Cancelled before the message was sent.");
+                self.finish(if self.is_connecting {
+                    Ok(())
+                } else {
+                    Err(cancelled)
+                });
             }
             Phase::Storing | Phase::Working => self.dialogue.cancel(),
             Phase::Cancelling => self.kill(),
@@ -134,6 +216,12 @@ impl Conversation {
         }
         if let Some(result) = self.task.handle(event) {
             self.finish(result);
+        }
+        for (call, mut task) in std::mem::take(&mut self.choosing) {
+            match task.handle(event) {
+                Some(result) => self.chosen(&call, result),
+                None => self.choosing.push((call, task)),
+            }
         }
     }
 
@@ -160,7 +248,8 @@ impl Conversation {
             && let Some(job) = self.queue.pop_front()
         {
             self.is_cancelled = false;
-            self.is_in_turn = matches!(job, Job::Send(_));
+            self.is_connecting = matches!(job, Job::Connect | Job::LogIn);
+            self.is_in_turn = self.is_connecting || matches!(job, Job::Send(_));
             if let Some(result) = self.task.start(run(Rc::clone(&self.dialogue), job)) {
                 self.finish(result);
             }
@@ -168,7 +257,30 @@ impl Conversation {
         self.transcript().flush(&self.status())
     }
 
+    fn chosen(&mut self, call: &Call, result: Result<Option<Next>>) {
+        call.finish(result.and_then(|next| match next {
+            None => Ok(()),
+            Some(Next::Agent(name)) => self.restart(Some(&name), Some(call)),
+            Some(Next::Earlier(_)) if self.is_in_turn => Err(busy()),
+            Some(Next::Earlier(id)) => {
+                self.leave();
+                (self.transcript()).line(Voice::Note, "\nAn earlier conversation:");
+                self.dialogue.wants_replay.set(true);
+                self.queue.push_back(Job::Connect);
+                ID.set(&self.dialogue.root, Some(&id))
+            }
+        }));
+    }
+
+    fn leave(&mut self) {
+        self.stop();
+        if !self.is_in_turn {
+            self.dialogue.disconnect();
+        }
+    }
+
     fn finish(&mut self, result: Result) {
+        self.is_connecting = false;
         let was_turn = std::mem::take(&mut self.is_in_turn);
         if let Err(error) = result {
             self.transcript().line(Voice::Problem, &error.message);
@@ -191,6 +303,7 @@ impl Conversation {
                 Job::Send(it) => self
                     .transcript()
                     .line(Voice::Problem, &format!("Not sent: {}", it.text)),
+                Job::Connect | Job::LogIn => {}
                 other => self.queue.push_back(other),
             }
         }
@@ -204,10 +317,8 @@ impl Conversation {
     }
 
     fn status(&self) -> String {
-        let is_asking = self
-            .dialogue
-            .agent()
-            .is_some_and(|it| it.borrow().is_asking());
+        let agent = self.dialogue.agent();
+        let is_asking = (agent.as_ref()).is_some_and(|it| !it.borrow().permissions.is_empty());
         let state = match self.dialogue.phase.get() {
             _ if is_asking => "asking; Alt-Shift-Z answers",
             _ if !self.is_in_turn => "ready; Ctrl-L reviews",
@@ -216,7 +327,10 @@ impl Conversation {
             Phase::Working => "working; Ctrl-G cancels",
             Phase::Cancelling => "cancelling; Ctrl-G stops it",
         };
-        let mut parts = Vec::from_iter(
+        let mut parts = agent
+            .map(|it| it.borrow().updates.settings.summary())
+            .unwrap_or_default();
+        parts.extend(
             self.attachments
                 .iter()
                 .map(|it| format!("+ {}", it.label())),
@@ -229,8 +343,17 @@ impl Conversation {
     }
 }
 
+fn busy() -> Error {
+    Error::failed("the agent is working; wait, or run `Agent cancel`")
+}
+
 async fn run(dialogue: Rc<Dialogue>, job: Job) -> Result {
     match job {
+        Job::Connect => dialogue.connect().await.map(drop),
+        Job::LogIn => {
+            dialogue.log_in("").await?;
+            dialogue.connect().await.map(drop)
+        }
         Job::Send(message) => dialogue.send(message).await,
         Job::Revert(call, what) => {
             let result = review::revert(&dialogue.root, &what, &dialogue.transcript).await;

@@ -5,21 +5,24 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::ask::Question;
-use apex_sdk::{Error, ErrorKind, Event, Result, tasks};
+use apex_sdk::{BufferInfo, Error, ErrorKind, Event, Result, tasks};
+use runners::disk;
 use serde_json::json;
 
-use crate::config;
+use crate::config::{Agents, Program};
 use crate::connection::{Connection, request};
 use crate::context::Attachment;
-use crate::session::{self, AGENT, Session};
-use crate::transcript::{Transcript, Voice, file_count, one_line};
+use crate::json::{one_line, text};
+use crate::login::{self, Login};
+use crate::review;
+use crate::session::{self, AGENT, Session, TAKEN_BACK};
+use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{Skipped, Turn};
-use crate::updates::text;
 
 /// The most changed files that the transcript names. The review has all.
 const NAMED_COUNT_MAX: usize = 20;
 
-type Agent = Rc<RefCell<Connection>>;
+pub type Agent = Rc<RefCell<Connection>>;
 
 pub struct Message {
     pub text: String,
@@ -44,6 +47,10 @@ pub struct Dialogue {
     session: RefCell<Option<Session>>,
     /// The skipped files that have been named.
     skipped: RefCell<Skipped>,
+    /// The unsaved files that have been named.
+    unsaved: RefCell<String>,
+    /// Whether the console lacks the conversation that the agent is to load.
+    pub wants_replay: Cell<bool>,
 }
 
 impl Dialogue {
@@ -55,6 +62,8 @@ impl Dialogue {
             agent: RefCell::default(),
             session: RefCell::default(),
             skipped: RefCell::default(),
+            unsaved: RefCell::default(),
+            wants_replay: Cell::new(false),
         }
     }
 
@@ -66,6 +75,7 @@ impl Dialogue {
         self.agent.take();
         self.session.take();
         self.skipped.take();
+        self.unsaved.take();
     }
 
     /// Asks the agent to end its turn, or keeps the turn from starting.
@@ -77,17 +87,59 @@ impl Dialogue {
         }
     }
 
-    pub async fn send(&self, message: Message) -> Result {
+    /// Returns the running agent and its session.
+    pub fn current(&self) -> Option<(Agent, Session)> {
+        let running = self.agent().filter(|it| it.borrow().peer.is_running());
+        running.zip(self.session.borrow().clone())
+    }
+
+    /// Starts the agent and opens its session, unless that has been done.
+    pub async fn connect(&self) -> Result<(Agent, Session)> {
         self.phase.set(Phase::Starting);
-        let (agent, session) = self.connect().await.inspect_err(|_| self.disconnect())?;
+        match self.current() {
+            Some(both) => Ok(both),
+            None => self.open().await.inspect_err(|_| self.disconnect()),
+        }
+    }
+
+    /// Some agents ask for a login only when they get a message.
+    pub async fn send(&self, message: Message) -> Result {
+        match self.take_turn(&message).await {
+            Err(error) if error.kind() == ErrorKind::NotGranted && self.agent().is_some() => {
+                self.log_in(&error.message).await?;
+                self.take_turn(&message).await
+            }
+            result => result,
+        }
+    }
+
+    pub async fn log_in(&self, cause: &str) -> Result {
+        self.phase.set(Phase::Starting);
+        let agent = match self.agent() {
+            Some(agent) => agent,
+            None => self.start().await.inspect_err(|_| self.disconnect())?,
+        };
+        if login::log_in(&agent, &self.root, cause, &self.transcript).await? == Login::NeedsRestart
+        {
+            self.disconnect();
+        }
+        Ok(())
+    }
+
+    async fn take_turn(&self, message: &Message) -> Result {
+        let (agent, session) = self.connect().await?;
         self.phase.set(Phase::Storing);
+        let saves = agent.borrow().program.save == Some(true);
+        let mut notes = Vec::from_iter(self.save(saves).await);
+        // Without a history, nothing was taken back.
+        notes.extend(review::taken_back(&self.root).await.ok().flatten());
         let turn = match self.begin_turn(&message.text).await {
             Ok(turn) => Some(turn),
             Err(error) => self.confirm_without_snapshot(error).await.map(|()| None)?,
         };
         let result = match self.phase.replace(Phase::Working) {
             Phase::Cancelling => Err(Error::failed("Cancelled before the message was sent.")),
-            _ => self.prompt(&agent, &session, &message).await,
+            _ => self.prompt(&agent, &session, message, &notes).await,
         };
         self.phase.set(Phase::Storing);
         if let Some((turn, begun)) = turn
@@ -96,7 +148,7 @@ impl Dialogue {
             let problem = format!("Cannot list the changes of turn {}: {message}", turn.number);
             self.transcript.line(Voice::Problem, &problem);
         }
-        if result.is_err() && !agent.borrow().is_running() {
+        if result.is_err() && !agent.borrow().peer.is_running() {
             self.disconnect();
         }
         result
@@ -119,38 +171,116 @@ impl Dialogue {
         self.end_turn(&turn, Some(begun)).await
     }
 
-    async fn connect(&self) -> Result<(Agent, Session)> {
-        let running = self.agent().filter(|it| it.borrow().is_running());
-        if let Some(both) = running.zip(self.session.borrow().clone()) {
-            return Ok(both);
+    async fn open(&self) -> Result<(Agent, Session)> {
+        let mut has_logged_in = false;
+        loop {
+            let agent = match self.agent().filter(|it| it.borrow().peer.is_running()) {
+                Some(agent) => agent,
+                None => self.start().await?,
+            };
+            agent.borrow_mut().wants_replay = self.wants_replay.get();
+            match session::open(&agent, &self.root, &self.transcript).await {
+                Err(error) if error.kind() == ErrorKind::NotGranted && !has_logged_in => {
+                    self.log_in(&error.message).await?;
+                    has_logged_in = true;
+                }
+                result => {
+                    let session = result?;
+                    self.wants_replay.set(false);
+                    self.session.replace(Some(session.clone()));
+                    return Ok((agent, session));
+                }
+            }
         }
-        let program = config::find(AGENT.get(&self.root).as_deref())?;
-        let name = &program.name;
+    }
+
+    async fn start(&self) -> Result<Agent> {
         let agent = loop {
-            match Connection::start(&program, &self.root, Rc::clone(&self.transcript)) {
-                Ok(connection) => break Rc::new(RefCell::new(connection)),
+            match self.spawn().await {
                 Err(error) if error.kind() == ErrorKind::PendingGrant => {
                     self.transcript
                         .line(Voice::Note, "Waiting for you to trust the project.");
                     tasks::until(|event| (*event == Event::Trust).then_some(())).await;
                 }
-                Err(error) => {
-                    let is_missing = error.kind() == ErrorKind::NotFound;
-                    let advice = if is_missing {
-                        "; install it, or edit tools/agent.toml"
-                    } else {
-                        ""
-                    };
-                    let why = error.message;
-                    return Err(Error::failed(format!("Cannot start {name}: {why}{advice}")));
-                }
+                result => break Rc::new(RefCell::new(result?)),
             }
         };
+        self.session.take();
         self.agent.replace(Some(Rc::clone(&agent)));
-        let session = session::open(&agent, &self.root, &self.transcript).await?;
-        AGENT.set(&self.root, Some(name))?;
-        self.session.replace(Some(session.clone()));
-        Ok((agent, session))
+        session::initialize(&agent, &self.root, &self.transcript).await?;
+        AGENT.set(&self.root, Some(&agent.borrow().program.name))?;
+        Ok(agent)
+    }
+
+    async fn spawn(&self) -> Result<Connection> {
+        let program = self.choose().await?;
+        let name = &program.name;
+        let started = Connection::start(&program, &self.root, Rc::clone(&self.transcript));
+        started.map_err(|error| match (error.kind(), &error.message) {
+            (ErrorKind::PendingGrant, _) => error,
+            (ErrorKind::NotFound, why) => {
+                Error::failed(format!("Cannot start {name}: {why}; {}", program.advice()))
+            }
+            (_, why) => Error::failed(format!("Cannot start {name}: {why}")),
+        })
+    }
+
+    async fn choose(&self) -> Result<Program> {
+        let agents = Agents::load()?;
+        if let Some(name) = AGENT.get(&self.root) {
+            return agents.named(&name);
+        }
+        let mut all = agents.candidates(&self.root)?;
+        if all.len() == 1 {
+            return Ok(all.remove(0));
+        }
+        let names = Vec::from_iter(all.iter().map(|it| it.name.as_str()).take(16));
+        let how = format!("choose one of {} with `Agent new NAME`", names.join(", "));
+        (self.transcript).line(Voice::Note, &format!("Press Alt-Shift-Z, or {how}."));
+        let detail = "To skip this question, set `default` in tools/agent.toml.";
+        let index = Question::ask("Which agent?", detail, &names)?
+            .answer()
+            .await;
+        let chosen = all.swap_remove(index);
+        // Waiting for trust must not ask again.
+        AGENT.set(&self.root, Some(&chosen.name))?;
+        Ok(chosen)
+    }
+
+    /// Saves the project, because every agent has some tools that see only the disk. Returns a note
+    /// for the agent if some files stay unsaved.
+    async fn save(&self, is_wanted: bool) -> Option<String> {
+        let unsaved = || {
+            let all = apex_sdk::session::buffers().into_iter();
+            let modified = all.filter(|it: &BufferInfo| it.is_file() && it.is_modified());
+            Vec::from_iter(
+                modified.filter_map(|it| disk::inside(&self.root, &it.name).map(one_line)),
+            )
+        };
+        let out = &self.transcript;
+        let saved = unsaved();
+        let known = self.unsaved.take();
+        if saved.is_empty() {
+            return None;
+        }
+        let result = match is_wanted {
+            true => runners::save_project(&self.root).await,
+            false => Err(Error::failed("run `Putall`, or set `save = true` for it")),
+        };
+        let Err(Error { message, .. }) = result else {
+            out.line(Voice::Note, &format!("Saved {}.", saved.join(", ")));
+            return None;
+        };
+        let names = unsaved().join(", ");
+        self.unsaved.replace(names.clone());
+        if names == known {
+            return None;
+        }
+        let warning = format!("Not saved: {names}. The agent's commands see old text; {message}.");
+        out.line(Voice::Problem, &warning);
+        Some(format!(
+            "These files have unsaved changes in the editor. Use its tools for them.\n{names}"
+        ))
     }
 
     async fn begin_turn(&self, message: &str) -> Result<(Turn, u64)> {
@@ -191,7 +321,13 @@ impl Dialogue {
         Err(Error::failed("The message was not sent."))
     }
 
-    async fn prompt(&self, agent: &Agent, session: &Session, message: &Message) -> Result {
+    async fn prompt(
+        &self,
+        agent: &Agent,
+        session: &Session,
+        message: &Message,
+        notes: &[String],
+    ) -> Result {
         let mut blocks = vec![json!({"type": "text", "text": message.text})];
         blocks.extend(
             message
@@ -199,8 +335,15 @@ impl Dialogue {
                 .iter()
                 .map(|it| it.block(session.takes_resources)),
         );
+        // Agents take a command only by itself.
+        let has_notes = !message.text.starts_with('/');
+        let notes = notes.iter().filter(|_| has_notes);
+        blocks.extend(notes.map(|it| json!({"type": "text", "text": format!("\n\n{it}")})));
         let params = json!({"sessionId": session.id, "prompt": blocks});
         let result = request(agent, "session/prompt", params).await?;
+        if has_notes {
+            TAKEN_BACK.set(&self.root, None)?;
+        }
         let note = match text(&result["stopReason"]) {
             "cancelled" => "Cancelled.",
             "refusal" => "The agent refused to continue.",

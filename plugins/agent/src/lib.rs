@@ -2,23 +2,45 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
+mod json;
+
 mod config;
+
+mod markdown;
+
+mod calls;
 
 mod transcript;
 
+mod settings;
+
 mod updates;
 
+mod peer;
+
+mod merge;
+
+mod files;
+
+mod permission;
+
 mod connection;
+
+mod login;
 
 mod session;
 
 mod context;
+
+mod completions;
 
 mod turns;
 
 mod review;
 
 mod dialogue;
+
+mod choices;
 
 mod conversation;
 

@@ -7,12 +7,15 @@ use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
 use apex_sdk::{Call, Error, Result, files, session, tasks};
 
-use crate::transcript::{Transcript, Voice, file_count, one_line};
+use crate::json::one_line;
+use crate::session::TAKEN_BACK;
+use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{ChangedFile, Remark, Texts, Turn, UNDO_MARK};
 
 pub const LIST_SUFFIX: &str = "/+Turn";
 pub const DIFF_SUFFIX: &str = "/+TurnDiff";
 const BOTTOM: u32 = 2;
+const NAMED_COUNT_MAX: usize = 100;
 
 /// The changes to take back.
 pub struct Reversal {
@@ -162,6 +165,8 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
     };
     let problems = Vec::from_iter(done.problems.iter().map(describe));
     if done.file_count > 0 {
+        let earlier = TAKEN_BACK.get(root).unwrap_or_default();
+        TAKEN_BACK.set(root, Some(&format!("{earlier} {number}")))?;
         let count = file_count(done.file_count);
         let undo = format!("`History since {UNDO_MARK}` has what that replaced");
         out.line(
@@ -177,6 +182,28 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
         true => Ok(()),
         false => Err(Error::failed(problems.join("\n"))),
     }
+}
+
+/// Returns a note for the agent about the files that were taken back since its last message. In
+/// the last turn, that includes what was taken back through the timeline.
+pub async fn taken_back(root: &str) -> Result<Option<String>> {
+    let numbers = TAKEN_BACK.get(root).unwrap_or_default();
+    let mut lines = Vec::new();
+    for (index, (turn, has_ended)) in Turn::all(root).await?.into_iter().enumerate() {
+        let is_named = numbers.split(' ').any(|it| it.parse() == Ok(turn.number));
+        if has_ended && (index == 0 || is_named) {
+            let files = turn.changes().await?.into_iter().filter(|it| it.reverted);
+            lines.extend(files.map(|it| one_line(&it.path)));
+        }
+    }
+    lines.sort();
+    lines.dedup();
+    let count = file_count(lines.len());
+    lines.truncate(NAMED_COUNT_MAX);
+    Ok((!lines.is_empty()).then(|| {
+        let names = lines.join("\n");
+        format!("The user has taken back your changes in {count}. Read them again.\n{names}")
+    }))
 }
 
 fn rows(turn: &Turn, files: &[ChangedFile]) -> Vec<Row> {

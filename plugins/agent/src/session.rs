@@ -1,16 +1,20 @@
 //! Opens a session with an agent, or continues the project's previous one.
 
 use std::cell::RefCell;
+use std::pin::pin;
+use std::time::Duration;
 
-use apex_sdk::ask::Question;
-use apex_sdk::{Error, ErrorKind, Result, programs, session, storage};
+use apex_sdk::{Error, ErrorKind, Result, permissions, session, storage, tasks};
 use serde_json::{Value, json};
 
 use crate::connection::{Connection, request};
+use crate::files::{self, Files};
 use crate::transcript::{Transcript, Voice};
-use crate::updates::{items, text};
 
 const VERSION: u64 = 1;
+/// After this, the user learns why an agent may be silent. A first start can include a download.
+const PATIENCE: Duration = Duration::from_secs(10);
+const DEADLINE: Duration = Duration::from_secs(110);
 
 #[derive(Clone)]
 pub struct Session {
@@ -27,6 +31,8 @@ pub struct Remembered(&'static str);
 pub const AGENT: Remembered = Remembered("agent");
 /// Its id for the conversation.
 pub const ID: Remembered = Remembered("id");
+/// The numbers of the turns that were taken back since its last message.
+pub const TAKEN_BACK: Remembered = Remembered("taken-back");
 
 impl Remembered {
     pub fn get(self, root: &str) -> Option<String> {
@@ -42,28 +48,46 @@ impl Remembered {
     }
 }
 
-pub async fn open(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> Result<Session> {
-    // The agent gets files from `apex mcp`, so none of the optional methods is offered.
+pub async fn initialize(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> Result {
+    let has_files = Files::is_available(root);
+    let has_terminal = permissions::is_granted("terminal.open", "");
     let hello = json!({
         "protocolVersion": VERSION,
-        "clientCapabilities": {},
+        "clientCapabilities": {
+            "fs": {"readTextFile": has_files, "writeTextFile": has_files},
+            "auth": {"terminal": has_terminal},
+            "_meta": {"terminal-auth": has_terminal},
+        },
         "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},
     });
-    let about = request(agent, "initialize", hello).await?;
+    let command = agent.borrow().program.command[0].clone();
+    let doubt = format!(
+        "{command} does not seem to speak the Agent Client Protocol. It may need an option such as \
+         --acp, or an adapter; see `Help agent-conversations`."
+    );
+    let mut answer = pin!(request(agent, "initialize", hello));
+    let mut result = tasks::timeout(PATIENCE, &mut answer).await;
+    if result.is_none() {
+        let output = agent.borrow().peer.errors();
+        out.line(Voice::Problem, &format!("No answer yet. {doubt}\n{output}"));
+        result = tasks::timeout(DEADLINE, answer).await;
+    }
+    let result = result.ok_or_else(|| Error::failed("It has not answered, and was stopped."))?;
+    let about = result.map_err(|it| Error::failed(format!("{}\n{doubt}", it.message)))?;
     let version = &about["protocolVersion"];
     if *version != VERSION {
         return Err(Error::failed(format!(
             "The agent uses protocol version {version}; install a release that has version 1."
         )));
     }
-    let abilities = &about["agentCapabilities"];
-    let id = match begin(agent, abilities, root, out).await {
-        Err(error) if error.kind() == ErrorKind::NotGranted => {
-            log_in(agent, items(&about["authMethods"]), &error).await?;
-            begin(agent, abilities, root, out).await?
-        }
-        result => result?,
-    };
+    agent.borrow_mut().about = about;
+    Ok(())
+}
+
+/// The error is `NotGranted` if a login is required.
+pub async fn open(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> Result<Session> {
+    let abilities = agent.borrow().about["agentCapabilities"].clone();
+    let id = begin(agent, &abilities, root, out).await?;
     ID.set(root, Some(&id))?;
     let takes_resources = abilities["promptCapabilities"]["embeddedContext"] == true;
     Ok(Session {
@@ -105,33 +129,12 @@ async fn begin(
 }
 
 fn mcp_server(root: &str) -> Result<Value> {
-    let apex = programs::apex_command()?;
+    let server = files::server(root)?;
     let variable = |(name, value)| json!({"name": name, "value": value});
     Ok(json!({
         "name": "apex",
-        "command": apex.program,
-        "args": ["mcp", "--root", root],
-        "env": Vec::from_iter(apex.environment.into_iter().map(variable)),
+        "command": server.words[0],
+        "args": server.words[1..],
+        "env": Vec::from_iter(server.environment.into_iter().map(variable)),
     }))
-}
-
-async fn log_in(agent: &RefCell<Connection>, methods: &[Value], cause: &Error) -> Result {
-    let advice = |error: &Error| {
-        let why = &error.message;
-        Error::failed(format!(
-            "{why}\nLog in with the agent's own program in a terminal."
-        ))
-    };
-    if methods.is_empty() {
-        return Err(advice(cause));
-    }
-    let names = methods.iter().map(|it| text(&it["name"]));
-    let names = Vec::from_iter(names.chain(["Cancel"]));
-    let details = Vec::from_iter(methods.iter().map(|it| text(&it["description"])));
-    let question = Question::ask("Log in to the agent?", details.join("\n").trim(), &names)?;
-    let method = methods
-        .get(question.answer().await)
-        .ok_or_else(|| advice(cause))?;
-    let result = request(agent, "authenticate", json!({"methodId": method["id"]})).await;
-    result.map(drop).map_err(|error| advice(&error))
 }

@@ -3,17 +3,23 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
+use apex_sdk::proposals::{self, Change};
 use apex_sdk::tasks::Task;
-use apex_sdk::{Call, Error, Event, Progress, Result, Tool, comparisons, session};
+use apex_sdk::{
+    Call, CompletionRequest, Error, Event, Progress, Result, Span, Tool, comparisons, overlays,
+    positions, session,
+};
 
 use crate::context::Attachment;
 use crate::conversation::Conversation;
 use crate::review::{self, DIFF_SUFFIX, LIST_SUFFIX, Reversal};
 use crate::transcript::{SUFFIX, Voice};
 use crate::turns::Turn;
+use crate::{completions, permission};
 
 const USAGE: &str = "use Agent alone, or with ask TEXT, add [FILE], drop, cancel, stop, hide, \
-    new [NAME], review [TURN] or revert [TURN] FILE|all";
+    new [NAME], choose, history, mode, model, options, output, login, review [TURN] \
+    or revert [TURN] FILE|all";
 
 #[derive(Default)]
 pub struct Agent {
@@ -37,9 +43,14 @@ enum View {
 
 impl Tool for Agent {
     const FOLLOW: &[&str] = &["buffer:*/+Agent"];
-    const COMMANDS: &[(&str, &str)] = &[("Agent", "talk to a coding agent, or review its changes")];
+    const COMMANDS: &[(&str, &str)] = &[
+        ("Agent", "talk to a coding agent, or review its changes"),
+        ("AgentRequest", "compare the edit that an agent asks for"),
+        ("AgentRow", "expand a tool call, or go to its file"),
+    ];
 
     fn start(&mut self) -> Result {
+        overlays::provide_completions()?;
         let buffers = session::buffers();
         let own = buffers.iter().filter(|it| !it.is_file());
         for root in BTreeSet::from_iter(own.filter_map(|it| root_of(&it.name))) {
@@ -49,10 +60,20 @@ impl Tool for Agent {
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
+        if call.name() == "AgentRequest" {
+            return self.compare_request(&call).map(|()| Progress::Done);
+        }
         let window = window_name(&call);
         let root = root_of(&window).map_or_else(|| call.project(), |it| Ok(it.into()))?;
         let (verb, rest) = first_word(call.arguments());
         let view = match (verb, rest) {
+            _ if call.name() == "AgentRow" => {
+                return self.activate(&root, &call).map(|()| Progress::Done);
+            }
+            ("mode" | "model" | "options" | "history", _) | ("choose", "") => {
+                self.conversation(&root).choose(call.clone(), verb, rest);
+                return Ok(Progress::Pending);
+            }
             ("review", "") => View::List(root, None),
             ("review", _) => View::List(root, Some(rest.parse().or(Err(Error::failed(USAGE)))?)),
             ("done", "") => View::Close(root),
@@ -82,6 +103,11 @@ impl Tool for Agent {
         {
             self.conversation(root).send(text);
         }
+        if let Event::CompletionRequested(request) = &event {
+            let items = self.complete(request).unwrap_or_default();
+            // The user may have typed on.
+            overlays::complete(request.id, &items, false).ok();
+        }
         let event = Rc::new(event);
         self.conversations
             .values_mut()
@@ -107,6 +133,50 @@ impl Agent {
         entry.or_insert_with(|| Conversation::new(root))
     }
 
+    /// Takes the id of the question that the user has opened.
+    fn compare_request(&self, call: &Call) -> Result {
+        for (root, conversation) in &self.conversations {
+            let Some(agent) = conversation.dialogue.agent() else {
+                continue;
+            };
+            let all = &mut agent.borrow_mut().permissions;
+            let id = call.arguments().parse();
+            if let Some(asked) = all.iter_mut().find(|it| id == Ok(it.question.id())) {
+                return asked.compare(root, call);
+            }
+        }
+        Ok(())
+    }
+
+    fn activate(&mut self, root: &str, call: &Call) -> Result {
+        let body = call.body()?;
+        let at = call.body_selection.q0.min(body.length);
+        let line = positions::to_line_column(body.id, at, 0)?.line as usize;
+        match self.conversation(root).transcript().activate(line) {
+            Some(location) => {
+                let place = runners::disk::join(root, &location);
+                let body = serde_json::json!({"place": place, "focus": true, "existing": true});
+                proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn complete(&self, request: &CompletionRequest) -> Option<Vec<overlays::Completion>> {
+        let field = session::buffer(request.buffer)
+            .ok()
+            .filter(|it| !it.is_file())?;
+        let root = root_of(&field.name)?;
+        let before = field.read(Span::from(0..request.position as usize)).ok()?;
+        let agent = self.conversations.get(root)?.dialogue.agent();
+        let commands = agent.map(|it| it.borrow().updates.commands.clone());
+        Some(completions::offer(
+            root,
+            &before,
+            &commands.unwrap_or_default(),
+        ))
+    }
+
     fn converse(&mut self, root: &str, call: &Call) -> Result {
         let conversation = self.conversation(root);
         let focus = Some(call).filter(|it| it.is_interactive());
@@ -114,6 +184,9 @@ impl Agent {
             ("", _) => {
                 // The keys that follow are for the field, so it opens even if attaching fails.
                 conversation.show(focus)?;
+                if focus.is_some() {
+                    conversation.connect();
+                }
                 if !call.body_selection.is_empty() && call.body().is_ok_and(|it| it.is_file()) {
                     let added = Attachment::of_window(call)
                         .and_then(|it| it.add_to(&mut conversation.attachments));
@@ -143,6 +216,11 @@ impl Agent {
                 conversation.send(message);
             }
             ("new", name) => conversation.restart(Some(name).filter(|it| !it.is_empty()), focus)?,
+            ("login", "") => {
+                conversation.show(None)?;
+                conversation.log_in();
+            }
+            ("output", "") => conversation.transcript().toggle_all(),
             ("drop", "") => conversation.attachments.clear(),
             ("cancel", "") => conversation.cancel(),
             ("stop", "") => conversation.stop(),
@@ -211,7 +289,7 @@ fn window_name(call: &Call) -> String {
 /// Returns the project of one of the tool's windows.
 fn root_of(name: &str) -> Option<&str> {
     let name = name.trim_end_matches(".input");
-    [SUFFIX, LIST_SUFFIX, DIFF_SUFFIX]
+    [SUFFIX, LIST_SUFFIX, DIFF_SUFFIX, permission::SUFFIX]
         .iter()
         .find_map(|it| name.strip_suffix(it))
 }

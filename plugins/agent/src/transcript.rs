@@ -1,18 +1,29 @@
-//! A project's console. Text gathers here, and is passed on once for each call from apex.
+//! A project's console, as a list of entries. Changes are passed on once for each call from apex.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::mem::take;
 
-pub use apex_sdk::ask::clip;
 use apex_sdk::consoles::{self, Console};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::Segment;
-use apex_sdk::{Call, Result};
+use apex_sdk::{Call, Result, session};
+use serde_json::Value;
+
+use crate::calls::ToolCall;
+use crate::json::{one_line, text};
+use crate::markdown::{self, push};
 
 pub const SUFFIX: &str = "/+Agent";
 const RIGHT: u32 = 1;
-const WIDTH: u32 = 50;
-/// A console keeps less than this many bytes anyway.
-const PENDING_LEN_MAX: usize = 2 << 20;
+const WIDTH: u32 = 56;
+/// A console keeps more, so its lines are those of the entries. Old ones go in batches.
+const LEN_MAX: usize = 450_000;
+const DROPPED_LEN: usize = 50_000;
+/// A longer text goes on in a new entry, so that each chunk renders only this much.
+const TEXT_LEN_MAX: usize = 16_000;
+/// The hidden output of older calls is forgotten.
+const CALL_COUNT_MAX: usize = 512;
 
 /// The source of a text, which decides its style.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,19 +37,51 @@ pub enum Voice {
 }
 
 pub struct Transcript {
+    root: String,
     name: String,
-    pending: RefCell<Vec<Segment>>,
-    /// Who has left the last line unfinished.
-    open_line: Cell<Option<Voice>>,
+    entries: RefCell<Entries>,
     status: RefCell<String>,
+}
+
+#[derive(Default)]
+struct Entries {
+    all: VecDeque<Entry>,
+    len: usize,
+    /// What the console lacks at its end, unless it needs all again.
+    unsent: Vec<Segment>,
+    is_outdated: bool,
+    expands_all: bool,
+}
+
+struct Entry {
+    source: Source,
+    segments: Vec<Segment>,
+}
+
+enum Source {
+    Fixed,
+    /// A text that may go on.
+    Stream(Voice, String),
+    Call(Box<ToolCall>),
 }
 
 impl Transcript {
     pub fn new(root: &str) -> Self {
+        let name = format!("{root}{SUFFIX}");
+        let mut entries = Entries::default();
+        // An earlier instance has written it.
+        let old = session::buffers().into_iter().find(|it| it.name == name);
+        if let Some(text) = old.and_then(|it| it.text().ok()) {
+            let lines = Vec::from_iter(text.split_inclusive('\n'));
+            for chunk in lines.chunks(100) {
+                entries.add(Source::Fixed, styled(Voice::Agent, &chunk.concat()));
+            }
+            entries.unsent.clear();
+        }
         Self {
-            name: format!("{root}{SUFFIX}"),
-            pending: RefCell::default(),
-            open_line: Cell::new(None),
+            root: root.into(),
+            name,
+            entries: RefCell::new(entries),
             status: RefCell::default(),
         }
     }
@@ -67,60 +110,103 @@ impl Transcript {
         let keys = [
             Binding::to_command("Ctrl-G", "Agent cancel"),
             Binding::to_command("Ctrl-L", "Agent review"),
+            Binding::to_command("Ctrl-O", "Agent output"),
         ];
         keymaps::bind(&Scope::Output(self.name.clone()), &keys)
     }
 
     /// Adds whole lines.
     pub fn line(&self, voice: Voice, text: &str) {
-        self.stream(voice, &format!("{}\n", text.trim_end()));
+        let segments = styled(voice, &format!("{}\n", text.trim_end()));
+        self.entries.borrow_mut().add(Source::Fixed, segments);
     }
 
-    /// Continues the last line if it has the same voice.
+    /// Continues the last entry if it has the same voice.
     pub fn stream(&self, voice: Voice, text: &str) {
-        if text.is_empty() {
-            return;
+        let entries = &mut *self.entries.borrow_mut();
+        let text = &text[text.floor_char_boundary(text.len().saturating_sub(LEN_MAX / 2))..];
+        let source = match entries.all.back_mut().map(|it| &mut it.source) {
+            _ if text.is_empty() => return,
+            Some(Source::Stream(last, source)) if *last == voice && !is_full(source) => source,
+            // An open block of code goes on.
+            last => {
+                let is_fenced = matches!(last, Some(Source::Stream(Voice::Agent, it))
+                    if it.lines().filter(|it| it.starts_with("```")).count() % 2 == 1);
+                let fence = if is_fenced && voice == Voice::Agent {
+                    "```\n"
+                } else {
+                    ""
+                };
+                let source = format!("{fence}{text}");
+                let segments = render(voice, &source);
+                return entries.add(Source::Stream(voice, source), segments);
+            }
+        };
+        source.push_str(text);
+        let segments = render(voice, source);
+        entries.replace(entries.all.len() - 1, segments);
+    }
+
+    /// Adds or changes the row of a tool call, and returns the call.
+    pub fn update_call(&self, update: &Value) -> ToolCall {
+        let entries = &mut *self.entries.borrow_mut();
+        let id = one_line(text(&update["toolCallId"]));
+        // An id can be used again in a later turn.
+        let is_new = update["sessionUpdate"] == "tool_call";
+        let mut calls = entries.calls();
+        let found = calls.rfind(|it| it.1.id == id && !(is_new && it.1.has_ended()));
+        let known = found.map(|it| it.0);
+        drop(calls);
+        let index = known.unwrap_or_else(|| entries.add_call(id));
+        entries.change_call(index, &self.root, |it| it.update(update))
+    }
+
+    /// Expands or collapses the call that has a line, or returns the file that the line names.
+    pub fn activate(&self, line: usize) -> Option<String> {
+        let entries = &mut *self.entries.borrow_mut();
+        let mut rest = line;
+        let index = entries.all.iter().position(|entry| {
+            let count = entry
+                .segments
+                .iter()
+                .map(|it| it.text.matches('\n').count());
+            rest.checked_sub(count.sum()).map(|it| rest = it).is_none()
+        })?;
+        let Source::Call(call) = &entries.all[index].source else {
+            return None;
+        };
+        let location = rest.checked_sub(1).and_then(|it| call.locations.get(it));
+        if let Some(location) = location.filter(|_| call.is_expanded) {
+            return Some(location.clone());
         }
-        let previous = self
-            .open_line
-            .replace((!text.ends_with('\n')).then_some(voice));
-        let start = if previous.is_some_and(|it| it != voice) {
-            "\n"
-        } else {
-            ""
-        };
-        let style = match voice {
-            Voice::User => "keyword",
-            Voice::Agent => "",
-            Voice::Thought => "comment",
-            Voice::Action => "function",
-            Voice::Note => "ui.virtual",
-            Voice::Problem => "diff.minus",
-        };
-        let mut pending = self.pending.borrow_mut();
-        match pending.last_mut().filter(|it| it.style == style) {
-            Some(last) => last.text.push_str(text),
-            None => pending.push(Segment {
-                text: format!("{start}{text}"),
-                style: style.into(),
-            }),
+        entries.change_call(index, &self.root, |it| it.is_expanded ^= true);
+        None
+    }
+
+    /// Expands or collapses all calls, also later ones.
+    pub fn toggle_all(&self) {
+        let entries = &mut *self.entries.borrow_mut();
+        entries.expands_all ^= true;
+        let is_expanded = entries.expands_all;
+        for index in Vec::from_iter(entries.calls().map(|it| it.0)) {
+            entries.change_call(index, &self.root, |it| it.is_expanded = is_expanded);
         }
     }
 
     pub fn flush(&self, status: &str) -> Result {
-        let mut pending = self.pending.take();
+        let entries = &mut *self.entries.borrow_mut();
         if !self.exists() {
+            *entries = Entries::default();
             return Ok(());
         }
-        let mut room = PENDING_LEN_MAX;
-        for Segment { text, .. } in pending.iter_mut().rev() {
-            let mut starts = text.len().saturating_sub(room)..;
-            let start = starts.find(|at| text.is_char_boundary(*at));
-            text.drain(..start.unwrap_or_default());
-            room -= text.len();
+        entries.trim();
+        let mut unsent = take(&mut entries.unsent);
+        if take(&mut entries.is_outdated) {
+            consoles::clear(&self.name)?;
+            unsent = Vec::from_iter(entries.all.iter().flat_map(|it| it.segments.clone()));
         }
-        if !pending.is_empty() {
-            consoles::append(&self.name, &pending)?;
+        if !unsent.is_empty() {
+            consoles::append(&self.name, &unsent)?;
         }
         if self.status.replace(status.into()) != status {
             consoles::set_status(&self.name, status)?;
@@ -129,9 +215,127 @@ impl Transcript {
     }
 }
 
-/// Keeps a name from the agent or the disk from posing as several lines.
-pub fn one_line(text: &str) -> String {
-    clip(&text.replace('\n', "␊"), 400)
+impl Entries {
+    fn calls(&self) -> impl DoubleEndedIterator<Item = (usize, &ToolCall)> {
+        let all = self.all.iter().enumerate();
+        all.filter_map(|(index, entry)| match &entry.source {
+            Source::Call(call) => Some((index, &**call)),
+            _ => None,
+        })
+    }
+
+    fn add(&mut self, source: Source, segments: Vec<Segment>) {
+        if let Some(last) = self.all.back_mut() {
+            if last
+                .segments
+                .last()
+                .is_some_and(|it| !it.text.ends_with('\n'))
+            {
+                push(&mut last.segments, "\n", "");
+                push(&mut self.unsent, "\n", "");
+                self.len += 1;
+            }
+            if matches!(last.source, Source::Stream(..)) {
+                last.source = Source::Fixed;
+            }
+        }
+        self.len += len(&segments);
+        self.unsent.extend_from_slice(&segments);
+        self.all.push_back(Entry { source, segments });
+    }
+
+    fn add_call(&mut self, id: String) -> usize {
+        let oldest = self.calls().nth_back(CALL_COUNT_MAX).map(|it| it.0);
+        if let Some(index) = oldest {
+            self.all[index].source = Source::Fixed;
+        }
+        let mut call = ToolCall::default();
+        call.id = id;
+        call.is_expanded = self.expands_all;
+        self.add(Source::Call(Box::new(call)), Vec::new());
+        self.all.len() - 1
+    }
+
+    fn change_call(
+        &mut self,
+        index: usize,
+        root: &str,
+        change: impl FnOnce(&mut ToolCall),
+    ) -> ToolCall {
+        let Source::Call(call) = &mut self.all[index].source else {
+            return ToolCall::default();
+        };
+        change(call);
+        let call = (**call).clone();
+        self.replace(index, call.render(root));
+        call
+    }
+
+    fn replace(&mut self, index: usize, segments: Vec<Segment>) {
+        let is_last = index + 1 == self.all.len();
+        let old = &self.all[index].segments;
+        match continuation(old, &segments) {
+            Some(more) if is_last || more.is_empty() => self.unsent.extend(more),
+            _ => self.is_outdated = true,
+        }
+        self.len = self.len - len(old) + len(&segments);
+        self.all[index].segments = segments;
+    }
+
+    fn trim(&mut self) {
+        if self.len <= LEN_MAX {
+            return;
+        }
+        while self.len > LEN_MAX - DROPPED_LEN && self.all.len() > 1 {
+            self.len -= self.all.pop_front().map_or(0, |it| len(&it.segments));
+        }
+        self.is_outdated = true;
+    }
+}
+
+fn len(segments: &[Segment]) -> usize {
+    segments.iter().map(|it| it.text.len()).sum()
+}
+
+fn is_full(source: &str) -> bool {
+    source.len() > TEXT_LEN_MAX && (source.ends_with('\n') || source.len() > 2 * TEXT_LEN_MAX)
+}
+
+/// Returns what to append to one text to get another, if that is enough.
+fn continuation(old: &[Segment], new: &[Segment]) -> Option<Vec<Segment>> {
+    let Some((last, before)) = old.split_last() else {
+        return Some(new.into());
+    };
+    let (grown, after) = new.strip_prefix(before)?.split_first()?;
+    let mut more = Vec::new();
+    let added = grown
+        .text
+        .strip_prefix(&last.text)
+        .filter(|_| grown.style == last.style)?;
+    push(&mut more, added, &grown.style);
+    more.extend_from_slice(after);
+    Some(more)
+}
+
+fn render(voice: Voice, source: &str) -> Vec<Segment> {
+    match voice {
+        Voice::Agent => markdown::render(source),
+        _ => styled(voice, source),
+    }
+}
+
+fn styled(voice: Voice, text: &str) -> Vec<Segment> {
+    let style = match voice {
+        Voice::User => "keyword",
+        Voice::Agent => "",
+        Voice::Thought => "comment",
+        Voice::Action => "function",
+        Voice::Note => "ui.virtual",
+        Voice::Problem => "diff.minus",
+    };
+    let mut segments = Vec::new();
+    push(&mut segments, text, style);
+    segments
 }
 
 pub fn file_count(count: usize) -> String {

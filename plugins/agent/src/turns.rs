@@ -8,7 +8,7 @@ use apex_sdk::{Error, Result, tasks};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::transcript::one_line;
+use crate::json::one_line;
 
 const PREFIX: &str = "agent-";
 pub const UNDO_MARK: &str = "agent-revert";

@@ -1,82 +1,51 @@
-//! Turns an agent's updates into text. Unknown kinds and fields are ignored.
-
-use std::collections::VecDeque;
+//! Takes an agent's updates. Unknown kinds and fields are ignored.
 
 use serde_json::Value;
 
-use crate::transcript::{Voice, clip, one_line};
+use crate::json::{block, items, one_line, text};
+use crate::settings::{MODE, Setting, Settings};
+use crate::transcript::{Transcript, Voice};
 
-const CALL_COUNT_MAX: usize = 256;
-const DETAIL_LEN_MAX: usize = 28_000;
-/// How much of the output of a failed call is shown.
-const OUTPUT_LEN_MAX: usize = 500;
+const COMMAND_COUNT_MAX: usize = 1000;
 
-/// The state that later updates refer to.
+/// What the agent has said about its session.
 #[derive(Default)]
 pub struct Updates {
-    calls: VecDeque<ToolCall>,
+    pub settings: Settings,
+    /// The name and the description of each command.
+    pub commands: Vec<(String, String)>,
     plan: Vec<(&'static str, String)>,
 }
 
-#[derive(Clone, Default)]
-pub struct ToolCall {
-    id: String,
-    pub title: String,
-    status: String,
-    pub input: String,
-    pub content: String,
-}
-
 impl Updates {
-    pub fn render(&mut self, update: &Value) -> Option<(Voice, String)> {
-        Some(match text(&update["sessionUpdate"]) {
-            "agent_message_chunk" => (Voice::Agent, block(&update["content"])),
-            "agent_thought_chunk" => (Voice::Thought, block(&update["content"])),
-            "plan" => (Voice::Action, self.plan(items(&update["entries"]))),
-            "current_mode_update" => (
-                Voice::Action,
-                format!("Mode: {}\n", one_line(text(&update["currentModeId"]))),
-            ),
-            "tool_call" | "tool_call_update" => {
-                let (old, new) = self.merge(update);
-                let title = one_line(&new.title);
-                let line = match new.status.as_str() {
-                    "completed" if old.status != new.status => format!("✓ {title}"),
-                    "failed" if old.status != new.status => {
-                        format!("✗ {title}\n{}", clip(&new.content, OUTPUT_LEN_MAX))
-                    }
-                    _ if old.title != new.title => format!("• {title}"),
-                    _ => return None,
-                };
-                (Voice::Action, format!("{}\n", line.trim_end()))
-            }
-            _ => return None,
-        })
+    /// Takes the updates that are about the session's state. A new mode is announced.
+    pub fn note(&mut self, update: &Value, out: &Transcript) {
+        let mode = |it: &Settings| it.find(MODE).map(Setting::describe);
+        let old = mode(&self.settings);
+        self.settings.receive(update);
+        if let Some(new) = mode(&self.settings).filter(|it| Some(it) != old.as_ref()) {
+            out.line(Voice::Action, &new);
+        }
+        if let Some(all) = update["availableCommands"].as_array() {
+            let command = |it: &Value| ["name", "description"].map(|key| one_line(text(&it[key])));
+            let all = all.iter().take(COMMAND_COUNT_MAX);
+            self.commands = all.map(|it| command(it).into()).collect();
+        }
     }
 
-    /// Returns a call before and after an update, which has only the fields that change.
-    pub fn merge(&mut self, update: &Value) -> (ToolCall, ToolCall) {
-        let id = one_line(text(&update["toolCallId"]));
-        let index = self.calls.iter().position(|it| it.id == id);
-        let old = index
-            .and_then(|it| self.calls.remove(it))
-            .unwrap_or_default();
-        let field = |key: &str, old: &str, show: fn(&Value) -> String| match &update[key] {
-            Value::Null => old.to_owned(),
-            value => clip(&show(value), DETAIL_LEN_MAX),
-        };
-        let new = ToolCall {
-            id,
-            title: field("title", &old.title, |it| text(it).into()),
-            status: field("status", &old.status, |it| text(it).into()),
-            input: field("rawInput", &old.input, |it| format!("{it:#}")),
-            content: field("content", &old.content, |it| {
-                items(it).iter().map(content).collect()
-            }),
-        };
-        self.calls.truncate(CALL_COUNT_MAX);
-        self.calls.push_front(new.clone());
-        (old, new)
+    /// Takes the updates that are part of the conversation.
+    pub fn show(&mut self, update: &Value, is_replayed: bool, out: &Transcript) {
+        let content = || block(&update["content"]);
+        match text(&update["sessionUpdate"]) {
+            "user_message_chunk" if is_replayed => {
+                out.line(Voice::User, &format!("\n> {}", content()));
+            }
+            "agent_message_chunk" => out.stream(Voice::Agent, &content()),
+            "agent_thought_chunk" => out.stream(Voice::Thought, &content()),
+            "plan" => out.stream(Voice::Action, &self.plan(items(&update["entries"]))),
+            "tool_call" | "tool_call_update" => drop(out.update_call(update)),
+            _ => {}
+        }
     }
 
     /// Shows a new plan whole, and after that only the steps whose status changes.
@@ -108,42 +77,6 @@ impl Updates {
     }
 }
 
-fn content(item: &Value) -> String {
-    if item["type"] != "diff" {
-        return block(&item["content"]) + "\n";
-    }
-    let [old, new] = ["oldText", "newText"].map(|it| Vec::from_iter(text(&item[it]).lines()));
-    let start = old.iter().zip(&new).take_while(|(a, b)| a == b).count();
-    let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
-    let end = ends.take_while(|(a, b)| a == b).count();
-    let mut diff = one_line(text(&item["path"])) + "\n";
-    for (sign, lines) in [('-', old), ('+', new)] {
-        diff.extend(
-            lines[start..lines.len() - end]
-                .iter()
-                .map(|it| format!("{sign}{it}\n")),
-        );
-    }
-    diff
-}
-
-fn block(block: &Value) -> String {
-    match text(&block["type"]) {
-        "text" | "" => text(&block["text"]).into(),
-        "resource_link" => text(&block["uri"]).into(),
-        "resource" => text(&block["resource"]["uri"]).into(),
-        other => format!("[{other}]"),
-    }
-}
-
-pub fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-pub fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -151,26 +84,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_news_is_shown() {
+    fn only_the_news_of_a_plan_is_shown() {
         let plan = |status| {
-            let entries = json!([{"content": "a", "status": status}, {"content": "b"}]);
-            json!({"sessionUpdate": "plan", "entries": entries})
+            [
+                json!({"content": "a", "status": status}),
+                json!({"content": "b"}),
+            ]
         };
-        let call = |key: &str, value: Value| json!({"sessionUpdate": "tool_call", key: value});
-        let diff = json!([{"type": "diff", "path": "f", "oldText": "1\n2\n1", "newText": "1\n1"}]);
         let mut updates = Updates::default();
-        for (update, expected) in [
-            (plan("pending"), "Plan:\n[ ] a\n[ ] b\n"),
-            (plan("completed"), "[x] a\n"),
-            (call("title", json!("Edit\nf")), "• Edit␊f\n"),
-            (call("content", diff), ""),
-            (call("status", json!("failed")), "✗ Edit␊f\nf\n-2\n"),
-            (call("status", json!("failed")), ""),
-            (json!({"sessionUpdate": "later"}), ""),
-            (json!(7), ""),
-        ] {
-            let shown = updates.render(&update).map(|it| it.1);
-            assert_eq!(shown.unwrap_or_default(), expected);
-        }
+        assert_eq!(updates.plan(&plan("pending")), "Plan:\n[ ] a\n[ ] b\n");
+        assert_eq!(updates.plan(&plan("completed")), "[x] a\n");
     }
 }

@@ -103,6 +103,10 @@ impl Question {
         questions::ask(&question).map(Self)
     }
 
+    pub fn id(&self) -> u64 {
+        self.0
+    }
+
     /// Returns the index of the choice, if the event is the answer.
     pub fn choice_in(&self, event: &Event) -> Option<usize> {
         match *event {

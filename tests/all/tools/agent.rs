@@ -1,6 +1,10 @@
 //! The `agent` tool, against a scripted agent on the protocol's official SDK.
 
 mod conversation;
+mod files;
+mod reading;
+mod real;
+mod starting;
 mod turns;
 
 use std::fs;
@@ -11,6 +15,8 @@ use apex_tests::harness::{Editor, Home, Peer};
 use crate::e2e::{PUT, TO_END};
 
 const AGENT: &str = "\x1bA";
+const QUESTION: &str = "\x1bZ";
+const DOWN: &str = "\x1b[B";
 const ESCAPE: &str = "\x1b[27u";
 const TEXT: &str = "one\ntwo\nthree\nfour\nfive\n";
 
@@ -81,8 +87,6 @@ impl Project {
 pub(super) fn configure(home: &Home, flag: &str) {
     let python = target().join("toolchains/mcp/bin/python");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/scripted.py");
-    let config = home.path().join("config/apex/tools");
-    fs::create_dir_all(&config).unwrap();
     let table = format!("agent.bot.command = [{python:?}, {script:?}, {flag:?}]");
-    fs::write(config.join("agent.toml"), table).unwrap();
+    super::runnable::configure(home, "agent", &table);
 }

@@ -127,6 +127,15 @@ const PARTS: &[Part] = &[
         )],
     },
     Part {
+        name: "agents",
+        prepare: || {
+            toolchain::require("unshare")?;
+            toolchain::of("running").arg("agents").run_quietly()?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "agent::real::")],
+    },
+    Part {
         name: "recipes",
         prepare: build_programs,
         steps: &[Work::Named(INTEGRATION, "language_packages::")],

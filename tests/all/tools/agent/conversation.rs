@@ -6,9 +6,7 @@ use apex_tests::harness::proxy::Proxy;
 
 use super::*;
 
-const QUESTION: &str = "\x1bZ";
 const CANCEL: &str = "\x07";
-const DOWN: &str = "\x1b[B";
 /// Starts a process that leaves the agent's session and loses its parent.
 const DETACH: &str = "sh setsid sleep 600 & echo $! $PPID > ../pids";
 
@@ -28,7 +26,7 @@ fn messages_typed_ahead_on_a_slow_link_carry_the_unsaved_selection() {
     project.0.take_over_slowly();
     let keys = format!("new \x1b[1;2H{AGENT}plan look | quote\rread /a | quote\r{ESCAPE}{TO_END}!");
     project.0.ui.keys(&keys);
-    let text = project.hear("<-32601>\nTurn 2 changed 0 files");
+    let text = project.hear("<-32603>\nTurn 2 changed 0 files");
     assert!(
         text.contains("[ ] look\n[x] look\n<a.txt#L1:1 'new '>"),
         "{text}"

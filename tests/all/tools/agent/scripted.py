@@ -3,6 +3,7 @@
 import asyncio
 import os
 import sys
+from os.path import abspath as absolute
 from typing import Any
 
 import acp
@@ -15,14 +16,21 @@ class Scripted:
         self.cancelled = asyncio.Event()
         self.context: list[Any] = []
         self.server: Any = None
+        self.mode = "bold"
 
     def on_connect(self, client: Any) -> None:
         self.client = client
 
     async def initialize(self, client_capabilities: Any, **_: Any) -> Any:
-        assert not client_capabilities.terminal and not client_capabilities.fs.write_text_file
+        assert not client_capabilities.terminal and client_capabilities.fs.write_text_file
         abilities = {"loadSession": True, "promptCapabilities": {"embeddedContext": True}}
-        methods = [{"id": "browser", "name": "In a browser"}]
+        abilities["sessionCapabilities"] = {"list": {}}
+        script = "echo Code:; read code; test $code = 42 && touch ../logged-in"
+        terminal = {"terminal-auth": {"command": "sh", "args": ["-c", script]}}
+        methods = [
+            {"id": "browser", "name": "In a browser"},
+            {"id": "code", "name": "With a code", "_meta": terminal},
+        ]
         about = {"protocolVersion": 1, "agentCapabilities": abilities, "authMethods": methods}
         return schema.InitializeResponse.model_validate(about)
 
@@ -34,7 +42,16 @@ class Scripted:
             raise acp.RequestError.auth_required()
         [self.server] = mcp_servers
         self.session = f"session-{os.getpid()}"
-        return schema.NewSessionResponse(session_id=self.session)
+        offered = [{"id": "bold", "name": "Bold"}, {"id": "careful", "name": "Careful"}]
+        modes = {"currentModeId": self.mode, "availableModes": offered}
+        return schema.NewSessionResponse.model_validate({"sessionId": self.session, "modes": modes})
+
+    async def set_session_mode(self, mode_id: str, **_: Any) -> None:
+        self.mode = mode_id
+
+    async def list_sessions(self, cwd: str, **_: Any) -> Any:
+        sessions = [{"sessionId": "old", "cwd": cwd, "title": "Yesterday's work"}]
+        return schema.ListSessionsResponse.model_validate({"sessions": sessions})
 
     async def load_session(self, session_id: str, mcp_servers: list[Any], **_: Any) -> None:
         [self.server] = mcp_servers
@@ -70,7 +87,28 @@ class Scripted:
 
     async def quote(self, _: str) -> None:
         for block in self.context:
-            await self.say(f"{os.path.basename(block.resource.uri)} {block.resource.text!r}")
+            if block.type == "text":
+                await self.say(" ".join(block.text.split()))
+            else:
+                await self.say(f"{os.path.basename(block.resource.uri)} {block.resource.text!r}")
+
+    async def tell(self, _: str) -> None:
+        await self.say(f"mode {self.mode}")
+        commands = [{"name": "compact", "description": "Shortens it"}]
+        await self.update("available_commands_update", availableCommands=commands)
+        await self.update("usage_update", used=30, size=200)
+
+    async def demand(self, _: str) -> None:
+        if not os.path.exists("../logged-in"):
+            raise acp.RequestError.auth_required()
+
+    async def call(self, _: str) -> None:
+        locations = [{"path": os.path.abspath("a.txt"), "line": 4}]
+        await self.update("tool_call", toolCallId="3", title="Look", locations=locations)
+        for chunk in ["**bo", "ld** words"]:
+            await self.update("agent_message_chunk", content={"type": "text", "text": chunk})
+        output = [{"type": "content", "content": {"type": "text", "text": "hidden output"}}]
+        await self.update("tool_call_update", toolCallId="3", status="completed", content=output)
 
     async def identify(self, _: str) -> None:
         await self.say("new" if self.session == f"session-{os.getpid()}" else "loaded")
@@ -93,8 +131,13 @@ class Scripted:
         await self.say(f"waiting for {name}")
         await self.sh(f"until [ -e ../{name} ]; do sleep 0.02; done")
 
-    async def permit(self, title: str) -> None:
-        await self.update("tool_call", toolCallId="1", title=title, rawInput={"command": "rm x"})
+    async def propose(self, _: str) -> None:
+        diff = {"type": "diff", "path": os.path.abspath("a.txt"), "oldText": "two", "newText": "2!"}
+        await self.permit("Edit", content=[diff])
+
+    async def permit(self, title: str, **fields: Any) -> None:
+        command = {"command": "rm x"}
+        await self.update("tool_call", toolCallId="1", title=title, rawInput=command, **fields)
         options = [
             schema.PermissionOption(option_id="yes", name="Allow", kind="allow_once"),
             schema.PermissionOption(option_id="no", name="Reject", kind="reject_once"),
@@ -107,9 +150,22 @@ class Scripted:
 
     async def read(self, path: str) -> None:
         try:
-            await self.client.read_text_file(session_id=self.session, path=path)
+            file = await self.client.read_text_file(session_id=self.session, path=absolute(path))
+            self.text = file.content
+            await self.say(f"read {len(self.text)}")
         except acp.RequestError as error:
             await self.say(str(error.code))
+
+    async def write(self, words: str) -> None:
+        """Writes the text that was read last, with one word replaced."""
+        path, old, new = words.split(" ")
+        self.text = self.text.replace(old, new)
+        try:
+            await self.client.write_text_file(
+                session_id=self.session, path=absolute(path), content=self.text
+            )
+        except acp.RequestError as error:
+            await self.say(str(error))
 
     async def edit(self, words: str) -> None:
         # Importing it takes longer than most tests.

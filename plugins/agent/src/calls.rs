@@ -1,0 +1,203 @@
+//! The agent's tool calls, and their rows.
+
+use apex_sdk::comparisons;
+use apex_sdk::panels::Segment;
+use runners::disk;
+use serde_json::Value;
+
+use crate::json::{block, clip, items, one_line, text};
+use crate::markdown::push;
+
+const DETAIL_LEN_MAX: usize = 28_000;
+/// The most bytes on each side of a change that is kept for a comparison.
+const CHANGE_LEN_MAX: usize = 2 << 20;
+/// The last lines of a command's output, or of a failure, that its row shows unless it is expanded.
+const TAIL_COUNT: usize = 3;
+const LOCATION_COUNT_MAX: usize = 20;
+
+#[derive(Clone, Default)]
+pub struct ToolCall {
+    pub id: String,
+    pub title: String,
+    pub status: String,
+    kind: String,
+    pub input: String,
+    pub content: String,
+    /// Each is `PATH` or `PATH:LINE`.
+    pub locations: Vec<String>,
+    /// The first file that it changes, until it has finished.
+    pub change: Option<Change>,
+    pub is_expanded: bool,
+}
+
+#[derive(Clone)]
+pub struct Change {
+    pub path: String,
+    pub before: String,
+    pub after: String,
+}
+
+impl ToolCall {
+    /// Takes an update, which has only the fields that change.
+    pub fn update(&mut self, update: &Value) {
+        for (key, field) in [
+            ("title", &mut self.title),
+            ("status", &mut self.status),
+            ("kind", &mut self.kind),
+        ] {
+            if let Some(value) = update[key].as_str() {
+                *field = clip(value, DETAIL_LEN_MAX);
+            }
+        }
+        if !update["rawInput"].is_null() {
+            self.input = clip(&format!("{:#}", update["rawInput"]), DETAIL_LEN_MAX);
+        }
+        let parts = items(&update["content"]);
+        let output = Some(parts).filter(|it| !it.is_empty());
+        let output = output.map(|it| String::from_iter(it.iter().map(content)));
+        if let Some(output) = output.or_else(|| raw_output(&update["rawOutput"])) {
+            self.content = keep_ends(&runners::plain(&output));
+        }
+        let diff = parts.iter().find(|it| it["type"] == "diff");
+        self.change = diff.and_then(Change::new).or(self.change.take());
+        let named = items(&update["locations"]).iter().chain(diff);
+        for location in named.take(LOCATION_COUNT_MAX) {
+            let path = one_line(text(&location["path"]));
+            let line = location["line"]
+                .as_u64()
+                .map(|it| format!(":{}", it.max(1)));
+            let is_known = self.locations.iter().any(|it| it.starts_with(&path));
+            if !is_known && self.locations.len() < LOCATION_COUNT_MAX {
+                self.locations.push(path + &line.unwrap_or_default());
+            }
+        }
+        if self.has_ended() {
+            self.change = None;
+            self.input.clear();
+        }
+    }
+
+    pub fn has_ended(&self) -> bool {
+        matches!(self.status.as_str(), "completed" | "failed")
+    }
+
+    /// Returns its row, and then a line for each location and its output if it is expanded.
+    pub fn render(&self, root: &str) -> Vec<Segment> {
+        let (sign, style) = match self.status.as_str() {
+            "completed" => ("✓", "diff.plus"),
+            "failed" => ("✗", "diff.minus"),
+            _ => ("•", "function"),
+        };
+        let expander = match self.is_expanded {
+            _ if self.content.is_empty() && self.locations.is_empty() => "  ",
+            true => "▾ ",
+            false => "▸ ",
+        };
+        let mut row = Vec::new();
+        push(&mut row, expander, "ui.virtual");
+        push(&mut row, sign, style);
+        let title = one_line(&self.title.replace(&format!("{root}/"), ""));
+        push(&mut row, &format!(" {title}\n"), "function");
+        let mut lines = Vec::from_iter(self.content.lines());
+        if self.is_expanded {
+            for location in &self.locations {
+                let shown = disk::inside(root, location).unwrap_or(location);
+                push(&mut row, &format!("    {shown}\n"), "markup.link.text");
+            }
+        } else if self.kind == "execute" && self.has_ended() || self.status == "failed" {
+            lines.drain(..lines.len().saturating_sub(TAIL_COUNT));
+        } else {
+            lines.clear();
+        }
+        for line in lines {
+            let shown = if self.is_expanded {
+                line
+            } else {
+                &clip(line, 200)
+            };
+            let style = match line.as_bytes().first() {
+                Some(b'+') if self.kind == "edit" => "diff.plus",
+                Some(b'-') if self.kind == "edit" => "diff.minus",
+                _ => "ui.virtual",
+            };
+            push(&mut row, &format!("    {shown}\n"), style);
+        }
+        row
+    }
+}
+
+impl Change {
+    fn new(diff: &Value) -> Option<Self> {
+        let [path, before, after] = ["path", "oldText", "newText"].map(|it| text(&diff[it]));
+        (before.len().max(after.len()) <= CHANGE_LEN_MAX).then(|| Self {
+            path: path.into(),
+            before: before.into(),
+            after: after.into(),
+        })
+    }
+}
+
+fn content(item: &Value) -> String {
+    if item["type"] != "diff" {
+        let all = block(&item["content"]);
+        // Agents fence a command's output.
+        let fenced = all
+            .strip_prefix("```")
+            .and_then(|it| it.trim_end().strip_suffix("```"));
+        let inner = fenced.and_then(|it| Some(it.split_once('\n')?.1));
+        return format!("{}\n", inner.unwrap_or(&all).trim_end());
+    }
+    let texts = ["oldText", "newText"].map(|it| text(&item[it]));
+    let [old, new] = texts.map(|it| Vec::from_iter(it.lines()));
+    let mut diff = one_line(text(&item["path"])) + "\n";
+    let Ok(changes) = comparisons::changes(texts[0], texts[1]) else {
+        return diff + "The change is too large to show.\n";
+    };
+    for (index, change) in changes.into_iter().enumerate() {
+        // The texts may be only a part of the file, so their lines have no numbers.
+        diff += if index > 0 { "⋮\n" } else { "" };
+        for (sign, lines, at) in [('-', &old, change.before), ('+', &new, change.after)] {
+            let changed = lines.iter().take(at.end as usize).skip(at.start as usize);
+            diff.extend(changed.map(|it| format!("{sign}{it}\n")));
+        }
+    }
+    diff
+}
+
+/// Some agents report a command's output only in their own format.
+fn raw_output(raw: &Value) -> Option<String> {
+    let named = ["formatted_output", "aggregated_output", "output"].map(|it| &raw[it]);
+    named.into_iter().find_map(Value::as_str).map(Into::into)
+}
+
+/// A command says at its end how it went.
+fn keep_ends(text: &str) -> String {
+    if text.len() <= DETAIL_LEN_MAX {
+        return text.trim_end().into();
+    }
+    let end = &text[text.floor_char_boundary(text.len() - DETAIL_LEN_MAX / 2)..];
+    let start = &text[..text.len() - end.len()];
+    format!("{}\n{}", clip(start, DETAIL_LEN_MAX / 2), end.trim_end())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_row_shows_the_end_of_a_command_and_expands_to_its_files_and_all_output() {
+        let shown =
+            |it: &ToolCall| String::from_iter(it.render("/p").into_iter().map(|it| it.text));
+        let mut call = ToolCall::default();
+        call.update(&json!({"title": "make\n/p/a", "kind": "execute"}));
+        assert_eq!(shown(&call), "  • make␊a\n");
+        let output = json!([{"content": {"text": "```sh\n1\n2\n3\n\u{1b}[1m4\n```"}}]);
+        let locations = json!([{"path": "/p/a", "line": 7}]);
+        call.update(&json!({"status": "completed", "content": output, "locations": locations}));
+        assert_eq!(shown(&call), "▸ ✓ make␊a\n    2\n    3\n    4\n");
+        call.is_expanded = true;
+        assert!(shown(&call).starts_with("▾ ✓ make␊a\n    a:7\n    1\n"));
+    }
+}

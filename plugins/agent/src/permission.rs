@@ -1,0 +1,108 @@
+//! A request for permission, which waits for the user.
+
+use apex_sdk::ask::Question;
+use apex_sdk::comparisons::{self, Comparison, Content, Side};
+use apex_sdk::{Call, Result, files, session};
+use serde_json::{Value, json};
+
+use crate::calls::{Change, ToolCall};
+use crate::json::{items, one_line, text};
+
+pub const SUFFIX: &str = "/+Request";
+
+pub struct Permission {
+    pub question: Question,
+    request: Value,
+    options: Value,
+    change: Option<Change>,
+    /// The name of its comparison, once that is open.
+    shown: Option<String>,
+}
+
+impl Permission {
+    pub fn ask(agent: &str, request: &Value, call: ToolCall, options: &Value) -> Result<Self> {
+        let names = Vec::from_iter(items(options).iter().map(|it| text(&it["name"])));
+        let title = format!("{agent}: {}", call.title);
+        let whole_title = if one_line(&title) == title {
+            ""
+        } else {
+            &call.title
+        };
+        // The input of an edit would repeat its whole text.
+        let input = if call.change.is_some() {
+            ""
+        } else {
+            &call.input
+        };
+        let detail = [whole_title, &call.content, input].join("\n");
+        Ok(Self {
+            question: Question::ask(&one_line(&title), detail.trim(), &names)?,
+            request: request.clone(),
+            options: options.clone(),
+            change: call.change,
+            shown: None,
+        })
+    }
+
+    /// Returns the response for one of the options, and that option's name.
+    pub fn answer(&self, choice: usize) -> (Value, String) {
+        let option = &self.options[choice];
+        let outcome = json!({"outcome": "selected", "optionId": option["optionId"]});
+        let response = json!({"id": self.request, "result": {"outcome": outcome}});
+        (response, one_line(text(&option["name"])))
+    }
+
+    pub fn dismissal(&self) -> Value {
+        dismissal(&self.request)
+    }
+
+    /// Opens the comparison, if it is a request to edit.
+    pub fn compare(&mut self, root: &str, call: &Call) -> Result {
+        let Some(Change {
+            path,
+            mut before,
+            mut after,
+        }) = self.change.clone()
+        else {
+            return Ok(());
+        };
+        // Some agents send only the part that changes.
+        let open = session::buffers().into_iter().find(|it| it.name == path);
+        let whole = open.map_or_else(|| files::read(&path), |it| it.text());
+        if let Ok(whole) = whole
+            && !before.is_empty()
+            && whole.matches(&before).count() == 1
+        {
+            after = whole.replacen(&before, &after, 1);
+            before = whole;
+        }
+        let side = |label: &str, text| Side {
+            label: label.into(),
+            content: Content::Text(text),
+        };
+        let options = Comparison {
+            name: format!("{root}{SUFFIX}"),
+            path,
+            before: side("now", before),
+            after: side("requested", after),
+            line: 0,
+            panel: String::new(),
+            commands: Vec::new(),
+        };
+        comparisons::show(call.call, &options, false)?;
+        self.shown = Some(options.name);
+        Ok(())
+    }
+}
+
+impl Drop for Permission {
+    fn drop(&mut self) {
+        if let Some(name) = &self.shown {
+            apex_sdk::tasks::logged(comparisons::close(name));
+        }
+    }
+}
+
+pub fn dismissal(request: &Value) -> Value {
+    json!({"id": request, "result": {"outcome": {"outcome": "cancelled"}}})
+}
