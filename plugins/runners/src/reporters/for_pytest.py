@@ -50,9 +50,6 @@ class Reporter:
         for node in ids:
             self.send(node, kind="listed")
 
-    # This is `pytest.hookimpl`, which cannot be imported yet.
-    vars(pytest_xdist_node_collection_finished)["pytest_impl"] = {"optionalhook": True}
-
     def pytest_runtest_logstart(self, nodeid: str) -> None:
         self.send(nodeid, kind="started")
 
@@ -140,6 +137,7 @@ def main() -> int:
     except ModuleNotFoundError:
         python = shlex.quote(os.path.abspath(sys.executable))
         sys.exit(f"error: pytest is not installed; run `{python} -m pip install pytest`")
+    pytest.hookimpl(optionalhook=True)(Reporter.pytest_xdist_node_collection_finished)
     sys.argv[0] = os.path.join(pytest.__path__[0], "__main__.py")
     arguments = [*sys.argv[1:], "--continue-on-collection-errors"]
     subtest = os.environ.pop("APEX_DEBUG_TEST", None)

@@ -106,7 +106,7 @@ variables = {
     "GEMINI_CLI_TRUST_WORKSPACE": "true",
     "GOOGLE_GEMINI_BASE_URL": address,
 }
-with subprocess.Popen(command, env=variables) as agent:
-    with open("../agent-pid", "w") as file:
-        file.write(str(agent.pid))
-sys.exit(agent.returncode)
+agent = subprocess.Popen(command, env=variables)
+with open("../agent-pid", "w") as file:
+    file.write(str(agent.pid))
+sys.exit(agent.wait())
