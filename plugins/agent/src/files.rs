@@ -205,14 +205,9 @@ fn check_len(path: &str, len: usize) -> Result {
     Ok(())
 }
 
-/// If the texts cannot be compared, all of their lines differ.
+/// Returns nothing if the texts cannot be compared, which `merge` notices.
 fn compare(before: &str, after: &str) -> Vec<Hunk> {
     let range = |it: comparisons::Lines| it.start as usize..it.end as usize;
-    match comparisons::changes(before, after) {
-        Ok(all) => all
-            .into_iter()
-            .map(|it| (range(it.before), range(it.after)))
-            .collect(),
-        Err(_) => vec![(0..before.lines().count(), 0..after.lines().count())],
-    }
+    let all = comparisons::changes(before, after).into_iter().flatten();
+    all.map(|it| (range(it.before), range(it.after))).collect()
 }

@@ -19,8 +19,8 @@ pub fn edits(
     [known, wanted, now]: [&str; 3],
     compare: impl Fn(&str, &str) -> Vec<Hunk>,
 ) -> Result<Vec<Edit>, usize> {
-    let others = compare(known, now);
-    let own = compare(known, wanted);
+    let others = exact(known, now, compare(known, now));
+    let own = exact(known, wanted, compare(known, wanted));
     let [known, wanted, now] =
         [known, wanted, now].map(|it| Vec::from_iter(it.split_inclusive('\n')));
     let part = |lines: &[&str], at: &Range<usize>| {
@@ -47,6 +47,27 @@ pub fn edits(
     Ok(edits)
 }
 
+/// Returns the hunks if they turn one text into the other, and otherwise one that does. A
+/// comparison for people may overlook a last line break.
+fn exact(from: &str, to: &str, hunks: Vec<Hunk>) -> Vec<Hunk> {
+    let [old, new] = [from, to].map(|it| Vec::from_iter(it.split_inclusive('\n')));
+    let mut result = old.clone();
+    let applies = hunks.iter().rev().all(|(at, with)| {
+        let lines = new.get(with.clone()).filter(|_| at.end <= result.len());
+        lines.is_some_and(|lines| {
+            result.splice(at.clone(), lines.iter().copied());
+            true
+        })
+    });
+    if applies && result == new {
+        return hunks;
+    }
+    let start = old.iter().zip(&new).take_while(|it| it.0 == it.1).count();
+    let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let end = ends.take_while(|it| it.0 == it.1).count();
+    vec![(start..old.len() - end, start..new.len() - end)]
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -63,6 +84,16 @@ mod tests {
             }
         }
         hunks
+    }
+
+    #[test]
+    fn a_last_line_break_is_not_overlooked() {
+        for [old, new] in [["b", "b\nc"], ["b", "b\n"], ["b\n", "b"]] {
+            let [known, wanted] = [old, new].map(|it| format!("a\n{it}"));
+            let [old, new] = [old, new].map(String::from);
+            let expected = vec![Edit { line: 1, old, new }];
+            assert_eq!(edits([&known, &wanted, &known], compare), Ok(expected));
+        }
     }
 
     #[test]

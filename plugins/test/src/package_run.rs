@@ -57,7 +57,8 @@ impl<'a> PackageRun<'a> {
             self.invoke(invocation).await?;
             // Cargo's other targets need the first, and would only repeat a compiler's error.
             let is_broken = (self.recorder).is_broken(self.state.borrow_mut().suite(&package));
-            if tests.is_empty() && index == 0 && is_broken {
+            if tests.is_empty() && index == 0 && invocations.len() > 1 && is_broken {
+                self.fall_short("the package's other targets were not run");
                 break;
             }
         }

@@ -1,7 +1,7 @@
 //! Starts a runner with one of the command lines that the manifest allows.
 
 use apex_sdk::program::Program;
-use apex_sdk::{Error, Result, programs};
+use apex_sdk::{Error, Result, files, programs};
 use runners::{Setup, disk};
 
 const LAUNCHER: [&str; 3] = ["python3", "-c", include_str!("launcher.py")];
@@ -40,6 +40,7 @@ pub fn start(setup: &Setup, arguments: &[String]) -> Result<u64> {
             let variables = setup.environment.iter();
             let input = String::from_iter(variables.map(|(name, it)| format!("{name}={it}\0")));
             let launcher = Program::new(&LAUNCHER, &setup.directory).input(input.as_bytes());
+            let launcher = launcher.arguments(&[files::root(&setup.directory)?]);
             launcher.arguments(&setup.command).arguments(&setup.options)
         }
     };

@@ -1,7 +1,7 @@
 //! Runs the programs that prepare a debugging session.
 
 use apex_sdk::program::Program;
-use apex_sdk::{ChildEvent, Error, ExitStatus, Result, programs};
+use apex_sdk::{ChildEvent, Error, ExitStatus, Result, files, programs};
 use runners::environment::{self, Environment};
 
 use super::adapters::Adapter;
@@ -62,7 +62,9 @@ impl<'a> Workspace<'a> {
 
     /// Returns the copy of a program that npm has installed for a directory.
     pub fn local_program(&self, name: &str, directory: &str) -> Option<String> {
-        let above = runners::disk::ancestors(directory);
+        // Only the project is trusted.
+        let root = files::root(directory).ok()?;
+        let above = runners::disk::ancestors(directory).take_while(|it| it.starts_with(&root));
         let mut paths = above.map(|it| format!("{it}/node_modules/.bin/{name}"));
         paths.find(|it| self.is_installed(it))
     }
