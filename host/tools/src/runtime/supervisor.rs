@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use apex_core::ids::ConnectionId;
 use apex_core::protocol::v2::ServerMessage;
+use apex_core::timeouts::Deadline;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_host::{
     Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
@@ -48,8 +49,9 @@ use crate::packages::watch::{WatchEvent, watch_with};
 const WORKER_COUNT: usize = 2;
 /// The most messages handled in one turn.
 const INBOX_COUNT_MAX: usize = 256;
-/// How long a query waits for plugin directories that keep changing.
-const SCAN_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a query waits for plugin directories that keep changing. On a busy machine, a scan of
+/// quiet ones can take seconds too. A client waits for ten.
+const SCAN_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Starts the tool host.
 #[derive(Clone, Copy, Debug)]
@@ -270,7 +272,7 @@ impl Supervisor {
                     allocator::release_free_memory();
                 }),
                 () = async { sleep_until(deadline.unwrap_or_else(Instant::now)).await },
-                    if deadline.is_some() => blocking(|| self.answer_queries(u64::MAX)),
+                    if deadline.is_some() => blocking(|| self.answer_late(&mut inputs.files)),
             }
             if self.runner.meet_demand() {
                 blocking(|| {
@@ -283,6 +285,15 @@ impl Supervisor {
         self.runner.shut_down().await;
         // The requester may have stopped waiting.
         reply.map(|reply| reply.send(()));
+    }
+
+    /// Answers the oldest query without its scan. After a stall, that may have ended meanwhile.
+    fn answer_late(&mut self, files: &mut mpsc::UnboundedReceiver<WatchEvent>) {
+        let scan = self.queries.front().map(|query| query.scan);
+        while let Ok(event) = files.try_recv() {
+            self.file_event(event);
+        }
+        self.answer_queries(scan.unwrap_or_default());
     }
 
     fn file_event(&mut self, event: WatchEvent) {
@@ -374,7 +385,8 @@ impl Supervisor {
             }
             message => {
                 self.scans.send_modify(|scan| *scan += 1);
-                let (scan, deadline) = (*self.scans.borrow(), Instant::now() + SCAN_TIMEOUT);
+                let scan = *self.scans.borrow();
+                let deadline = Instant::now() + Deadline::Answer.scale_duration(SCAN_TIMEOUT);
                 self.queries.push_back(Query {
                     scan,
                     deadline,
