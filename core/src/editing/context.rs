@@ -51,6 +51,14 @@ pub struct Context<'a> {
     indent: OnceCell<Indent>,
 }
 
+// It was so before it had a shelf, which holds only what can be computed again.
+#[expect(
+    single_use_lifetimes,
+    clippy::elidable_lifetime_names,
+    reason = "the released form"
+)]
+impl<'a> core::panic::UnwindSafe for Context<'a> {}
+
 impl<'a> Context<'a> {
     /// Returns the context for selections in one of a session's buffers.
     #[must_use]

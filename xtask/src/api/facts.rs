@@ -163,6 +163,8 @@ impl<'a> Renderer<'a> {
                 .filter(|member| match tagged(&member["inner"]) {
                     ("function", function) => function["has_body"] == false,
                     ("assoc_const", constant) => constant["value"].is_null(),
+                    // A hidden member has no entry.
+                    _ if member.is_null() => false,
                     (_, other) => other["type"].is_null(),
                 });
         let mut facts = vec![
