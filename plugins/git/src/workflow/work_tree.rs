@@ -69,6 +69,11 @@ async fn recover_autostash(at: &Repository) -> Result {
 pub async fn quit(at: &Repository, command: &str) -> Result<Option<Stash>> {
     let before = Stash::list(&at.root).await?;
     at.hooked(command).arguments(&["--quit"]).read().await?;
+    if command == "rebase" {
+        // At a commit that has become empty, a rebase also has a cherry-pick in progress.
+        let pick = at.hooked("cherry-pick");
+        pick.arguments(&["--quit"]).read().await?;
+    }
     let newest = Stash::list(&at.root).await?.into_iter().next();
     Ok(newest.filter(|stash| !before.contains(stash)))
 }
