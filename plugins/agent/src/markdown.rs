@@ -22,7 +22,7 @@ pub fn push(segments: &mut Vec<Segment>, text: &str, style: &str) {
 struct Writer {
     segments: Vec<Segment>,
     styles: Vec<&'static str>,
-    /// What each open quotation and item puts before its further lines.
+    /// The prefix of continuation lines for each open quotation and list item.
     margins: Vec<String>,
     /// The next number of each open list.
     lists: Vec<Option<u64>>,

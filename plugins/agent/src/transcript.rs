@@ -47,7 +47,7 @@ pub struct Transcript {
 struct Entries {
     all: VecDeque<Entry>,
     len: usize,
-    /// What the console lacks at its end, unless it needs all again.
+    /// The segments to append to the console. They are ignored if it is outdated.
     unsent: Vec<Segment>,
     is_outdated: bool,
     expands_all: bool,

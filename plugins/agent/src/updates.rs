@@ -8,7 +8,7 @@ use crate::transcript::{Transcript, Voice};
 
 const COMMAND_COUNT_MAX: usize = 1000;
 
-/// What the agent has said about its session.
+/// The session's state, as the agent has reported it.
 #[derive(Default)]
 pub struct Updates {
     pub settings: Settings,

@@ -42,7 +42,7 @@ pub struct Runner {
     pub codes: Vec<i32>,
 }
 
-/// What differs when a test runs under the debugger.
+/// The settings for running a test under the debugger.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Debugging {

@@ -19,7 +19,7 @@ pub struct State {
     pub has_changed: bool,
 }
 
-/// What is known about the latest run.
+/// The counts, output and notes of the latest run.
 #[derive(Default)]
 pub struct Latest {
     pub counts: Counts,

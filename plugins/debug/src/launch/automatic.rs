@@ -1,4 +1,4 @@
-//! What to debug for a file, a cursor or a process that has no configuration.
+//! Default targets for a file, a cursor or a process that has no configuration.
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, files};
