@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_sdk::{Error, ErrorKind, Result, config, programs};
+use apex_sdk::{Error, ErrorKind, Result, config, formats, programs};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -133,12 +133,7 @@ impl Program {
 }
 
 fn parse(text: &str) -> Result<File, String> {
-    // The full message would quote the line, which may have a key in it.
-    toml::from_str(text).map_err(|error| {
-        let before = text.bytes().take(error.span().map_or(0, |it| it.start));
-        let line = before.filter(|it| *it == b'\n').count() + 1;
-        format!("line {line}: {}", error.message())
-    })
+    toml::from_str(text).map_err(|it| formats::at_line(text, it.span(), it.message()))
 }
 
 #[cfg(test)]

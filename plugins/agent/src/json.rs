@@ -3,13 +3,7 @@
 pub use apex_sdk::ask::clip;
 use serde_json::Value;
 
-pub fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-pub fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
+apex_sdk::lenient_json!();
 
 /// Returns the text of a content block, or a name for what it is.
 pub fn block(block: &Value) -> String {

@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
-use apex_sdk::proposals::{self, Change};
 use apex_sdk::tasks::Task;
 use apex_sdk::{
-    Call, CompletionRequest, Error, Event, Progress, Result, Span, Tool, comparisons, overlays,
-    positions, session,
+    Call, CompletionRequest, Error, Event, Progress, Result, Span, Tool, comparisons, formats,
+    overlays, positions, proposals, session,
 };
 
 use crate::context::Attachment;
@@ -155,8 +154,7 @@ impl Agent {
         match self.conversation(root).transcript().activate(line) {
             Some(location) => {
                 let place = runners::disk::join(root, &location);
-                let body = serde_json::json!({"place": place, "focus": true, "existing": true});
-                proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)
+                proposals::propose(&[formats::jump(&place, true)]).map(drop)
             }
             None => Ok(()),
         }

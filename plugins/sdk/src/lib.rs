@@ -42,6 +42,8 @@ mod child;
 mod error;
 mod event;
 #[doc(hidden)]
+pub mod formats;
+#[doc(hidden)]
 pub mod frame;
 mod layer;
 mod mirror;
