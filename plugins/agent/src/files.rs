@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use apex_sdk::program::Program;
-use apex_sdk::{Error, ErrorKind, Event, Result, comparisons, programs};
+use apex_sdk::{Error, ErrorKind, Event, Result, comparisons, programs, session};
 use runners::disk;
 use serde_json::{Value, json};
 
@@ -14,6 +14,8 @@ use crate::merge::{self, Hunk};
 use crate::peer::Peer;
 
 const FILE_LEN_MAX: usize = 4 << 20;
+/// The most edits that the server takes in one call.
+const EDIT_COUNT_MAX: usize = 1000;
 const KNOWN_LEN_MAX: usize = 32 << 20;
 
 pub struct Files {
@@ -23,10 +25,12 @@ pub struct Files {
     known: RefCell<VecDeque<(String, String)>>,
 }
 
-/// A file as it is in the editor, with line feeds only.
+/// A file as it is in the editor.
 struct File {
     version: Value,
     exists: bool,
+    raw: String,
+    /// With line feeds only.
     text: String,
 }
 
@@ -35,6 +39,13 @@ pub fn server(root: &str) -> Result<Program> {
     let apex = programs::apex_command()?;
     let program = Program::new(&[&apex.program, "mcp", "--root", root], root);
     Ok(program.variables(&apex.environment))
+}
+
+/// Returns the text of a file's buffer, or else of the file, with line feeds only.
+pub fn current_text(path: &str) -> Result<String> {
+    let open = session::buffers().into_iter().find(|it| it.name == path);
+    let text = open.map_or_else(|| apex_sdk::files::read(path), |it| it.text())?;
+    Ok(text.replace("\r\n", "\n"))
 }
 
 impl Files {
@@ -75,10 +86,17 @@ impl Files {
                 .as_u64()
                 .map(|it| it.min(u32::MAX.into()) as usize)
         };
-        let lines = file.text.split_inclusive('\n');
-        let lines = lines.skip(number("line").unwrap_or(1).saturating_sub(1));
-        let content = String::from_iter(lines.take(number("limit").unwrap_or(usize::MAX)));
-        self.remember(path, &file.text);
+        let first = number("line").unwrap_or(1).saturating_sub(1);
+        let count = number("limit").unwrap_or(usize::MAX);
+        let content = String::from_iter(file.text.split_inclusive('\n').skip(first).take(count));
+        let known = match self.known(path).filter(|_| content != file.text) {
+            Some(known) => {
+                let read = first..first.saturating_add(count);
+                merge::seen([&known, &file.text], &read, compare)
+            }
+            None => file.text,
+        };
+        self.remember(path, &known);
         Ok(json!({"content": content}))
     }
 
@@ -86,30 +104,30 @@ impl Files {
     pub async fn write(&self, params: &Value) -> Result<Value> {
         let path = text(&params["path"]);
         let missing = || Error::failed("content is missing");
-        let wanted = params["content"]
-            .as_str()
-            .ok_or_else(missing)?
-            .replace("\r\n", "\n");
+        let content = params["content"].as_str().ok_or_else(missing)?;
+        let wanted = content.replace("\r\n", "\n");
         check_len(path, wanted.len())?;
         let file = self.load(path).await?;
-        let known = self.known.borrow().iter().find(|it| it.0 == path).cloned();
-        let known = known
-            .as_ref()
-            .filter(|_| file.exists)
-            .map_or(&file.text, |it| &it.1);
-        let edits = merge::edits([known, &wanted, &file.text], compare).map_err(|line| {
+        let known = self.known(path).filter(|_| file.exists);
+        let known = known.as_ref().unwrap_or(&file.text);
+        let outdated = |what: &str| {
             Error::failed(format!(
-                "line {} of {path} has changed since you read it; read it again",
-                line + 1
+                "{what} has changed since you read it; read all of it again"
             ))
-        })?;
+        };
+        let edits = merge::edits([known, &wanted, &file.text], compare)
+            .map_err(|line| outdated(&format!("line {} of {path}", line + 1)))?;
+        // The agent means to restore its text, and must not hear that it has.
+        if edits.is_empty() && wanted != file.text {
+            return Err(outdated(path));
+        }
         let mut edits = Vec::from_iter(
-            edits
+            merge::fit(&edits, &file.raw, EDIT_COUNT_MAX)
                 .iter()
                 .map(|it| json!({"line": it.line + 1, "old_text": it.old, "new_text": it.new})),
         );
         if !file.exists {
-            edits = vec![json!({"old_text": "", "new_text": wanted})];
+            edits = vec![json!({"old_text": "", "new_text": content})];
             if apex_sdk::files::kind(disk::parent(path)) == Ok(0) {
                 self.call("create_directory", json!({"path": disk::parent(path)}))
                     .await?;
@@ -120,6 +138,10 @@ impl Files {
             self.call("edit", json!({"files": files})).await?;
         }
         self.remember(path, &wanted);
+        let name = disk::join(&self.root, path);
+        if edits.is_empty() && session::buffers().iter().all(|it| it.name != name) {
+            return Ok(json!({}));
+        }
         let saved = self.call("save", json!({"path": path})).await;
         saved.map(|_| json!({})).map_err(|error| {
             Error::failed(format!(
@@ -131,18 +153,25 @@ impl Files {
 
     async fn load(&self, path: &str) -> Result<File> {
         let mut page = self.call("read", json!({"path": path})).await?;
-        let mut file = File {
-            version: page["version"].clone(),
-            exists: page["exists"] == true,
-            text: text(&page["text"]).into(),
-        };
+        let (version, exists) = (page["version"].clone(), page["exists"] == true);
+        let mut raw = String::from(text(&page["text"]));
         while !page["next"].is_null() {
-            check_len(path, file.text.len())?;
+            check_len(path, raw.len())?;
             page = self.call("read", page["next"].take()).await?;
-            file.text += text(&page["text"]);
+            raw += text(&page["text"]);
         }
-        file.text = file.text.replace("\r\n", "\n");
-        Ok(file)
+        let text = raw.replace("\r\n", "\n");
+        Ok(File {
+            version,
+            exists,
+            raw,
+            text,
+        })
+    }
+
+    fn known(&self, path: &str) -> Option<String> {
+        let known = self.known.borrow();
+        known.iter().find(|it| it.0 == path).map(|it| it.1.clone())
     }
 
     fn remember(&self, path: &str, text: &str) {
@@ -168,10 +197,12 @@ impl Files {
         }
         let params = json!({"name": name, "arguments": arguments});
         let mut result = self.request("tools/call", params).await?;
-        match result["isError"] == true {
-            true => Err(Error::failed(text(&result["content"][0]["text"]))),
-            false => Ok(result["structuredContent"].take()),
+        if result["isError"] != true {
+            return Ok(result["structuredContent"].take());
         }
+        let report = text(&result["content"][0]["text"]);
+        let failure: Value = serde_json::from_str(report).unwrap_or_default();
+        Err(Error::failed(failure["message"].as_str().unwrap_or(report)))
     }
 
     async fn request(&self, method: &str, params: Value) -> Result<Value> {
@@ -206,7 +237,7 @@ fn check_len(path: &str, len: usize) -> Result {
 }
 
 /// Returns nothing if the texts cannot be compared, which `merge` notices.
-fn compare(before: &str, after: &str) -> Vec<Hunk> {
+pub fn compare(before: &str, after: &str) -> Vec<Hunk> {
     let range = |it: comparisons::Lines| it.start as usize..it.end as usize;
     let all = comparisons::changes(before, after).into_iter().flatten();
     all.map(|it| (range(it.before), range(it.after))).collect()

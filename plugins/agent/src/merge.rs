@@ -21,8 +21,7 @@ pub fn edits(
 ) -> Result<Vec<Edit>, usize> {
     let others = exact(known, now, compare(known, now));
     let own = exact(known, wanted, compare(known, wanted));
-    let [known, wanted, now] =
-        [known, wanted, now].map(|it| Vec::from_iter(it.split_inclusive('\n')));
+    let [known, wanted, now] = [known, wanted, now].map(lines);
     let part = |lines: &[&str], at: &Range<usize>| {
         lines[at.start.min(lines.len())..at.end.min(lines.len())].concat()
     };
@@ -47,10 +46,74 @@ pub fn edits(
     Ok(edits)
 }
 
+/// Returns what an agent knows of a file once it has read some lines of `now`.
+pub fn seen(
+    [known, now]: [&str; 2],
+    read: &Range<usize>,
+    compare: impl Fn(&str, &str) -> Vec<Hunk>,
+) -> String {
+    let hunks = exact(known, now, compare(known, now));
+    let [mut known, now] = [known, now].map(lines);
+    // Lines that were deleted next to the part have not been seen to be gone.
+    let is_read = |it: &Range<usize>| match it.is_empty() {
+        true => read.start < it.start.max(1) && it.end < read.end,
+        false => read.start <= it.start && it.end <= read.end,
+    };
+    for (old, new) in hunks.into_iter().rev().filter(|it| is_read(&it.1)) {
+        known.splice(old, now[new].iter().copied());
+    }
+    known.concat()
+}
+
+/// Returns how many of the changes from `before` to `after` have been taken back in `now`.
+pub fn undone_count(
+    [before, after, now]: [&str; 3],
+    compare: impl Fn(&str, &str) -> Vec<Hunk>,
+) -> usize {
+    let [inverse, later] = [before, now].map(|it| exact(after, it, compare(after, it)));
+    let [before, now] = [before, now].map(lines);
+    let is_undone = |(at, old): &&Hunk| {
+        let mut covering = later
+            .iter()
+            .filter(|it| it.0.start <= at.start && at.end <= it.0.end);
+        // The user may also have edited the lines next to it.
+        covering.any(|(around, new)| match old.len() {
+            0 => new.len() + at.len() <= around.len(),
+            len => now[new.clone()]
+                .windows(len)
+                .any(|it| *it == before[old.clone()]),
+        })
+    };
+    inverse.iter().filter(is_undone).count()
+}
+
+/// Joins neighbours until there are at most `count_max` edits, and gives each the old text as it is
+/// in `raw`, which has the file's own line endings.
+pub fn fit(edits: &[Edit], raw: &str, count_max: usize) -> Vec<Edit> {
+    let raw = lines(raw);
+    let join = |group: &[Edit]| {
+        let line = group[0].line;
+        let (mut end, mut new) = (line, String::new());
+        for edit in group {
+            new += &raw[end..edit.line].concat().replace("\r\n", "\n");
+            new += &edit.new;
+            end = edit.line + lines(&edit.old).len();
+        }
+        let old = raw[line..end].concat();
+        Edit { line, old, new }
+    };
+    let groups = edits.chunks(edits.len().div_ceil(count_max).max(1));
+    groups.map(join).collect()
+}
+
+fn lines(text: &str) -> Vec<&str> {
+    text.split_inclusive('\n').collect()
+}
+
 /// Returns the hunks if they turn one text into the other, and otherwise one that does. A
 /// comparison for people may overlook a last line break.
 fn exact(from: &str, to: &str, hunks: Vec<Hunk>) -> Vec<Hunk> {
-    let [old, new] = [from, to].map(|it| Vec::from_iter(it.split_inclusive('\n')));
+    let [old, new] = [from, to].map(lines);
     let mut result = old.clone();
     let applies = hunks.iter().rev().all(|(at, with)| {
         let lines = new.get(with.clone()).filter(|_| at.end <= result.len());
@@ -109,5 +172,35 @@ mod tests {
         assert_eq!(merge("a\nb\nC\n"), Ok(Vec::new()));
         assert_eq!(merge("x\na\nb\nc!\n"), Err(3));
         assert_eq!(merge("a\n"), Err(1));
+    }
+
+    #[test]
+    fn reading_a_part_shows_only_the_changes_in_it() {
+        let texts = ["a\nb\nc\nd\ne\nf\n", "A\nb\nd\nE\nf\n"];
+        assert_eq!(seen(texts, &(2..4), compare), "a\nb\nc\nd\nE\nf\n");
+        assert_eq!(seen(texts, &(0..3), compare), "A\nb\nd\ne\nf\n");
+        assert_eq!(seen(texts, &(0..9), compare), texts[1]);
+    }
+
+    #[test]
+    fn changes_that_were_taken_back_are_told_from_other_edits() {
+        let count = |now| undone_count(["a\nb\nc\nd\ne\n", "A\nb\nd\ne\nf\n", now], compare);
+        assert_eq!(count("A\nb\nd\ne\nf\n"), 0);
+        assert_eq!(count("x\nb\nd\ne\ny\n"), 0);
+        assert_eq!(count("a\nx\nd\ne\nf\n"), 1);
+        assert_eq!(count("A\nb\nc\nd\ne\n"), 2);
+    }
+
+    #[test]
+    fn edits_are_joined_and_name_the_line_endings_of_the_file() {
+        let known = "a\nb\nc\nd\ne\n";
+        let all = edits([known, "A\nb\nd\ne\nf\n", known], compare).unwrap();
+        let expected = [(0, "a\r\nb\nc\r\n", "A\nb\n"), (5, "", "f\n")];
+        let expected = expected.map(|(line, old, new)| Edit {
+            line,
+            old: old.into(),
+            new: new.into(),
+        });
+        assert_eq!(fit(&all, "a\r\nb\nc\r\nd\ne\n", 2), expected);
     }
 }
