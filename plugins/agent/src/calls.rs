@@ -33,8 +33,8 @@ pub struct ToolCall {
 #[derive(Clone)]
 pub struct Change {
     pub path: String,
-    pub before: String,
-    pub after: String,
+    /// Each old text and its replacement. Without an old text, it replaces the whole file.
+    parts: Vec<(Option<String>, String)>,
 }
 
 impl ToolCall {
@@ -59,14 +59,20 @@ impl ToolCall {
             self.content = keep_ends(&runners::plain(&output));
         }
         let diff = parts.iter().find(|it| it["type"] == "diff");
-        self.change = diff.and_then(Change::new).or(self.change.take());
+        if let Some(diff) = diff {
+            self.change = Change::new(text(&diff["path"]), parts);
+        }
         let named = items(&update["locations"]).iter().chain(diff);
         for location in named.take(LOCATION_COUNT_MAX) {
             let path = one_line(text(&location["path"]));
             let line = location["line"]
                 .as_u64()
                 .map(|it| format!(":{}", it.max(1)));
-            let is_known = self.locations.iter().any(|it| it.starts_with(&path));
+            let mut rests = self
+                .locations
+                .iter()
+                .filter_map(|it| it.strip_prefix(&path));
+            let is_known = rests.any(|it| it.is_empty() || it.starts_with(':'));
             if !is_known && self.locations.len() < LOCATION_COUNT_MAX {
                 self.locations.push(path + &line.unwrap_or_default());
             }
@@ -78,7 +84,7 @@ impl ToolCall {
     }
 
     pub fn has_ended(&self) -> bool {
-        matches!(self.status.as_str(), "completed" | "failed")
+        matches!(self.status.as_str(), "completed" | "failed" | "cancelled")
     }
 
     /// Returns its row, and then a line for each location and its output if it is expanded.
@@ -86,6 +92,7 @@ impl ToolCall {
         let (sign, style) = match self.status.as_str() {
             "completed" => ("✓", "diff.plus"),
             "failed" => ("✗", "diff.minus"),
+            "cancelled" => ("-", "ui.virtual"),
             _ => ("•", "function"),
         };
         let expander = match self.is_expanded {
@@ -127,13 +134,49 @@ impl ToolCall {
 }
 
 impl Change {
-    fn new(diff: &Value) -> Option<Self> {
-        let [path, before, after] = ["path", "oldText", "newText"].map(|it| text(&diff[it]));
-        (before.len().max(after.len()) <= CHANGE_LEN_MAX).then(|| Self {
+    fn new(path: &str, content: &[Value]) -> Option<Self> {
+        let own = content
+            .iter()
+            .filter(|it| it["type"] == "diff" && it["path"] == path);
+        let plain = |it: &str| it.replace("\r\n", "\n");
+        let part = |it: &Value| {
+            (
+                it["oldText"].as_str().map(plain),
+                plain(text(&it["newText"])),
+            )
+        };
+        let change = Self {
             path: path.into(),
-            before: before.into(),
-            after: after.into(),
-        })
+            parts: own.map(part).collect(),
+        };
+        let is_small = change
+            .excerpts()
+            .iter()
+            .all(|it| it.len() <= CHANGE_LEN_MAX);
+        is_small.then_some(change)
+    }
+
+    /// Returns a file without and with the change, if each part has its place there.
+    pub fn applied_to(&self, whole: String) -> Option<[String; 2]> {
+        let mut after = whole.clone();
+        for (old, new) in &self.parts {
+            after = match old {
+                None => new.clone(),
+                Some(old) if after.matches(old).count() == 1 => after.replacen(old, new, 1),
+                Some(_) => return None,
+            };
+        }
+        Some([whole, after])
+    }
+
+    /// Returns the old and the new text as the agent has sent them.
+    pub fn excerpts(&self) -> [String; 2] {
+        let old = self
+            .parts
+            .iter()
+            .map(|it| it.0.as_deref().unwrap_or_default());
+        let new = self.parts.iter().map(|it| it.1.as_str());
+        [Vec::from_iter(old), Vec::from_iter(new)].map(|it| it.join("\n⋮\n"))
     }
 }
 
@@ -199,5 +242,33 @@ mod tests {
         assert_eq!(shown(&call), "▸ ✓ make␊a\n    2\n    3\n    4\n");
         call.is_expanded = true;
         assert!(shown(&call).starts_with("▾ ✓ make␊a\n    a:7\n    1\n"));
+    }
+
+    #[test]
+    fn a_change_has_all_parts_of_its_file_and_shows_what_it_overwrites() {
+        let diff =
+            |path, old, new| json!({"type": "diff", "path": path, "oldText": old, "newText": new});
+        let after = |content: Value| {
+            let change = Change::new("f", items(&content)).unwrap();
+            let [before, after] = change.applied_to("a\nb\nc\n".into())?;
+            assert_eq!(before, "a\nb\nc\n");
+            Some(after)
+        };
+        let parts = [
+            diff("f", Some("a\r\n"), "A\r\n"),
+            diff("g", Some("b"), "B"),
+            diff("f", Some("c"), "C"),
+        ];
+        assert_eq!(after(json!(parts)).unwrap(), "A\nb\nC\n");
+        assert_eq!(after(json!([diff("f", None, "new")])).unwrap(), "new");
+        assert_eq!(after(json!([diff("f", Some("absent"), "")])), None);
+    }
+
+    #[test]
+    fn a_file_is_listed_once_also_if_its_name_starts_another() {
+        let mut call = ToolCall::default();
+        let locations = json!([{"path": "a.cpp"}, {"path": "a.c", "line": 2}, {"path": "a.c"}]);
+        call.update(&json!({"locations": locations}));
+        assert_eq!(call.locations, ["a.cpp", "a.c:2"]);
     }
 }

@@ -94,6 +94,10 @@ impl Connection {
         self.peer.exit().map(Error::failed)
     }
 
+    pub fn is_serving_a_file(&self) -> bool {
+        self.file_task.is_running()
+    }
+
     pub fn cancel(&mut self, session: &str) {
         let params = json!({"sessionId": session});
         (self.peer).send(json!({"method": "session/cancel", "params": params}));
@@ -131,6 +135,7 @@ impl Connection {
         if method == PROMPT || method == LOAD {
             self.work = Some((id, method));
             self.is_cancelled = false;
+            self.transcript.end_message();
         }
         (self.peer).send(json!({"id": id, "method": method, "params": params}));
     }

@@ -36,8 +36,14 @@ struct Writer {
 pub fn render(source: &str) -> Vec<Segment> {
     let mut writer = Writer::default();
     let options = Options::ENABLE_STRIKETHROUGH | Options::ENABLE_TASKLISTS;
-    for event in Parser::new_ext(source, options) {
+    for (event, at) in Parser::new_ext(source, options).into_offset_iter() {
         match event {
+            // Agents mean a name such as `__init__.py`.
+            Event::Start(Tag::Strong) | Event::End(TagEnd::Strong)
+                if source[at.start..].starts_with('_') =>
+            {
+                writer.write("__", writer.styles.last().unwrap_or(&""));
+            }
             Event::Start(tag) => writer.start(tag),
             Event::End(tag) => writer.end(tag),
             Event::Code(code) => writer.write(&code, CODE),
@@ -56,6 +62,18 @@ pub fn render(source: &str) -> Vec<Segment> {
         }
     }
     writer.segments
+}
+
+/// Returns the fence of the block of code in which a text ends.
+pub fn open_fence(source: &str) -> Option<&str> {
+    source.lines().map(str::trim).fold(None, |open, line| {
+        let mark = if line.starts_with('~') { '~' } else { '`' };
+        let (fence, rest) = line.split_at(line.len() - line.trim_start_matches(mark).len());
+        match open {
+            None => (fence.len() >= 3 && !rest.contains('`')).then_some(fence),
+            Some(open) => (!(rest.is_empty() && fence.starts_with(open))).then_some(open),
+        }
+    })
 }
 
 impl Writer {
@@ -156,11 +174,11 @@ mod tests {
 
     #[test]
     fn marks_become_styles_and_nothing_else_is_lost() {
-        let source =
-            "# A\nb **c** `d_e` <f>\ng\n\n1. [h](i)\n   - j\n\n> k\n> l\n\n```sh\n*m*\n\n  n\n```";
+        let source = "# A\nb **c** `d_e` <f>\n__g__\n\n1. [h](i)\n   - j\n\n\
+            > k\n> l\n\n```sh\n*m*\n\n  n\n```";
         let segments = render(source);
         let text = String::from_iter(segments.iter().map(|it| it.text.as_str()));
-        let expected = "A\n\nb c d_e <f>\ng\n\n1. h (i)\n   • j\n\n│ k\n│ l\n\n*m*\n\n  n";
+        let expected = "A\n\nb c d_e <f>\n__g__\n\n1. h (i)\n   • j\n\n│ k\n│ l\n\n*m*\n\n  n";
         assert_eq!(text, expected);
         let style = |text: &str| &segments.iter().find(|it| it.text == text).unwrap().style;
         assert_eq!([style("c"), style("d_e")], ["markup.bold", CODE]);

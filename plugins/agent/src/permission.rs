@@ -2,10 +2,11 @@
 
 use apex_sdk::ask::Question;
 use apex_sdk::comparisons::{self, Comparison, Content, Side};
-use apex_sdk::{Call, Result, files, session};
+use apex_sdk::{Call, Result};
 use serde_json::{Value, json};
 
 use crate::calls::{Change, ToolCall};
+use crate::files;
 use crate::json::{items, one_line, text};
 
 pub const SUFFIX: &str = "/+Request";
@@ -58,32 +59,22 @@ impl Permission {
 
     /// Opens the comparison, if it is a request to edit.
     pub fn compare(&mut self, root: &str, call: &Call) -> Result {
-        let Some(Change {
-            path,
-            mut before,
-            mut after,
-        }) = self.change.clone()
-        else {
+        let Some(change) = &self.change else {
             return Ok(());
         };
-        // Some agents send only the part that changes.
-        let open = session::buffers().into_iter().find(|it| it.name == path);
-        let whole = open.map_or_else(|| files::read(&path), |it| it.text());
-        if let Ok(whole) = whole
-            && !before.is_empty()
-            && whole.matches(&before).count() == 1
-        {
-            after = whole.replacen(&before, &after, 1);
-            before = whole;
-        }
+        // Some agents send only the parts that change.
+        let whole = files::current_text(&change.path).ok();
+        let applied = whole.and_then(|it| change.applied_to(it));
+        let label = if applied.is_some() { "now" } else { "replaced" };
+        let [before, after] = applied.unwrap_or_else(|| change.excerpts());
         let side = |label: &str, text| Side {
             label: label.into(),
             content: Content::Text(text),
         };
         let options = Comparison {
             name: format!("{root}{SUFFIX}"),
-            path,
-            before: side("now", before),
+            path: change.path.clone(),
+            before: side(label, before),
             after: side("requested", after),
             line: 0,
             panel: String::new(),

@@ -8,7 +8,7 @@ use apex_sdk::consoles::{self, Console};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::Segment;
 use apex_sdk::{Call, Result, session};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::calls::ToolCall;
 use crate::json::{one_line, text};
@@ -36,6 +36,7 @@ pub enum Voice {
     Problem,
 }
 
+#[derive(Default)]
 pub struct Transcript {
     root: String,
     name: String,
@@ -51,6 +52,8 @@ struct Entries {
     unsent: Vec<Segment>,
     is_outdated: bool,
     expands_all: bool,
+    /// The fence of a block of code that another entry has interrupted.
+    fence: Option<String>,
 }
 
 struct Entry {
@@ -128,16 +131,12 @@ impl Transcript {
         let source = match entries.all.back_mut().map(|it| &mut it.source) {
             _ if text.is_empty() => return,
             Some(Source::Stream(last, source)) if *last == voice && !is_full(source) => source,
-            // An open block of code goes on.
-            last => {
-                let is_fenced = matches!(last, Some(Source::Stream(Voice::Agent, it))
-                    if it.lines().filter(|it| it.starts_with("```")).count() % 2 == 1);
-                let fence = if is_fenced && voice == Voice::Agent {
-                    "```\n"
-                } else {
-                    ""
+            _ => {
+                entries.end_stream();
+                let source = match entries.fence.as_ref().filter(|_| voice == Voice::Agent) {
+                    Some(fence) => format!("{fence}\n{text}"),
+                    None => text.into(),
                 };
-                let source = format!("{fence}{text}");
                 let segments = render(voice, &source);
                 return entries.add(Source::Stream(voice, source), segments);
             }
@@ -147,18 +146,36 @@ impl Transcript {
         entries.replace(entries.all.len() - 1, segments);
     }
 
+    /// Ends the agent's text, even inside a block of code.
+    pub fn end_message(&self) {
+        let entries = &mut *self.entries.borrow_mut();
+        entries.end_stream();
+        entries.fence = None;
+    }
+
     /// Adds or changes the row of a tool call, and returns the call.
     pub fn update_call(&self, update: &Value) -> ToolCall {
         let entries = &mut *self.entries.borrow_mut();
         let id = one_line(text(&update["toolCallId"]));
-        // An id can be used again in a later turn.
-        let is_new = update["sessionUpdate"] == "tool_call";
+        // An id can be used again in a later turn, also by a request for permission.
+        let is_new = update["sessionUpdate"] != "tool_call_update";
         let mut calls = entries.calls();
         let found = calls.rfind(|it| it.1.id == id && !(is_new && it.1.has_ended()));
         let known = found.map(|it| it.0);
         drop(calls);
         let index = known.unwrap_or_else(|| entries.add_call(id));
         entries.change_call(index, &self.root, |it| it.update(update))
+    }
+
+    /// Marks the calls that have not ended. The agent need not report them again.
+    pub fn cancel_calls(&self) {
+        let entries = &mut *self.entries.borrow_mut();
+        let open = entries.calls().filter(|it| !it.1.has_ended());
+        for index in Vec::from_iter(open.map(|it| it.0)) {
+            entries.change_call(index, &self.root, |it| {
+                it.update(&json!({"status": "cancelled"}))
+            });
+        }
     }
 
     /// Expands or collapses the call that has a line, or returns the file that the line names.
@@ -224,20 +241,28 @@ impl Entries {
         })
     }
 
+    fn end_stream(&mut self) {
+        if let Some(last) = self.all.back_mut()
+            && let Source::Stream(voice, source) = &last.source
+        {
+            if *voice == Voice::Agent {
+                self.fence = markdown::open_fence(source).map(Into::into);
+            }
+            last.source = Source::Fixed;
+        }
+    }
+
     fn add(&mut self, source: Source, segments: Vec<Segment>) {
-        if let Some(last) = self.all.back_mut() {
-            if last
+        self.end_stream();
+        if let Some(last) = self.all.back_mut()
+            && last
                 .segments
                 .last()
                 .is_some_and(|it| !it.text.ends_with('\n'))
-            {
-                push(&mut last.segments, "\n", "");
-                push(&mut self.unsent, "\n", "");
-                self.len += 1;
-            }
-            if matches!(last.source, Source::Stream(..)) {
-                last.source = Source::Fixed;
-            }
+        {
+            push(&mut last.segments, "\n", "");
+            push(&mut self.unsent, "\n", "");
+            self.len += 1;
         }
         self.len += len(&segments);
         self.unsent.extend_from_slice(&segments);
@@ -340,4 +365,34 @@ fn styled(voice: Voice, text: &str) -> Vec<Segment> {
 
 pub fn file_count(count: usize) -> String {
     format!("{count} file{}", if count == 1 { "" } else { "s" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_block_of_code_goes_on_after_a_call_but_not_in_the_next_message() {
+        let out = Transcript::default();
+        out.stream(Voice::Agent, "````md\n```\n");
+        out.update_call(&json!({"toolCallId": "1", "title": "Look"}));
+        out.stream(Voice::Thought, "hm");
+        out.stream(Voice::Agent, "# *a*\n````\n*b*\n~~~\n");
+        out.cancel_calls();
+        out.end_message();
+        out.stream(Voice::Agent, "*c*");
+        let all = &out.entries.borrow().all;
+        let segments = all.iter().flat_map(|it| &it.segments);
+        let text = String::from_iter(segments.map(|it| it.text.as_str()));
+        assert_eq!(text, "```\n  - Look\nhm\n# *a*\n\nb\nc");
+    }
+
+    #[test]
+    fn a_request_does_not_show_an_ended_call_with_the_same_id() {
+        let out = Transcript::default();
+        let content = json!([{"content": {"text": "old"}}]);
+        out.update_call(&json!({"toolCallId": "1", "status": "completed", "content": content}));
+        let call = out.update_call(&json!({"toolCallId": "1", "rawInput": "new"}));
+        assert_eq!([call.content, call.input], ["", "\"new\""]);
+    }
 }

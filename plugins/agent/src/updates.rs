@@ -38,6 +38,7 @@ impl Updates {
         let content = || block(&update["content"]);
         match text(&update["sessionUpdate"]) {
             "user_message_chunk" if is_replayed => {
+                out.end_message();
                 out.line(Voice::User, &format!("\n> {}", content()));
             }
             "agent_message_chunk" => out.stream(Voice::Agent, &content()),
