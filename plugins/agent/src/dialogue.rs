@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::ask::Question;
 use apex_sdk::{BufferInfo, Error, ErrorKind, Event, Result, tasks};
@@ -15,12 +16,14 @@ use crate::context::Attachment;
 use crate::json::{one_line, text};
 use crate::login::{self, Login};
 use crate::review;
-use crate::session::{self, AGENT, Session, TAKEN_BACK};
+use crate::session::{self, AGENT, Session};
 use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{Skipped, Turn};
 
 /// The most changed files that the transcript names. The review has all.
 const NAMED_COUNT_MAX: usize = 20;
+/// How long the end of a turn waits for the writes that the agent has left behind.
+const WRITE_PATIENCE: Duration = Duration::from_secs(10);
 
 pub type Agent = Rc<RefCell<Connection>>;
 
@@ -132,7 +135,14 @@ impl Dialogue {
         let saves = agent.borrow().program.save == Some(true);
         let mut notes = Vec::from_iter(self.save(saves).await);
         // Without a history, nothing was taken back.
-        notes.extend(review::taken_back(&self.root).await.ok().flatten());
+        let (note, reviewed) = review::taken_back(&self.root).await.unwrap_or_default();
+        notes.extend(note);
+        // Agents take a command only by itself, so the notes wait for the next message.
+        let is_command = message.text.starts_with('/');
+        if is_command {
+            notes.clear();
+            self.unsaved.take();
+        }
         let turn = match self.begin_turn(&message.text).await {
             Ok(turn) => Some(turn),
             Err(error) => self.confirm_without_snapshot(error).await.map(|()| None)?,
@@ -141,7 +151,16 @@ impl Dialogue {
             Phase::Cancelling => Err(Error::failed("Cancelled before the message was sent.")),
             _ => self.prompt(&agent, &session, message, &notes).await,
         };
-        self.phase.set(Phase::Storing);
+        if self.phase.replace(Phase::Storing) == Phase::Cancelling || result.is_err() {
+            self.transcript.cancel_calls();
+        }
+        if result.is_ok() && !is_command {
+            tasks::logged(review::mark_as_told(&self.root, &reviewed));
+        }
+        if agent.borrow().is_serving_a_file() {
+            let served = tasks::until(|_| (!agent.borrow().is_serving_a_file()).then_some(()));
+            tasks::timeout(WRITE_PATIENCE, served).await;
+        }
         if let Some((turn, begun)) = turn
             && let Err(Error { message, .. }) = self.end_turn(&turn, Some(begun)).await
         {
@@ -335,15 +354,10 @@ impl Dialogue {
                 .iter()
                 .map(|it| it.block(session.takes_resources)),
         );
-        // Agents take a command only by itself.
-        let has_notes = !message.text.starts_with('/');
-        let notes = notes.iter().filter(|_| has_notes);
-        blocks.extend(notes.map(|it| json!({"type": "text", "text": format!("\n\n{it}")})));
+        let note = |it| json!({"type": "text", "text": format!("\n\n{it}")});
+        blocks.extend(notes.iter().map(note));
         let params = json!({"sessionId": session.id, "prompt": blocks});
         let result = request(agent, "session/prompt", params).await?;
-        if has_notes {
-            TAKEN_BACK.set(&self.root, None)?;
-        }
         let note = match text(&result["stopReason"]) {
             "cancelled" => "Cancelled.",
             "refusal" => "The agent refused to continue.",

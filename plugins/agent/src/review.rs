@@ -6,9 +6,12 @@ use apex_sdk::comparisons::{self, Comparison, Content, Side};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
 use apex_sdk::{Call, Error, Result, files, session, tasks};
+use serde::{Deserialize, Serialize};
 
+use crate::files::{compare as hunks, current_text};
 use crate::json::one_line;
-use crate::session::TAKEN_BACK;
+use crate::merge;
+use crate::session::{REVIEWED, TAKEN_BACK};
 use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{ChangedFile, Remark, Texts, Turn, UNDO_MARK};
 
@@ -23,6 +26,15 @@ pub struct Reversal {
     /// One file, or else all.
     pub path: Option<String>,
     pub is_forced: bool,
+}
+
+/// A file whose buffer has been in the comparison of a turn.
+#[derive(Deserialize, Serialize)]
+pub struct Reviewed {
+    number: u64,
+    path: String,
+    /// How many of the turn's changes the agent knows to have been taken back in it.
+    undone_count: usize,
 }
 
 /// Returns the turn in the project's list, if that is open.
@@ -116,7 +128,18 @@ pub async fn compare(turn: &Turn, file: &str, call: &Call, takes_focus: bool) ->
         after: format!("This change cannot be shown: {}\n", error.message),
     });
     let is_same = |id: &u64| session::buffer(*id).and_then(|it| it.text()).as_ref() == Ok(&after);
-    let after = match loaded.filter(is_same) {
+    let buffer = loaded.filter(is_same);
+    if buffer.is_some() {
+        let mut all = reviewed(root);
+        all.retain(|it| (it.number, it.path.as_str()) != (*number, file));
+        all.push(Reviewed {
+            number: *number,
+            path: file.into(),
+            undone_count: 0,
+        });
+        tasks::logged(set_reviewed(root, &all));
+    }
+    let after = match buffer {
         Some(buffer) => Side {
             label: "now".into(),
             content: Content::Buffer(buffer),
@@ -185,8 +208,9 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
 }
 
 /// Returns a note for the agent about the files that were taken back since its last message. In
-/// the last turn, that includes what was taken back through the timeline.
-pub async fn taken_back(root: &str) -> Result<Option<String>> {
+/// the last turn, that includes what was taken back through the timeline. The rest is for
+/// `mark_as_told`.
+pub async fn taken_back(root: &str) -> Result<(Option<String>, Vec<Reviewed>)> {
     let numbers = TAKEN_BACK.get(root).unwrap_or_default();
     let mut lines = Vec::new();
     for (index, (turn, has_ended)) in Turn::all(root).await?.into_iter().enumerate() {
@@ -196,14 +220,63 @@ pub async fn taken_back(root: &str) -> Result<Option<String>> {
             lines.extend(files.map(|it| one_line(&it.path)));
         }
     }
+    let mut all = reviewed(root);
+    for file in &mut all {
+        let count = file.count_undone(root).await.unwrap_or_default();
+        let path = one_line(&file.path);
+        if count > file.undone_count && !lines.contains(&path) {
+            lines.push(format!("{path} (in part)"));
+        }
+        file.undone_count = count;
+    }
     lines.sort();
     lines.dedup();
     let count = file_count(lines.len());
     lines.truncate(NAMED_COUNT_MAX);
-    Ok((!lines.is_empty()).then(|| {
+    let note = (!lines.is_empty()).then(|| {
         let names = lines.join("\n");
         format!("The user has taken back your changes in {count}. Read them again.\n{names}")
-    }))
+    });
+    Ok((note, all))
+}
+
+/// Forgets what `taken_back` has found, except for a comparison that may still be in use.
+pub fn mark_as_told(root: &str, told: &[Reviewed]) -> Result {
+    let mut all = reviewed(root);
+    let shown = all.len().saturating_sub(1) + usize::from(shown_turn(root).is_none());
+    let mut index = 0;
+    all.retain_mut(|file| {
+        index += 1;
+        let same = told
+            .iter()
+            .find(|it| (it.number, &it.path) == (file.number, &file.path));
+        file.undone_count = same.map_or(0, |it| it.undone_count);
+        same.is_none() || index > shown
+    });
+    set_reviewed(root, &all)?;
+    TAKEN_BACK.set(root, None)
+}
+
+impl Reviewed {
+    async fn count_undone(&self, root: &str) -> Result<usize> {
+        let turn = Turn {
+            root: root.into(),
+            number: self.number,
+        };
+        let Texts { before, after } = turn.texts(&self.path).await?;
+        let [before, after] = [before, after].map(|it| it.replace("\r\n", "\n"));
+        let now = current_text(&format!("{root}/{}", self.path))?;
+        Ok(merge::undone_count([&before, &after, &now], hunks))
+    }
+}
+
+/// The one that was compared last comes last.
+fn reviewed(root: &str) -> Vec<Reviewed> {
+    serde_json::from_str(&REVIEWED.get(root).unwrap_or_default()).unwrap_or_default()
+}
+
+fn set_reviewed(root: &str, all: &[Reviewed]) -> Result {
+    REVIEWED.set(root, serde_json::to_string(all).ok().as_deref())
 }
 
 fn rows(turn: &Turn, files: &[ChangedFile]) -> Vec<Row> {

@@ -33,6 +33,8 @@ pub const AGENT: Remembered = Remembered("agent");
 pub const ID: Remembered = Remembered("id");
 /// The numbers of the turns that were taken back since its last message.
 pub const TAKEN_BACK: Remembered = Remembered("taken-back");
+/// The files in which a review has offered to take back single changes, as JSON.
+pub const REVIEWED: Remembered = Remembered("reviewed");
 
 impl Remembered {
     pub fn get(self, root: &str) -> Option<String> {

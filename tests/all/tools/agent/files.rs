@@ -71,3 +71,44 @@ fn the_agent_is_told_once_what_was_taken_back() {
     let note = "<The user has taken back your changes in 1 file. Read them again. b>";
     assert_eq!(project.hear("Turn 4 changed").matches(note).count(), 1);
 }
+
+#[test]
+fn a_write_neither_drops_unread_changes_nor_misreports_its_result() {
+    let project = Project::new();
+    project
+        .sh("printf 'a\\r\\nb\\nc\\r\\n' >mixed; seq 3000 | sed '0~2s/$/x/' >many; echo a >same");
+    project.ask("read mixed | write mixed a\nb A\nB | read many | write many x y");
+    project.ask("read same | write same x y");
+    project.ask("read a.txt | sh sed -i s/one/1/ a.txt | peek a.txt | write a.txt five 5");
+    assert!(!project.hear("Turn 3 changed").contains("saved"));
+    assert_eq!(
+        project.sh("cat mixed; grep -c y many"),
+        "A\r\nB\r\nc\r\n1500\n"
+    );
+    assert_eq!(project.sh("cat a.txt"), "1\ntwo\nthree\nfour\n5\n");
+    project.ask("write a.txt x y");
+    project.hear("a.txt has changed since you read it");
+}
+
+#[test]
+fn a_write_that_its_agent_does_not_outlive_is_part_of_the_turn() {
+    let project = Project::new();
+    project.ask("abandon new");
+    project.hear("Turn 1 changed 1 file.\nA new");
+    assert_eq!(project.sh("cat new"), "a\r\n");
+}
+
+#[test]
+fn the_agent_is_told_once_of_each_change_that_is_taken_back_in_the_comparison() {
+    let mut project = Project::new();
+    project.ask("read a.txt | write a.txt one ONE | write a.txt five FIVE");
+    project.hear("Turn 1 changed 1");
+    project.0.ui.keys(&format!("{AGENT}\x0c"));
+    project.0.ui.wait_for("without turn 1");
+    project.0.ui.keys("\r\x1bt");
+    project.wait_text("a.txt", &TEXT.replace("five", "FIVE"));
+    project.ask("quote");
+    project.ask("quote");
+    let note = "in 1 file. Read them again. a.txt (in part)>";
+    assert_eq!(project.hear("Turn 3 changed").matches(note).count(), 1);
+}

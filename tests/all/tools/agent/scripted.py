@@ -1,6 +1,7 @@
 """An agent on the official SDK, without a model. A message is a list of steps: `say hi | sh ls`."""
 
 import asyncio
+import json
 import os
 import sys
 from os.path import abspath as absolute
@@ -155,6 +156,19 @@ class Scripted:
             await self.say(f"read {len(self.text)}")
         except acp.RequestError as error:
             await self.say(str(error.code))
+
+    async def peek(self, path: str) -> None:
+        """Reads the last of five lines."""
+        await self.client.read_text_file(
+            session_id=self.session, path=absolute(path), line=5, limit=1
+        )
+
+    async def abandon(self, path: str) -> None:
+        """Exits without waiting for its write."""
+        params = {"sessionId": self.session, "path": absolute(path), "content": "a\r\n"}
+        request = {"jsonrpc": "2.0", "id": "last", "method": "fs/write_text_file", "params": params}
+        os.write(1, json.dumps(request).encode() + b"\n")
+        os._exit(3)
 
     async def write(self, words: str) -> None:
         """Writes the text that was read last, with one word replaced."""
