@@ -26,6 +26,8 @@ pub fn environment(names: &[&str]) -> Vec<(&'static str, OsString)> {
     path.extend(env::split_paths(&env::var_os("PATH").unwrap_or_default()));
     vec![
         ("PATH", env::join_paths(path).unwrap()),
+        // As after a login. Without it, only a program in a terminal would get one.
+        ("SHELL", "/bin/sh".into()),
         ("RUSTUP_HOME", rustup_home()),
         ("GOCACHE", target().join("toolchains/go-cache").into()),
     ]
