@@ -22,9 +22,6 @@ use crate::channels::reply::{Reply, Response};
 use crate::channels::subscriptions::Subscriptions;
 use crate::clock::Clock;
 
-/// Starts the notice that names the tools which are being compiled.
-pub(super) const COMPILING: &str = "compiling tools for their first use: ";
-
 /// How prominently a notice is shown.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Level {
@@ -56,6 +53,8 @@ pub(super) struct Context {
     pub(super) clock: Clock,
     /// The buffers of comparisons, which are unloaded when they have no window.
     pub(super) compared: BTreeSet<BufferId>,
+    /// The tools that are being compiled for their first use.
+    pub(super) compiling: Vec<String>,
     proposals: BTreeMap<ProposalId, Then>,
 }
 
@@ -68,6 +67,7 @@ impl Context {
             clients: Clients::default(),
             clock,
             compared: BTreeSet::new(),
+            compiling: Vec::new(),
             proposals: BTreeMap::new(),
         }
     }
@@ -139,13 +139,6 @@ impl Context {
             let session = self.label();
             tracing::error!(session, "the metalog refused an entry: {error}");
         }
-    }
-
-    pub(super) fn is_compiling(&self, tool: &str) -> bool {
-        let notices = self.state().meta().notices.values();
-        let own = notices.filter(|it| it.owner == SERVER);
-        let mut lists = own.filter_map(|it| it.text.strip_prefix(COMPILING));
-        lists.any(|it| it.split(", ").any(|it| it == tool))
     }
 
     /// Shows a notice in every UI until it is cleared.

@@ -59,9 +59,9 @@ impl Contents {
     ) -> Result<Outcome<(ViewId, Edit)>> {
         Ok(match ws.kind(view) {
             WindowKind::List => rows::on_edit(ws, view, edit)?,
-            WindowKind::Console { .. } => match consoles::activation(ws, view) {
-                Some(intent) if edit == Edit::Newline => Outcome::Used(Some(intent)),
-                _ => Outcome::Left((consoles::aim(ws, view, &edit), edit)),
+            WindowKind::Console { .. } => match consoles::activation(ws, view, &edit) {
+                Some(intent) => Outcome::Used(Some(intent)),
+                None => Outcome::Left((consoles::aim(ws, view, &edit), edit)),
             },
             // A program in `win` reads the lines of an ordinary text.
             WindowKind::Terminal | WindowKind::File => {

@@ -67,6 +67,11 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
         && ws.buffer(view).is_none_or(|it| !is_reserved(it.name()))
 }
 
+/// Returns a tool's command for an occasion, if this UI can run it now.
+pub(super) fn command_on(ws: &Workspace, tool: &str, occasion: &str) -> Option<String> {
+    commands::on(ws.state().meta(), tool, occasion).filter(|_| ws.session.is_live())
+}
+
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {
     providers(ws, &records::COMPLETER)
 }

@@ -128,7 +128,7 @@ fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invoc
     let is_exit =
         |task: &Task| matches!(task, Task::Command(command, _) if kind(ws, command) == Kind::Exit);
     let is_repeated = ws.pending.tasks().any(|(_, task)| is_exit(task));
-    let may_wait = ws.session.client.can_lead() && !ws.session.is_offline() && !is_repeated;
+    let may_wait = ws.session.is_live() && !is_repeated;
     let view = match command_views(ws).last() {
         Some(view) if may_wait => view,
         _ => return Ok(Some(invocation)),

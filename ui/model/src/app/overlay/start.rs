@@ -99,7 +99,7 @@ impl Start {
             .client
             .daemon_features()
             .has(Feature::OutputForUis);
-        if can_ask && ws.session.client.can_lead() && !ws.session.is_offline() {
+        if can_ask && ws.session.is_live() {
             let rows = table.listed_in(Place::StartFiles);
             self.unasked = rows
                 .map(|row| (row.label().into(), row.name().into()))

@@ -75,7 +75,7 @@ impl TerminalViews {
 
     /// Tells programs about changes to their window size and focus.
     fn notify_programs(&mut self, ws: &mut Workspace) {
-        if ws.session.client.can_lead() && !ws.session.is_offline() {
+        if ws.session.is_live() {
             self.resize(ws);
             self.report_focus(ws);
         } else {

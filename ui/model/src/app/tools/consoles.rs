@@ -112,32 +112,39 @@ pub(crate) fn line_break(input: &Input) -> Option<Input> {
     breaks.then(|| Input::Edit(Edit::Insert("\n".into())))
 }
 
-/// Returns the tool's command for the cursor's line, if the view is a transcript that has one.
-pub(crate) fn activation(ws: &Workspace, view: ViewId) -> Option<Intent> {
-    let [transcript, _] = views(ws, view)?;
-    let tool = ws
-        .state()
-        .any_dock_of(view)
-        .filter(|_| view == transcript)?
-        .tool;
-    let command = commands::on(ws.state().meta(), tool, "transcript")?;
-    Some(Intent::tool(ws, view, tool, &command))
+/// Returns the tool's command for the cursor's line, if the edit is Enter in a transcript.
+pub(crate) fn activation(ws: &Workspace, view: ViewId, edit: &Edit) -> Option<Intent> {
+    if *edit != Edit::Newline {
+        return None;
+    }
+    let (tool, command) = row_command(ws, view)?;
+    Some(Intent::tool(ws, view, &tool, &command))
 }
 
 /// Runs that command for a click on an expander at the start of a row.
 pub(crate) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> Option<Intent> {
     let area = ws.geometry.text_area(view)?;
     let is_press = mouse.kind == MouseKind::Down(Button::First) && !mouse.is_marked;
+    if !is_press || mouse.x.checked_sub(area.x)? > 1 {
+        return None;
+    }
+    let (tool, command) = row_command(ws, view)?;
     let ((flow, _), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
     let at = (shown.origin, mouse.y.checked_sub(area.y)?);
     let start = flow.read_row(buffer.text(), at, |row| row.start)?;
-    let is_expander = matches!(buffer.text().char_at(start), Some('▸' | '▾'));
-    if !is_press || !is_expander || mouse.x.checked_sub(area.x)? > 1 {
+    if !matches!(buffer.text().char_at(start), Some('▸' | '▾')) {
         return None;
     }
-    activation(ws, view)?;
     ws.set_dot(view, Span::at(start));
-    activation(ws, view)
+    Some(Intent::tool(ws, view, &tool, &command))
+}
+
+/// Returns the tool of a transcript, and its command for a row.
+fn row_command(ws: &Workspace, view: ViewId) -> Option<(String, String)> {
+    views(ws, view).filter(|[transcript, _]| view == *transcript)?;
+    let tool = ws.state().any_dock_of(view)?.tool;
+    let command = commands::on(ws.state().meta(), tool, "transcript")?;
+    Some((tool.into(), command))
 }
 
 /// Moves the focus from a transcript to its field, if an edit writes. Returns the edit's view.

@@ -1,6 +1,5 @@
 //! Esc dismisses the ghost text at the cursor, which a tool has suggested without being asked.
 
-use apex_config::commands;
 use apex_core::ids::AttachmentId;
 use apex_core::model::decoration::{Item, Kind, Layer};
 
@@ -30,8 +29,7 @@ pub(crate) fn dismiss(ws: &mut Workspace) -> Option<Intent> {
     ws.dismissed = Some((id.clone(), version));
     ws.decorations.set(id.clone(), Some(rest));
     let tool = tools::name(ws, id.tool);
-    let command = commands::on(ws.state().meta(), tool, "dismissal");
-    let command = command.filter(|_| !ws.session.is_offline() && ws.session.client.can_lead())?;
+    let command = tools::command_on(ws, tool, "dismissal")?;
     Some(Intent::tool(ws, view, tool, &command))
 }
 

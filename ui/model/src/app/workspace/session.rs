@@ -111,6 +111,11 @@ impl Session {
         self.client.is_disconnected()
     }
 
+    /// Returns whether this UI may change the session, and the daemon would hear of it now.
+    pub(crate) fn is_live(&self) -> bool {
+        self.client.can_lead() && !self.is_offline()
+    }
+
     pub(crate) const fn node(&self) -> &Node {
         self.client.node().expect("the session is attached")
     }

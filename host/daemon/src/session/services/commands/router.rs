@@ -53,7 +53,7 @@ impl Command {
         else {
             return false;
         };
-        let is_compiling = ctx.is_compiling(tool);
+        let is_compiling = ctx.compiling.iter().any(|it| it == tool);
         if std::mem::replace(&mut self.was_compiling, is_compiling) || is_compiling {
             self.deadline = deadline(ctx);
         }

@@ -5,7 +5,9 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::records;
 
 use crate::channels::tool_host::ToolHandle;
-use crate::session::context::{COMPILING, Context, Level};
+use crate::session::context::{Context, Level};
+
+const COMPILING: &str = "compiling tools for their first use: ";
 
 pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     let Some(grants) = host.grants().borrow().clone() else {
@@ -59,14 +61,14 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     for op in ops.collect::<Vec<_>>() {
         ctx.append_meta(op);
     }
-    let compiling = host.compiling.borrow().clone();
-    show_compiling(ctx, &compiling);
+    ctx.compiling.clone_from(&host.compiling.borrow());
+    show_compiling(ctx);
     ctx.settle();
 }
 
-/// Keeps one notice that names these tools, or none.
-fn show_compiling(ctx: &mut Context, tools: &[String]) {
-    let text = format!("{COMPILING}{}", tools.join(", "));
+/// Keeps one notice that names the tools which are being compiled, or none.
+fn show_compiling(ctx: &mut Context) {
+    let text = format!("{COMPILING}{}", ctx.compiling.join(", "));
     let mut notices = ctx.state().meta().notices.iter();
     match notices.find(|(_, it)| it.owner == SERVER && it.text.starts_with(COMPILING)) {
         Some((_, shown)) if shown.text == text => return,
@@ -75,7 +77,7 @@ fn show_compiling(ctx: &mut Context, tools: &[String]) {
         }
         None => {}
     }
-    if !tools.is_empty() {
+    if !ctx.compiling.is_empty() {
         ctx.notify(Level::Info, text);
     }
 }

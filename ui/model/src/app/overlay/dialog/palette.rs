@@ -55,9 +55,8 @@ impl Palette {
 
     /// Asks for the catalogue's tools once a query is not the name of anything here.
     pub(super) fn search_catalogue(&mut self, ws: &mut Workspace, query: &str, list: &List) {
-        let can_ask = ws.session.client.daemon_features().has(Feature::Catalogue)
-            && ws.session.client.can_lead()
-            && !ws.session.is_offline();
+        let can_ask =
+            ws.session.client.daemon_features().has(Feature::Catalogue) && ws.session.is_live();
         let is_wanted = query.len() >= CATALOGUE_QUERY_LEN_MIN && !list.has_exact_match();
         if self.request.is_none() && can_ask && is_wanted {
             let search = CatalogueRequest::Search(String::new());

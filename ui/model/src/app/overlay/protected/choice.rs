@@ -5,7 +5,6 @@
 //!    a second one answers, so the rest of a double click that opened the box is harmless.
 //! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
-use apex_config::commands;
 use apex_core::ids::{AttachmentId, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
@@ -74,9 +73,8 @@ impl ChoicePrompt {
             return miss("no tool or program is waiting for an answer");
         };
         let tool = tools::name(ws, asked.0);
-        let command = commands::on(ws.state().meta(), tool, "question");
-        let line = command.filter(|_| !ws.session.is_offline() && ws.session.client.can_lead());
-        let line = line.map(|it| format!("{it} {}", asked.1.id));
+        let command = tools::command_on(ws, tool, "question");
+        let line = command.map(|it| format!("{it} {}", asked.1.id));
         let intent = line.map(|it| Intent::tool(ws, ws.command_view(), tool, &it));
         // If the user leaves it for later, the others come first.
         self.waiting.rotate_left(1);
