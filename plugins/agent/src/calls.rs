@@ -156,6 +156,10 @@ impl Change {
         is_small.then_some(change)
     }
 
+    pub fn is_whole_file(&self) -> bool {
+        self.parts.iter().any(|it| it.0.is_none())
+    }
+
     /// Returns a file without and with the change, if each part has its place there.
     pub fn applied_to(&self, whole: String) -> Option<[String; 2]> {
         let mut after = whole.clone();

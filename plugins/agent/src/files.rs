@@ -121,6 +121,10 @@ impl Files {
         if edits.is_empty() && wanted != file.text {
             return Err(outdated(path));
         }
+        if edits.is_empty() && file.exists && content != wanted && content != file.raw {
+            let why = "a file keeps its line endings; convert them with a shell command";
+            return Err(Error::failed(why));
+        }
         let mut edits = Vec::from_iter(
             merge::fit(&edits, &file.raw, EDIT_COUNT_MAX)
                 .iter()

@@ -35,7 +35,13 @@ impl Permission {
         } else {
             &call.input
         };
-        let detail = [whole_title, &call.content, input].join("\n");
+        // The agent's own description has only the new lines.
+        let whole = call.change.as_ref().filter(|it| it.is_whole_file());
+        let warning = match whole.and_then(|it| files::current_text(&it.path).ok()) {
+            Some(old) if !old.is_empty() => "This replaces all that the file has now.\n",
+            _ => "",
+        };
+        let detail = format!("{warning}{whole_title}\n{}\n{input}", call.content);
         Ok(Self {
             question: Question::ask(&one_line(&title), detail.trim(), &names)?,
             request: request.clone(),

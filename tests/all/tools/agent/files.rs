@@ -88,6 +88,8 @@ fn a_write_neither_drops_unread_changes_nor_misreports_its_result() {
     assert_eq!(project.sh("cat a.txt"), "1\ntwo\nthree\nfour\n5\n");
     project.ask("write a.txt x y");
     project.hear("a.txt has changed since you read it");
+    project.ask("read same | write same \n \r\n | say end");
+    project.hear("a file keeps its line endings");
 }
 
 #[test]

@@ -69,3 +69,15 @@ fn a_request_to_edit_opens_in_a_comparison_until_it_is_answered() {
     project.0.ui.wait_gone("requested");
     project.wait_text("a.txt", TEXT);
 }
+
+#[test]
+fn a_request_to_overwrite_a_file_says_so() {
+    let mut project = Project::new();
+    project.ask("overwrite a.txt");
+    project.0.ui.wait_for("bot: Write");
+    project.0.ui.keys(QUESTION);
+    project
+        .0
+        .ui
+        .wait_for("This replaces all that the file has now.");
+}

@@ -136,6 +136,10 @@ class Scripted:
         diff = {"type": "diff", "path": os.path.abspath("a.txt"), "oldText": "two", "newText": "2!"}
         await self.permit("Edit", content=[diff])
 
+    async def overwrite(self, path: str) -> None:
+        diff = {"type": "diff", "path": absolute(path), "newText": "new"}
+        await self.permit("Write", content=[diff])
+
     async def permit(self, title: str, **fields: Any) -> None:
         command = {"command": "rm x"}
         await self.update("tool_call", toolCallId="1", title=title, rawInput=command, **fields)
