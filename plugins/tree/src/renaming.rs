@@ -2,6 +2,7 @@
 //!
 //! The file moves whatever becomes of the other two steps.
 
+use apex_sdk::formats::quote;
 use apex_sdk::{Call, ErrorKind, Level, Response, Result, files, log, permissions, services};
 
 const BEFORE: &str = "lsp.will-rename";
@@ -81,24 +82,5 @@ impl Renaming {
         let request = format!(r#"{{"from": {from}, "to": {to}}}"#);
         permissions::is_granted("service.call", service)
             .then(|| services::call(service, None, &request, DEADLINE_MS).ok())?
-    }
-}
-
-/// Returns a JSON string.
-fn quote(text: &str) -> String {
-    let escaped = text.chars().map(|c| match c {
-        '"' | '\\' | '\0'..' ' => format!("\\u{:04x}", u32::from(c)),
-        _ => c.into(),
-    });
-    format!("\"{}\"", String::from_iter(escaped))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_path_cannot_end_its_string() {
-        assert_eq!(quote("é\"\\\n "), r#""é\u0022\u005c\u000a ""#);
     }
 }
