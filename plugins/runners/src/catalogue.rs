@@ -99,7 +99,7 @@ impl Runners {
                 "no test runner is set up for {name}; see `Help running-tests`"
             ));
         };
-        let directory = match roots(runner, path).next() {
+        let directory = match root(runner, path) {
             Some(marker) => disk::parent(&marker).into(),
             None if cfg!(target_family = "wasm") => files::root(path).map_err(|it| it.message)?,
             None => disk::parent(path).into(),
@@ -129,24 +129,42 @@ fn roots(runner: &Runner, path: &str) -> impl Iterator<Item = String> {
     all.filter(|file| runner.roots.iter().any(|it| is_named(file, it)))
 }
 
-/// Returns a number that is higher the nearer to a file its runner is mentioned.
-fn evidence(runner: &Runner, path: &str) -> Option<usize> {
-    let Some(word) = &runner.mention else {
-        return Some(usize::MAX);
-    };
+/// Returns the nearest root, unless its package leaves its tests to a configuration above it.
+fn root(runner: &Runner, path: &str) -> Option<String> {
+    let shared = runner.mention.as_ref().and_then(|word| {
+        let owner =
+            roots(runner, path).find(|it| is_configuration(it, word) || mentions(it, word))?;
+        let mut beside =
+            roots(runner, &owner).take_while(|it| disk::parent(it) == disk::parent(&owner));
+        beside.find(|it| is_configuration(it, word))
+    });
+    shared.or_else(|| roots(runner, path).next())
+}
+
+fn is_configuration(file: &str, word: &str) -> bool {
+    is_named(file, &format!("{word}.*"))
+}
+
+fn mentions(file: &str, word: &str) -> bool {
     // A quote tells a dependency, an import or a script from a name such as `jest-dom`.
     let forms = [
         format!("\"{word}\""),
         format!("'{word}'"),
         format!("\"{word} "),
     ];
-    let mentions =
-        |file: &str| disk::read(file).is_some_and(|text| forms.iter().any(|it| text.contains(it)));
-    if mentions(path) {
+    disk::read(file).is_some_and(|text| forms.iter().any(|it| text.contains(it)))
+}
+
+/// Returns a number that is higher the nearer to a file its runner is mentioned.
+fn evidence(runner: &Runner, path: &str) -> Option<usize> {
+    let Some(word) = &runner.mention else {
+        return Some(usize::MAX);
+    };
+    if mentions(path, word) {
         return Some(usize::MAX);
     }
-    let is_own = |file: &str| is_named(file, &format!("{word}.*"));
-    let markers = roots(runner, path).filter(|it| is_own(it) || mentions(it));
+    let is_own = |file: &str| is_configuration(file, word);
+    let markers = roots(runner, path).filter(|it| is_own(it) || mentions(it, word));
     markers
         .map(|it| disk::parent(&it).len() + usize::from(is_own(&it)))
         .max()

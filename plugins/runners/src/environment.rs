@@ -13,53 +13,74 @@ pub fn parse(all: &str) -> Environment {
     pairs.map(|it| (it.0.into(), it.1.into())).collect()
 }
 
-/// Adds a file's variables to `set`. An error does not quote the line, which may have a secret.
+/// Adds the variables of a file's valid lines to `set`. An error is about the first other line,
+/// and does not quote it, because it may have a secret.
 pub fn read(text: &str, outer: &Environment, set: &mut Environment) -> Result<(), String> {
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-    let mut lines = text.split(['\n', '\r']).zip(1..);
-    while let Some((line, number)) = lines.next() {
-        let line = line.trim();
-        if line.is_empty() || line.starts_with('#') {
+    let text = text.replace('\r', "\n");
+    let mut result = Ok(());
+    let (mut start, mut end) = (0, 0);
+    for (whole, number) in text.split_inclusive('\n').zip(1..) {
+        let line = whole.trim();
+        let is_in_value = start < end;
+        let from = start;
+        start += whole.len();
+        if is_in_value || line.is_empty() || line.starts_with('#') {
             continue;
         }
         let pair = line.trim_start_matches("export ").split_once('=');
-        let pair = pair.filter(|(name, _)| !name.is_empty());
-        let (name, value) = pair.ok_or(format!("line {number} is not NAME=VALUE"))?;
-        let quote = value
-            .trim_start()
-            .chars()
-            .next()
-            .filter(|it| "'\"".contains(*it));
-        let mut value = match quote {
-            Some(quote) => unquote(
-                &value.trim_start()[1..],
-                quote,
-                lines.by_ref().map(|it| it.0),
-            )
-            .ok_or(format!("line {number} has an unclosed quote"))?,
-            None => value.split(" #").next().unwrap_or_default().trim().into(),
+        let Some((name, raw)) = pair.filter(|(name, _)| !name.is_empty()) else {
+            result = result.and(Err(format!("line {number} is not NAME=VALUE")));
+            continue;
         };
+        let quote = raw.trim_start().chars().next();
+        let mut value = without_comment(raw).into();
+        if let Some(quote @ ('"' | '\'')) = quote {
+            let inner = from + whole.trim_end().len() - raw.trim_start().len() + 1;
+            let Some((unquoted, len)) = unquote(&text[inner..], quote) else {
+                result = result.and(Err(format!("line {number} has an unclosed quote")));
+                continue;
+            };
+            (value, end) = (unquoted, inner + len);
+        }
         if quote != Some('\'') {
             let find = |name: &str| set.get(name).or(outer.get(name)).cloned();
             value = substitute(&value, |name| {
                 let (name, default) = name.split_once(":-").unwrap_or((name, ""));
-                Ok::<_, String>(find(name).unwrap_or(default.into()))
+                let found = find(name).filter(|it| !it.is_empty());
+                Ok::<_, String>(found.unwrap_or(default.into()))
             })?;
         }
         set.insert(name.trim().into(), value);
     }
-    Ok(())
+    result
 }
 
-fn unquote<'a>(first: &str, quote: char, more: impl Iterator<Item = &'a str>) -> Option<String> {
-    let mut rest = first
-        .chars()
-        .chain(more.flat_map(|line| "\n".chars().chain(line.chars())));
+fn without_comment(text: &str) -> &str {
+    let mut marks = text.match_indices('#').map(|it| &text[..it.0]);
+    let before = marks.find(|it| it.ends_with([' ', '\t']));
+    before.unwrap_or(text).trim()
+}
+
+/// Takes the text after an opening quote. Returns the value, and its length in the text.
+fn unquote(text: &str, quote: char) -> Option<(String, usize)> {
+    let mut chars = text.chars();
     let mut value = String::new();
     loop {
-        match rest.next()? {
-            end if end == quote => return Some(value),
-            '\\' if quote == '"' => match rest.next()? {
+        match chars.next()? {
+            end if end == quote => {
+                let len = text.len() - chars.as_str().len();
+                let rest = without_comment(chars.as_str().split('\n').next()?);
+                if rest.starts_with('#') || !rest.contains(quote) {
+                    return Some((value, len));
+                }
+                // In a later line, this quote opens another variable's value.
+                if text[..len].contains('\n') {
+                    return None;
+                }
+                value.push(quote);
+            }
+            '\\' if quote == '"' => match chars.next()? {
                 'n' => value.push('\n'),
                 escaped @ ('"' | '\\') => value.push(escaped),
                 other => value.extend(['\\', other]),

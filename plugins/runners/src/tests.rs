@@ -386,3 +386,45 @@ fn a_project_has_the_packages_whose_files_look_like_tests() {
         "cargo ., cargo ./c, go ./g, pytest ./py, vitest ./web"
     );
 }
+
+#[test]
+fn a_package_that_does_not_name_its_runner_uses_the_configuration_above() {
+    let files = [
+        ("package.json", r#"{"devDependencies": {"jest": "1"}}"#),
+        ("jest.config.js", ""),
+        ("plain/package.json", "{}"),
+        ("own/package.json", r#"{"scripts": {"test": "jest"}}"#),
+    ];
+    let project = Project::new("shared-configuration", &files);
+    assert!(project.command("plain/a.js").starts_with(". jest "));
+    assert!(project.command("own/a.js").starts_with("./own jest "));
+}
+
+#[test]
+fn an_env_file_keeps_inner_quotes_and_the_lines_around_a_bad_one() {
+    let text =
+        "A=\"{\"a\":\"b\"}\" # \"c\"\nB='it's'\nbare\nC=c\t# d\nD=\"d\\\"\nE=\"e\"\nF=\nG=${F:-g}";
+    let files = [(".env", text), (".vscode/settings.json", ""), ("a.py", "")];
+    let (line, notes) = Project::new("env-file", &files).start("a.py", &[]);
+    assert_eq!(line, r#". A={"a":"b"} B=it's C=c E=e F= G=g"#);
+    assert!(notes[0].ends_with("line 3 is not NAME=VALUE, so it is ignored"));
+}
+
+#[test]
+fn go_fails_fast_with_any_form_of_its_flag() {
+    let project = Project::new("failfast", &[("a_test.go", "")]);
+    let source = Runners::with("")
+        .unwrap()
+        .source(&disk::join(&project.0, "a_test.go"));
+    let package = source.unwrap().package;
+    for (setting, expected) in [
+        (r#""go.testFlags": ["--failfast"]"#, true),
+        (r#""go.testFlags": ["-args", "-test.failfast=true"]"#, true),
+        (r#""go.testEnvVars": {"GOFLAGS": "-v -failfast"}"#, true),
+        (r#""go.testFlags": ["-tags", "failfast"]"#, false),
+    ] {
+        project.write(".vscode/settings.json", &format!("{{{setting}}}"));
+        let setup = Setup::new(&package, Settings::find(&project.0), None);
+        assert_eq!(setup.fails_fast(), expected, "{setting}");
+    }
+}

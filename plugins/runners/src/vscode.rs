@@ -132,12 +132,12 @@ impl Settings {
         let Some(path) = self.path(key).or(default) else {
             return;
         };
-        let mut all = set.clone();
-        let lines = disk::try_read(&path).map_err(|it| it.message);
-        match lines.and_then(|it| environment::read(&it, &self.outer, &mut all)) {
-            Ok(()) => *set = all,
-            Err(why) => self.notes.push(format!("{path} is ignored: {why}")),
-        }
+        let problem = match disk::try_read(&path) {
+            Ok(text) => environment::read(&text, &self.outer, set)
+                .map_err(|why| format!("{path}: {why}, so it is ignored")),
+            Err(error) => Err(format!("{path} is ignored: {}", error.message)),
+        };
+        self.notes.extend(problem.err());
     }
 
     /// Returns the Python that a setting names, if it exists on this machine.

@@ -96,9 +96,8 @@ impl<'a> PackageRun<'a> {
                 .start(&arguments, &invocation.unit, Kind::Result)
                 .await?;
         }
-        let may_skip = self.setup.options.iter().any(|it| it == "-failfast");
         let list = &package.runner.list;
-        if (matches!(end, End::Early(_)) || may_skip) && !list.is_empty() {
+        if (matches!(end, End::Early(_)) || self.setup.fails_fast()) && !list.is_empty() {
             // The list has a separator for the case that the arguments have none.
             let has_separator = list[0] == "--" && arguments.contains(&list[0]);
             let at = arguments.iter().position(|it| it == "-args");
