@@ -321,3 +321,60 @@ fn the_runner_says_why_nothing_has_matched() {
         assert_eq!((rest.reports.len(), end), (0, End::Unmatched(text.into())));
     }
 }
+
+/// Takes the action, the test and the output of each event.
+fn go_events(events: &[(&str, Option<&str>, &str)]) -> String {
+    String::from_iter(events.iter().map(|(action, test, output)| {
+        serde_json::json!({"Action": action, "Test": test, "Output": output}).to_string() + "\n"
+    }))
+}
+
+#[test]
+fn go_has_benchmarks_late_skips_and_crashes_after_its_tests() {
+    let text = go_events(&[
+        ("run", Some("TestA"), ""),
+        ("run", Some("TestA/b"), ""),
+        ("pass", Some("TestA/b"), ""),
+        ("skip", Some("TestA"), ""),
+        ("run", Some("TestC"), ""),
+        ("fail", Some("TestC"), ""),
+        ("run", Some("BenchmarkD"), ""),
+        ("output", None, "FAIL\n"),
+        ("output", None, "panic: late\n"),
+    ]);
+    let rows = [
+        "1 failed, 1 error, 1 passed, 1 skipped",
+        " ✗ After the tests  panic: late",
+    ];
+    check("go", &text, &rows);
+    let cut_off = go_events(&[("run", Some("BenchmarkD"), "")]);
+    check("go", &cut_off, &[" ✗ BenchmarkD  "]);
+}
+
+#[test]
+fn what_a_rust_test_prints_changes_no_result() {
+    let text = "running 2 tests\ntest a ... ok\ntest b ... ok\n\nsuccesses:\n\n\
+        ---- a stdout ----\nfailures:\n    c\ntest d ... FAILED\n---- e stdout ----\n\n\
+        ---- b stdout ----\nhello\n\nsuccesses:\n    a\n    b\n\ntest result: ok.\n";
+    assert_eq!(run(&mut suite("cargo"), &[], text, 0)[0], "2 passed");
+}
+
+#[test]
+fn the_lists_of_cargo_supply_the_results_that_its_lines_lack() {
+    for lines in [".F", "test a ... xok\ntest b ... yFAILED"] {
+        let text = format!(
+            "running 2 tests\n{lines}\n\nsuccesses:\n\nsuccesses:\n    a\n\n\
+            failures:\n\nfailures:\n    b\n\ntest result: FAILED.\n"
+        );
+        check("cargo", &text, &["1 failed, 1 passed", " ✓ a", " ✗ b  "]);
+    }
+}
+
+#[test]
+fn a_file_counts_in_each_of_the_projects_of_jest() {
+    let file = r#"{"name": "/p/a.js", "status": "passed", "message": "",
+        "assertionResults": [{"ancestorTitles": [], "title": "a", "status": "passed"}]}"#;
+    let text = format!(r#"{{"numFailedTestSuites": 0, "testResults": [{file}, {file}]}}"#);
+    let rows = run(&mut suite("jest"), &[], &text.replace('\n', ""), 0);
+    assert_eq!(rows[0], "2 passed");
+}

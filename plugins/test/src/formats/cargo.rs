@@ -1,6 +1,8 @@
 //! The text of Rust's test harness, whose JSON needs a nightly compiler.
 
-use crate::report::{DETAIL_LEN_MAX, Kind, Report, Status, append};
+use std::collections::BTreeMap;
+
+use crate::report::{DETAIL_LEN_MAX, Kind, RESULT_COUNT_MAX, Report, Status, append};
 
 #[derive(Default)]
 pub struct Parser {
@@ -9,7 +11,11 @@ pub struct Parser {
     /// The test whose output is being read, after all tests have run.
     shown: Option<Report>,
     /// The status of the tests in the current section of output.
-    section: Status,
+    section: Option<Status>,
+    /// A test's output can look like the harness's, so the status in a test's own line holds.
+    known: BTreeMap<Vec<String>, Status>,
+    /// The number of tests that the harness has announced.
+    count: usize,
     pub is_unfinished: bool,
 }
 
@@ -17,7 +23,7 @@ impl Parser {
     pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) {
         let heading = line
             .strip_prefix("---- ")
-            .and_then(|it| it.strip_suffix(" stdout ----"));
+            .and_then(|it| self.in_section(it.strip_suffix(" stdout ----")?));
         let section = match line {
             "successes:" => Some(Status::Passed),
             "failures:" => Some(Status::Failed),
@@ -25,12 +31,18 @@ impl Parser {
         };
         if heading.is_some() || section.is_some() {
             self.finish(reports);
-            self.section = section.unwrap_or(self.section);
-            self.shown = heading.map(|name| report(name, self.section));
+            self.section = section.or(self.section);
+            self.shown = heading;
         } else if let Some(shown) = &mut self.shown {
             append(&mut shown.detail, &format!("{line}\n"), DETAIL_LEN_MAX);
         } else if line.starts_with("running ") || line.starts_with("test result: ") {
             self.is_unfinished = line.starts_with("running ") && line.contains(" test");
+            let count = line.split(' ').nth(1).and_then(|it| it.parse().ok());
+            self.count = self.count.saturating_add(count.unwrap_or_default());
+            self.section = None;
+        } else if let Some(name) = line.strip_prefix("    ").filter(|_| self.section.is_some()) {
+            // Only these lists name a test if cargo is quiet, or if output has hidden its status.
+            reports.extend(self.in_section(name));
         } else if let Some(name) = line.strip_suffix(": test").filter(|_| !self.is_unfinished) {
             reports.push(Report {
                 kind: Kind::Listed,
@@ -41,7 +53,7 @@ impl Parser {
                 message: "stack overflow".into(),
                 ..report(name, Status::Failed)
             });
-        } else {
+        } else if self.section.is_none() {
             reports.extend(self.result(line));
         }
     }
@@ -66,6 +78,14 @@ impl Parser {
         }
     }
 
+    /// Returns the result of a test that a section names, unless the run has no such test.
+    fn in_section(&self, name: &str) -> Option<Report> {
+        let mut report = report(name, Status::Unknown);
+        let guess = self.section.filter(|_| self.known.len() < self.count);
+        report.status = self.known.get(&report.names).copied().or(guess)?;
+        Some(report)
+    }
+
     fn result(&mut self, mut line: &str) -> Option<Report> {
         if let Some((name, rest)) = line
             .split_once("test ")
@@ -81,10 +101,15 @@ impl Parser {
             "ignored" => Status::Skipped,
             _ => return None,
         };
-        Some(Report {
+        let name = self.unfinished.take()?;
+        let result = Report {
             message: reason.into(),
-            ..report(&self.unfinished.take()?, status)
-        })
+            ..report(&name, status)
+        };
+        if self.known.len() < RESULT_COUNT_MAX {
+            self.known.insert(result.names.clone(), status);
+        }
+        Some(result)
     }
 }
 

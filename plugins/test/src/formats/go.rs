@@ -13,6 +13,8 @@ const RUNNING_COUNT_MAX: usize = 10_000;
 pub struct Parser {
     running: BTreeMap<String, Running>,
     pub is_unfinished: bool,
+    /// Whether the package's verdict has been printed, after which only `TestMain` runs.
+    has_verdict: bool,
 }
 
 #[derive(Default)]
@@ -45,8 +47,14 @@ impl Parser {
             }
             // After a crash there is only the line that also names the package.
             ("output", None) if output == "PASS\n" || output == "FAIL\n" => {
-                self.is_unfinished = false;
+                (self.is_unfinished, self.has_verdict) = (false, true);
             }
+            ("output", None) if self.has_verdict && is_crash(&output) => reports.push(Report {
+                kind: Kind::Error,
+                names: vec!["After the tests".into()],
+                message: output.clone(),
+                ..Report::default()
+            }),
             ("pass", None) => self.is_unfinished = false,
             ("output", None) if !self.is_unfinished => reports.extend(listed(output.trim_end())),
             ("pass", Some(name)) => reports.extend(self.end(&name, Status::Passed)),
@@ -67,6 +75,8 @@ impl Parser {
 
     /// Fails the tests that a crash or a timeout has interrupted.
     pub fn finish(&mut self, reports: &mut Vec<Report>) {
+        // A benchmark has a result only if it fails or is skipped.
+        (self.running).retain(|name, _| self.is_unfinished || !name.starts_with("Benchmark"));
         while let Some(name) = self.running.keys().next_back().cloned() {
             reports.extend(self.end(&name, Status::Failed));
         }
@@ -81,7 +91,7 @@ impl Parser {
         }
         let has_own_failure =
             status == Status::Failed && (inner != Some(status) || !output.is_empty());
-        (inner.is_none() || has_own_failure).then(|| Report {
+        (inner.is_none() || has_own_failure || status == Status::Skipped).then(|| Report {
             names: name.split('/').map(Into::into).collect(),
             status,
             message: match status {
@@ -107,9 +117,13 @@ fn listed(line: &str) -> Option<Report> {
     })
 }
 
+fn is_crash(line: &str) -> bool {
+    line.starts_with("panic: ") || line.starts_with("fatal error: ")
+}
+
 /// Returns the panic, or else the last message. Logs look like errors, but tend to come first.
 fn cause(output: &str) -> &str {
-    if let Some(panic) = output.lines().find(|it| it.starts_with("panic: ")) {
+    if let Some(panic) = output.lines().find(|it| is_crash(it)) {
         return panic;
     }
     let is_message = |line: &str| {

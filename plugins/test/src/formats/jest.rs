@@ -46,6 +46,8 @@ impl Parser {
             return None;
         };
         let run: Run = serde_json::from_str(&line[start..]).ok()?;
+        // A file is there once for each of jest's projects that has it.
+        let mut namesakes = Namesakes::default();
         for file in run.test_results {
             let report = |names, status, detail: String| Report {
                 file: file.name.clone(),
@@ -55,7 +57,6 @@ impl Parser {
                 detail,
                 ..Report::default()
             };
-            let mut namesakes = Namesakes::default();
             let tests = file.assertion_results;
             if file.status == Status::Failed && tests.iter().all(|it| it.status != Status::Failed) {
                 reports.push(report(Vec::new(), Status::Failed, file.message));
