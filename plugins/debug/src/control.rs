@@ -11,6 +11,7 @@ use serde_json::json;
 
 use crate::console::{Console, INPUT, PROBLEM};
 use crate::exceptions;
+use crate::launch::is_test_results;
 use crate::run::{Run, Workspace};
 use crate::session::{Phase, Purpose};
 use crate::sources::Place;
@@ -272,7 +273,7 @@ fn select_frame(run: &mut Run) {
 
 /// The debugger's keys do not apply in the test results, so those are left too.
 fn is_in_file(call: &Call) -> bool {
-    (call.body()).is_ok_and(|it| it.is_file() || it.name.ends_with("/+Tests"))
+    (call.body()).is_ok_and(|it| it.is_file() || is_test_results(&it))
 }
 
 fn refuse(call: Option<Call>, reason: &str) {

@@ -36,7 +36,7 @@ use runners::vscode::Settings;
 use serde_json::Value;
 
 pub use plan::{Plan, Transport};
-pub use target::{Target, choose};
+pub use target::{Target, choose, is_test_results};
 
 use adapters::{Adapter, Adapters, Prepare};
 use configuration::Configuration;

@@ -46,8 +46,7 @@ pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
         (ChildEvent::Writable, Some(session)) => session.link.child.flush(),
         (ChildEvent::Exited(status), Some(session)) => {
             if session.phase < Phase::Terminating && *id == run.main {
-                let (ExitStatus::Code(code) | ExitStatus::Signal(code)) = status;
-                let problem = format!("the adapter has exited with status {code}");
+                let problem = format!("the adapter has exited with status {}", code_of(status));
                 run.fail(*id, problem, workspace);
             }
             run.close(*id, workspace);
@@ -57,11 +56,19 @@ pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
     }
 }
 
+/// Returns a status as a shell gives it.
+fn code_of(status: &ExitStatus) -> i64 {
+    match *status {
+        ExitStatus::Code(code) => code.into(),
+        ExitStatus::Signal(signal) => 128 + i64::from(signal),
+    }
+}
+
 /// Takes the end of a process that is not a session.
 fn exited(run: &mut Run, id: u64, status: &ExitStatus) {
     // js-debug does not report the code.
-    if let (true, ExitStatus::Code(code)) = (run.processes.is_program(id), status) {
-        run.exit_code.get_or_insert(i64::from(*code));
+    if run.processes.is_program(id) {
+        run.exit_code.get_or_insert(code_of(status));
     }
     // Ctrl-C or closing the window ends only the process that keeps gdb's terminal open.
     if run.processes.is_idle_terminal(id) {

@@ -153,7 +153,19 @@ impl Configuration {
         }
         for key in ["environment", "env"] {
             match self.take_or_default(key)? {
-                Value::Object(all) => set.extend(all.iter().map(|(k, v)| (k.clone(), text(v)))),
+                Value::Object(all) => {
+                    for (name, value) in all {
+                        if value.is_null() && !outer.contains_key(&name) {
+                            set.remove(&name);
+                            continue;
+                        }
+                        if value.is_null() {
+                            let warning = format!("{name} cannot be unset, so it is empty");
+                            self.warnings.push(warning);
+                        }
+                        set.insert(name, text(&value));
+                    }
+                }
                 all => {
                     for item in list(&all) {
                         let pair = item.as_str().and_then(|it| it.split_once('='));

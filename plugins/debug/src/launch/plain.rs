@@ -1,7 +1,7 @@
 //! Any adapter that needs only its definition.
 
 use apex_sdk::Result;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
@@ -18,6 +18,13 @@ pub async fn plan(
     let folder = &workspace.folder;
     let env = configuration.take_environment(folder, &workspace.environment)?;
     let cwd = configuration.take_path("cwd", folder)?;
+    // js-debug leaves a string to the terminal's shell, and there is none.
+    if configuration.kind.ends_with("node")
+        && configuration.keys.get("args").is_some_and(Value::is_string)
+    {
+        let words = configuration.take_words("args")?;
+        configuration.keys.insert("args".into(), words.into());
+    }
     let request = if configuration.is_attach {
         "attach"
     } else {

@@ -66,7 +66,7 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
     let pid = arguments
         .strip_prefix("attach ")
         .and_then(|it| it.trim().parse().ok());
-    let is_in_results = body.is_none() && call.body().is_ok_and(|it| it.name.ends_with("/+Tests"));
+    let is_in_results = call.body().is_ok_and(|it| is_test_results(&it));
     let subject = match arguments {
         _ if call.name() == "DebugTest" && is_in_results => Some(Subject::Result(row(call).await?)),
         _ if call.name() == "DebugTest" => Some(Subject::Test(
@@ -82,6 +82,10 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         variables,
         consent,
     }))
+}
+
+pub fn is_test_results(buffer: &BufferInfo) -> bool {
+    !buffer.is_file() && buffer.name.ends_with("/+Tests")
 }
 
 async fn platform(root: &str) -> Result<&'static str> {

@@ -99,6 +99,18 @@ fn arguments_and_environments_have_several_forms() {
 }
 
 #[test]
+fn null_unsets_a_variable_unless_it_is_inherited() {
+    let mut configuration = configuration(&json!({"env": {"A": null, "HOME": null}})).unwrap();
+    configuration.environment.insert("A".into(), "a".into());
+    let set = configuration.take_environment("/p", &variables("").environment);
+    assert_eq!(json!(set.unwrap()), json!({"HOME": ""}));
+    assert_eq!(
+        configuration.warnings,
+        ["HOME cannot be unset, so it is empty"]
+    );
+}
+
+#[test]
 fn env_files_have_quotes_comments_and_references() {
     let read = |text| {
         let mut set = Environment::new();

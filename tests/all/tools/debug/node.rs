@@ -2,7 +2,7 @@
 
 use apex_tests::harness::{self, running};
 
-use super::{BREAK, CONTINUE, DEBUG_TEST, Project, scenario, tests};
+use super::{BREAK, CONTINUE, DEBUG, DEBUG_TEST, Project, scenario, tests};
 use crate::tools::runnable;
 
 const PROGRAM: &str = "function twice(n) {
@@ -57,6 +57,17 @@ fn project(files: &[(&str, &str)]) -> Option<Project> {
 fn node_passes_the_scenario() {
     if let Some(project) = project(&[("a.js", PROGRAM)]) {
         scenario::run(project);
+    }
+}
+
+#[test]
+fn node_gets_the_words_of_a_string_and_its_death_is_shown() {
+    let program = "if (process.argv[3] === 'b c') process.kill(process.pid, 'SIGKILL')\n";
+    let launch = r#"{"configurations": [{"name": "a", "type": "node", "request": "launch",
+        "program": "a.js", "args": "a 'b c'"}]}"#;
+    if let Some(mut project) = project(&[("a.js", program), (".vscode/launch.json", launch)]) {
+        project.keys(&[DEBUG]);
+        project.read("+Debug", "[exited with code 137]");
     }
 }
 
