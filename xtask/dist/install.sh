@@ -13,6 +13,12 @@ fail() {
   exit 1
 }
 
+# Runs a command that writes under the prefix, and turns its errors into one.
+writing() {
+  log=$("$@" 2>&1) ||
+    fail "cannot write to $prefix: ${log##*: }; make room there, or use another --prefix"
+}
+
 # Copies the new files to the staging directory, in their final layout.
 stage_files() {
   copy_to bin "$here/apex" "$here/apexd" "$here/apex-gateway"
@@ -23,7 +29,9 @@ stage_files() {
   manuals=$here
   if [ ! -d "$here/man" ]; then
     manuals=$stage
-    sh "$here/manuals.sh" "$stage" || fail "cannot run apex; is this the archive for $(uname -m)?"
+    "$here/apex" --version >/dev/null ||
+      fail "cannot run apex; is this the archive for $(uname -m)?"
+    writing sh "$here/manuals.sh" "$stage"
   fi
   copy_to share/man/man1 "$manuals"/man/man1/*
   copy_to share/bash-completion/completions "$manuals/completions/apex"
@@ -32,20 +40,26 @@ stage_files() {
   copy_to share/doc/apex "$here"/*.md "$here"/LICENSE-*
   if [ -d "$here/docs" ]; then copy_to share/doc/apex "$here/docs"; fi
   copy_to share/systemd/user "$here/systemd/apexd.socket"
+  writing write_service
+  chmod -R u=rwX,go=rX "$stage/files"
+  (cd "$stage/files" && find bin lib share -type f | writing sort -o "$stage/new")
+  # With an empty list, an upgrade would only remove the old files.
+  [ -s "$stage/new" ] || fail "cannot list the new files; install find, and try again"
+}
+
+write_service() {
   while IFS= read -r line; do
     case $line in ExecStart=*) line=ExecStart=$(systemd_command "$prefix/bin/apexd") ;; esac
-    printf '%s\n' "$line"
+    printf '%s\n' "$line" || return
   done <"$here/systemd/apexd.service" >"$stage/files/share/systemd/user/apexd.service"
-  chmod -R u=rwX,go=rX "$stage/files"
-  (cd "$stage/files" && find bin lib share -type f | sort) >"$stage/new"
 }
 
 # copy_to DIRECTORY FILE...
 copy_to() {
   directory=$stage/files/$1
   shift
-  mkdir -p "$directory"
-  cp -R -- "$@" "$directory"
+  writing mkdir -p "$directory"
+  writing cp -R -- "$@" "$directory"
 }
 
 # Quotes a program's path for ExecStart. systemd allows quotes and backslashes only in arguments.
@@ -70,7 +84,8 @@ check_list() {
 remove_files() {
   while IFS= read -r file || [ -n "$file" ]; do rm -f "$prefix/$file"; done
   for directory in "$prefix/lib/apex" "$prefix/share/doc/apex"; do
-    if [ -d "$directory" ]; then find "$directory" -depth -type d -empty -delete; fi
+    # rmdir refuses the others. Some builds of busybox's find have no -delete.
+    find "$directory" -depth -type d -exec rmdir {} + 2>/dev/null || :
   done
 }
 
@@ -86,15 +101,16 @@ install_apex() {
   rm -rf "$stage"
   mkdir -p "$stage" || fail "cannot write to $prefix; choose another directory with --prefix"
   trap 'rm -rf "$stage"' EXIT
+  trap 'exit 1' HUP INT TERM
+  stage_files
   touch "$list"
   check_list
-  stage_files
   while IFS= read -r file; do
     if ! mkdir -p "$prefix/${file%/*}" || [ ! -w "$prefix/${file%/*}" ] || [ -d "$prefix/$file" ]
     then fail "cannot write $prefix/$file; choose another directory with --prefix"; fi
   done <"$stage/new"
   # List the old and the new files first, so that an interrupted upgrade can be uninstalled.
-  sort -u "$list" "$stage/new" >"$stage/all"
+  writing sort -u -o "$stage/all" "$list" "$stage/new"
   mv -f "$stage/all" "$list"
   # Renaming can replace a program that is running; overwriting cannot.
   while IFS= read -r file; do mv -f "$stage/files/$file" "$prefix/$file"; done <"$stage/new"
