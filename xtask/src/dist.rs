@@ -19,7 +19,8 @@ use crate::say::say;
 use crate::toolchain;
 use crate::web;
 
-const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
+/// The top directory of an archive.
+pub(crate) const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 const PAGE_VARIABLE: &str = "APEX_WEB_ASSETS";
 const NO_PAGE: &str = "the browser page is left out, because its set-up failed; it needs Node.js, \
     npm, the npm registry and Rust's wasm32-unknown-unknown target; with those, run this again";
@@ -41,7 +42,7 @@ pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
     toolchain::require("tar gzip sha256sum")?;
     assemble(&tree, None)?;
     let system = format!("{}-{}", env::consts::ARCH, env::consts::OS);
-    pack(&tree, &system, &out)
+    pack(&tree, &out.join(format!("{NAME}-{system}.tar.gz")))
 }
 
 /// Builds the static archives in [`archives`], unless `APEX_ARCHIVES` supplies them.
@@ -60,6 +61,11 @@ pub(crate) fn archives() -> PathBuf {
     given.unwrap_or_else(|| files::target().join("dist"))
 }
 
+/// Returns the file name of a static archive.
+pub(crate) fn static_archive(architecture: Architecture) -> String {
+    format!("{NAME}-{}-linux-static.tar.gz", architecture.name())
+}
+
 fn write_static(architecture: Architecture, out: &Path) -> Result<(), ChoreError> {
     toolchain::require("tar gzip sha256sum tic")?;
     cross::set_up()?;
@@ -69,12 +75,11 @@ fn write_static(architecture: Architecture, out: &Path) -> Result<(), ChoreError
     script("terminfo")
         .arg(tree.join("terminfo"))
         .run_quietly()?;
-    pack(&tree, &system, out)
+    pack(&tree, &out.join(static_archive(architecture)))
 }
 
-fn pack(tree: &Path, system: &str, out: &Path) -> Result<(), ChoreError> {
-    let archive = out.join(format!("{NAME}-{system}.tar.gz"));
-    script("pack").arg(tree).arg(&archive).run()?;
+fn pack(tree: &Path, archive: &Path) -> Result<(), ChoreError> {
+    script("pack").arg(tree).arg(archive).run()?;
     say(&format!("wrote {}", archive.display()));
     Ok(())
 }
@@ -141,14 +146,15 @@ pub(crate) fn directory() -> PathBuf {
     prebuilt("APEX_BIN").unwrap_or_else(|| files::target().join("release"))
 }
 
-fn prebuilt(variable: &str) -> Option<PathBuf> {
+/// Returns the directory that a variable names, in place of a build.
+pub(crate) fn prebuilt(variable: &str) -> Option<PathBuf> {
     env::var_os(variable)
         .filter(|it| !it.is_empty())
         .map(PathBuf::from)
 }
 
 /// Returns the value of each option, which is described as `FLAG VALUE`. `FLAG=VALUE` works too.
-fn options<const N: usize>(
+pub(crate) fn options<const N: usize>(
     task: &str,
     accepted: [&str; N],
     arguments: &[OsString],

@@ -43,6 +43,8 @@ mod lint;
 
 mod dist;
 
+mod release;
+
 mod run;
 
 mod bench;
@@ -80,14 +82,18 @@ const CHORES: &str = "the tasks are
   costs [--record]       compare instructions, memory and code size with the record, or write it
   plugins [NAME...]      build the named tools in plugins/, or all tools
   web [--quick]          build the browser page in target/web; --quick does not optimize it
-  lint                   run the linters and type checkers for tools, scripts and the browser page
+  lint                   run the linters and type checkers for tools, scripts, workflows and page
   api [--record]         check that the released Rust items are unchanged, or record a release's
   notices                check the licences of dependencies, and write target/LICENSE-THIRD-PARTY
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
                          remove the installed files; sessions and settings are kept
   dist [--out DIR]       write a relocatable archive and its checksum (default: target/dist)
-  dist --target ARCH     the same, linked statically for any Linux on x86_64 or aarch64";
+  dist --target ARCH     the same, linked statically for any Linux on x86_64 or aarch64
+  release TAG --check    check that the tag is v and the version, and that the changelog has it
+  release TAG [--out DIR] [--address URL]
+                         check it, and write both static archives, checksums, notes and an
+                         installer that downloads from URL (default DIR: target/dist/TAG)";
 
 /// Why a chore was not done.
 #[derive(Debug)]
@@ -112,6 +118,8 @@ enum ChoreError {
     InTheWay(PathBuf),
     /// A dependency has no accepted licence, or its notice cannot be generated.
     Licence(String),
+    /// A tag, an address or an archive cannot be released.
+    Release(String),
 }
 
 fn main() -> ExitCode {
@@ -153,6 +161,11 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("api", [flag]) if flag == "--record" => api::record(),
         ("notices", []) => notices::run(),
         ("dist", options) => dist::run(options),
+        ("release", []) => Err(ChoreError::Words("`release` needs a tag".into())),
+        ("release", [tag, flag]) if flag == "--check" => {
+            release::check(&tag.to_string_lossy()).map(drop)
+        }
+        ("release", [tag, options @ ..]) => release::run(&tag.to_string_lossy(), options),
         ("install", options) => dist::install(options),
         ("uninstall", options) => dist::uninstall(options),
         ("help" | "--help" | "-h", _) => {
@@ -202,7 +215,9 @@ impl fmt::Display for ChoreError {
                 "no test's name starts with `{start}`; correct it in xtask/src/checks/areas.rs or \
                  xtask/src/outside.rs"
             ),
-            Self::Api(problem) | Self::Licence(problem) => f.write_str(problem),
+            Self::Api(problem) | Self::Licence(problem) | Self::Release(problem) => {
+                f.write_str(problem)
+            }
             Self::InTheWay(path) => {
                 write!(
                     f,

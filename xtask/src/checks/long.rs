@@ -148,11 +148,14 @@ const PARTS: &[Part] = &[
     Part {
         name: "static",
         prepare: || {
-            toolchain::require("busybox qemu-aarch64 qemu-x86_64 unshare")?;
+            toolchain::require("busybox curl qemu-aarch64 qemu-x86_64 unshare")?;
             dist::build_archives(&Architecture::ALL)?;
             build_programs()
         },
-        steps: &[Work::Named(INTEGRATION, "static_archives::")],
+        steps: &[
+            Work::Named(INTEGRATION, "static_archives::"),
+            Work::Named("xtask/tests", "release::the_static_archive_"),
+        ],
     },
     Part {
         name: "ssh",
@@ -161,7 +164,7 @@ const PARTS: &[Part] = &[
             dist::build_archives(&[Architecture::of_this_machine()?])?;
             build_programs()
         },
-        steps: &[Work::Named(INTEGRATION, "e2e::install::")],
+        steps: &[Work::Named(INTEGRATION, "e2e::install:: e2e::ssh::")],
     },
     Part {
         name: "portable",

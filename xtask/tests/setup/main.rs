@@ -6,6 +6,7 @@ mod doctor;
 mod install;
 mod outside;
 mod packages;
+mod release;
 mod user;
 
 use std::ffi::OsStr;
