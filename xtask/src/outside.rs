@@ -126,6 +126,12 @@ pub(crate) const NEEDS: &[Need] = &[
         programs: "gzip sha256sum strip tar",
         install: || Ok(()),
     },
+    Need {
+        what: "the programs that download and unpack a release",
+        tests: &["release::"],
+        programs: "busybox curl gzip sha256sum tar wget",
+        install: || Ok(()),
+    },
 ];
 
 impl Need {
