@@ -21,8 +21,24 @@ install_npm_packages() {
   cp "$here/package-lock.json" "$npm/installed.json"
 }
 
+# Unpacking conda-forge's build is quicker, but only Go is required of a user.
+install_actionlint() {
+  version=1.7.12
+  sh "$scripts/packages.sh" shellcheck
+  case $("$folder/bin/actionlint" -version 2>/dev/null || true) in *"$version"*) return ;; esac
+  rm -rf "$folder/bin/actionlint" "$folder/conda/actionlint"
+  if command -v micromamba >/dev/null; then
+    sh "$scripts/conda.sh" "$folder" "actionlint=$version" actionlint
+  else
+    sh "$scripts/go.sh" "$folder" --compiler-only
+    PATH=$folder/bin:$PATH GOBIN=$folder/bin \
+      go install "github.com/rhysd/actionlint/cmd/actionlint@v$version"
+  fi
+}
+
 if [ $# -eq 0 ]; then
   case $checker in
+  actionlint) install_actionlint ;;
   clippy) sh "$scripts/rust.sh" "$folder" clippy --version >/dev/null ;;
   ruff) sh "$scripts/pip.sh" "$folder" ruff 0.17.8 ;;
   mypy) sh "$scripts/pip.sh" "$folder" mypy 2.5.0 ;;
@@ -37,6 +53,7 @@ fi
 
 exec 2>&1
 case $checker in
+actionlint) "$folder/bin/actionlint" -oneline -no-color -pyflakes= "$@" ;;
 clippy)
   export CLIPPY_CONF_DIR="$here"
   sh "$scripts/rust.sh" "$folder" clippy --quiet --release --message-format short --color never \

@@ -68,7 +68,7 @@ pub(crate) fn run() -> Result<(), ChoreError> {
 }
 
 fn source_files(root: &Path) -> Result<Vec<PathBuf>, FileError> {
-    let mut pending = vec![root.to_owned(), root.join(".ci")];
+    let mut pending = vec![root.to_owned(), root.join(".ci"), root.join(".github")];
     let mut found = Vec::new();
     while let Some(path) = pending.pop() {
         let is_fixture = FIXTURES.iter().any(|fixtures| path == root.join(fixtures));
@@ -110,6 +110,7 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
         "py" | "python3" => &["ruff"],
         "js" | "mjs" | "cjs" if is_source => &["eslint", "tsc"],
         "js" | "mjs" | "cjs" => &["eslint"],
+        "yml" | "yaml" if path.starts_with(".github/workflows") => &["actionlint"],
         "go" if !is_template => &["vet"],
         "sh" | "bash" | "dash" => &["shellcheck"],
         _ => &[],
@@ -179,6 +180,8 @@ mod tests {
             ("plugins/todo/notes/new_test.go", "", "vet"),
             ("docs/new.sh", "", "shellcheck"),
             (".ci/new", "#!/usr/bin/env bash", "shellcheck"),
+            (".github/workflows/new.yml", "", "actionlint"),
+            ("ui/templates/new.yml", "", ""),
             ("Makefile", "# sh", ""),
         ] {
             let found = checkers(Path::new(path), first_line).join(" ");
