@@ -2,13 +2,7 @@
 
 use serde_json::Value;
 
-pub fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-pub fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
+apex_sdk::lenient_json!();
 
 pub fn count(value: &Value) -> usize {
     let number = value.as_u64().unwrap_or_default();

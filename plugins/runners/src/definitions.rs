@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::formats::at_line;
 use serde::de::DeserializeOwned;
 use toml::Table;
 
@@ -29,17 +30,11 @@ pub fn definitions<T: DeserializeOwned>(
 }
 
 fn parse(section: &str, text: &str) -> Result<Tables, String> {
-    let line_at = |at: usize| text.bytes().take(at).filter(|it| *it == b'\n').count() + 1;
-    // The full message would quote the line, which may have a secret in it.
-    let mut file: BTreeMap<toml::Spanned<String>, Tables> = toml::from_str(text).map_err(|it| {
-        let line = line_at(it.span().map_or(0, |it| it.start));
-        format!("line {line}: {}", it.message())
-    })?;
+    let mut file: BTreeMap<toml::Spanned<String>, Tables> =
+        toml::from_str(text).map_err(|it| at_line(text, it.span(), it.message()))?;
     if let Some(key) = file.keys().find(|it| it.get_ref() != section) {
-        let line = line_at(key.span().start);
-        return Err(format!(
-            "line {line}: unknown field `{key}`, expected `{section}`"
-        ));
+        let problem = format!("unknown field `{key}`, expected `{section}`");
+        return Err(at_line(text, Some(key.span()), &problem));
     }
     Ok(file.pop_first().map(|it| it.1).unwrap_or_default())
 }
