@@ -1,7 +1,7 @@
 //! The frames of the stopped thread that the user is looking at.
 
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Result, session};
+use apex_sdk::{Result, formats, session};
 use runners::{Debugging, disk};
 use serde_json::{Value, json};
 
@@ -54,10 +54,16 @@ impl Stack {
 
     pub fn receive(&mut self, body: &Value) {
         let page = items(&body["stackFrames"]);
-        let is_full = page.len() >= self.page_count();
+        let (total, asked) = (count(&body["totalFrames"]), self.page_count());
+        // Paging is optional, and an adapter without it sends the whole stack every time.
+        let first = page.first().and_then(|it| it["id"].as_i64());
+        if first.is_some() && first == self.frames.first().map(|it| it.id) {
+            self.frames.clear();
+        }
+        let is_full = page.len() == asked || page.len() > asked && total > page.len();
         self.frames.extend(page.iter().map(Frame::new));
         self.frames.truncate(FRAME_COUNT_MAX);
-        let ends = [FRAME_COUNT_MAX, count(&body["totalFrames"])];
+        let ends = [FRAME_COUNT_MAX, total];
         self.has_more = is_full && !ends.contains(&self.frames.len());
     }
 
@@ -121,8 +127,7 @@ pub fn show(place: &Place, takes_focus: bool) -> Result {
         return proposals::propose(&[Change::Show((source.id, line))]).map(drop);
     }
     let place = format!("{}:{}", place.path, place.line + 1);
-    let body = json!({"place": place, "focus": takes_focus, "existing": true});
-    proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)
+    proposals::propose(&[formats::jump(&place, takes_focus)]).map(drop)
 }
 
 #[cfg(test)]
@@ -140,5 +145,17 @@ mod tests {
         });
         assert_eq!(more, [true, true, true, true, false]);
         assert_eq!(stack.frames[9999].place.as_ref().unwrap().path, "/src/a.c");
+    }
+
+    #[test]
+    fn an_adapter_that_does_not_page_has_each_frame_shown_once() {
+        for len in [FIRST_PAGE_COUNT, 30] {
+            let frames = Vec::from_iter((0..len).map(|id| json!({"id": id})));
+            let mut stack = Stack::default();
+            stack.receive(&json!({"stackFrames": frames}));
+            assert_eq!(stack.has_more, len == FIRST_PAGE_COUNT);
+            stack.receive(&json!({"stackFrames": frames}));
+            assert_eq!((stack.frames.len(), stack.has_more), (len, false));
+        }
     }
 }
