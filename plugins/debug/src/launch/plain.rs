@@ -1,6 +1,7 @@
 //! Any adapter that needs only its definition.
 
 use apex_sdk::Result;
+use runners::disk;
 use serde_json::{Value, json};
 
 use super::adapters::Adapter;
@@ -18,12 +19,8 @@ pub async fn plan(
     let folder = &workspace.folder;
     let env = configuration.take_environment(folder, &workspace.environment)?;
     let cwd = configuration.take_path("cwd", folder)?;
-    // js-debug leaves a string to the terminal's shell, and there is none.
-    if configuration.kind.ends_with("node")
-        && configuration.keys.get("args").is_some_and(Value::is_string)
-    {
-        let words = configuration.take_words("args")?;
-        configuration.keys.insert("args".into(), words.into());
+    if configuration.kind.ends_with("node") {
+        adapt_to_node(&mut configuration, cwd.as_ref().unwrap_or(folder))?;
     }
     let request = if configuration.is_attach {
         "attach"
@@ -35,4 +32,19 @@ pub async fn plan(
         "cwd": cwd, "env": Some(env).filter(|it| !it.is_empty()),
     });
     Ok(Plan::new(adapter, command, arguments, configuration))
+}
+
+pub fn adapt_to_node(configuration: &mut Configuration, cwd: &str) -> Result {
+    // js-debug leaves a string to the terminal's shell, and there is none.
+    if configuration.keys.get("args").is_some_and(Value::is_string) {
+        let words = configuration.take_words("args")?;
+        configuration.keys.insert("args".into(), words.into());
+    }
+    // It finds the compiled form only of an absolute path. For `npx`, the word is not a path.
+    if let Some(Value::String(program)) = configuration.keys.get_mut("program")
+        && disk::is_file(&disk::join(cwd, program))
+    {
+        *program = disk::join(cwd, program);
+    }
+    Ok(())
 }

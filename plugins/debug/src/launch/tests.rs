@@ -9,7 +9,7 @@ use super::adapters::Adapters;
 use super::configuration::Configuration;
 use super::testing::Start;
 use super::variables::Variables;
-use super::{Plan, c, cargo, remote, target, task, vscode};
+use super::{Plan, c, cargo, plain, remote, target, task, vscode};
 
 fn adapters() -> Adapters {
     Adapters::with("").unwrap()
@@ -291,4 +291,15 @@ fn a_probe_reports_empty_arguments_and_any_value() {
     };
     assert_eq!(Start::parse(output), Some(expected));
     assert_eq!(Start::parse(&output[..30]), None);
+}
+
+#[test]
+fn the_program_of_node_becomes_absolute_if_it_is_a_file() {
+    let cwd = env!("CARGO_MANIFEST_DIR");
+    let file = format!("{cwd}/src/lib.rs");
+    for (program, expected) in [("./src/lib.rs", &*file), (&file, &file), ("jest", "jest")] {
+        let mut node = configuration(&json!({"program": program})).unwrap();
+        plain::adapt_to_node(&mut node, cwd).unwrap();
+        assert_eq!(node.keys["program"], expected);
+    }
 }
