@@ -89,17 +89,6 @@ impl Setup {
         words
     }
 
-    /// Returns whether Go stops at the first failure, which its output does not tell.
-    pub fn fails_fast(&self) -> bool {
-        let flags = self.environment.get("GOFLAGS").into_iter();
-        let words = [&self.command, &self.options, &self.last].into_iter();
-        let mut all = words.flatten().chain(flags).flat_map(|it| it.split(' '));
-        all.any(|it| {
-            let name = it.trim_start_matches('-').trim_start_matches("test.");
-            it.starts_with('-') && name.split('=').next() == Some("failfast")
-        })
-    }
-
     fn apply(&mut self, settings: &mut Settings) {
         let runner = std::rc::Rc::clone(&self.package.runner);
         // Variables that are set directly replace those from a file.

@@ -409,22 +409,3 @@ fn an_env_file_keeps_inner_quotes_and_the_lines_around_a_bad_one() {
     assert_eq!(line, r#". A={"a":"b"} B=it's C=c E=e F= G=g"#);
     assert!(notes[0].ends_with("line 3 is not NAME=VALUE, so it is ignored"));
 }
-
-#[test]
-fn go_fails_fast_with_any_form_of_its_flag() {
-    let project = Project::new("failfast", &[("a_test.go", "")]);
-    let source = Runners::with("")
-        .unwrap()
-        .source(&disk::join(&project.0, "a_test.go"));
-    let package = source.unwrap().package;
-    for (setting, expected) in [
-        (r#""go.testFlags": ["--failfast"]"#, true),
-        (r#""go.testFlags": ["-args", "-test.failfast=true"]"#, true),
-        (r#""go.testEnvVars": {"GOFLAGS": "-v -failfast"}"#, true),
-        (r#""go.testFlags": ["-tags", "failfast"]"#, false),
-    ] {
-        project.write(".vscode/settings.json", &format!("{{{setting}}}"));
-        let setup = Setup::new(&package, Settings::find(&project.0), None);
-        assert_eq!(setup.fails_fast(), expected, "{setting}");
-    }
-}

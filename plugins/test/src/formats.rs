@@ -7,9 +7,11 @@ mod lines;
 
 use std::rc::Rc;
 
-use runners::{Format, Runner};
+use runners::{Format, Package};
 
 use crate::report::Report;
+
+pub use go::has_failfast;
 
 /// Starts a [`Report`] in JSON, which ends with its line.
 const JSON_MARK: &str = "##apex ";
@@ -23,13 +25,14 @@ pub enum Parser {
 }
 
 impl Parser {
-    pub fn new(runner: &Rc<Runner>) -> Self {
+    pub fn new(package: &Package) -> Self {
+        let runner = &package.runner;
         match runner.output {
             Format::Json => Self::Json,
             Format::Lines => Self::Lines(lines::Parser::new(Rc::clone(runner))),
             Format::Go => Self::Go(go::Parser::default()),
             Format::Cargo => Self::Cargo(cargo::Parser::default()),
-            Format::Jest => Self::Jest(jest::Parser::default()),
+            Format::Jest => Self::Jest(jest::Parser::new(&package.directory)),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use runners::Runner;
+use runners::{Package, Runner};
 
 use crate::formats::Parser;
 use crate::report::{DETAIL_LEN_MAX, Kind, Report, Status, append, plain};
@@ -59,14 +59,14 @@ pub enum End {
 }
 
 impl Output {
-    pub fn new(runner: &Rc<Runner>) -> Self {
+    pub fn new(package: &Package) -> Self {
         let stream = || Stream {
-            parser: Parser::new(runner),
+            parser: Parser::new(package),
             line: Vec::new(),
             has_finished: false,
         };
         Self {
-            runner: Rc::clone(runner),
+            runner: Rc::clone(&package.runner),
             streams: [stream(), stream()],
             text: String::new(),
             has_result: false,

@@ -3,8 +3,9 @@
 use std::cell::RefCell;
 
 use apex_sdk::{ChildEvent, Event, ExitStatus, Result, streams, tasks};
-use runners::{Invocation, Setup, Test};
+use runners::{Format, Invocation, Setup, Test};
 
+use crate::formats::has_failfast;
 use crate::output::{Batch, End, Output};
 use crate::places::Snapshot;
 use crate::program;
@@ -96,15 +97,24 @@ impl<'a> PackageRun<'a> {
                 .start(&arguments, &invocation.unit, Kind::Result)
                 .await?;
         }
+        let depth = (self.recorder).failure_depth(self.state.borrow_mut().suite(&package));
+        let is_cut_short = package.runner.output == Format::Go
+            && depth > 0
+            && matches!(end, End::Normal(_))
+            && self.fails_fast(&arguments).await?;
+        if is_cut_short && depth > 1 {
+            end = End::Early(
+                "go has stopped at a subtest (-failfast), and cannot list others".into(),
+            );
+        }
         let list = &package.runner.list;
-        if (matches!(end, End::Early(_)) || self.setup.fails_fast()) && !list.is_empty() {
-            // The list has a separator for the case that the arguments have none.
-            let has_separator = list[0] == "--" && arguments.contains(&list[0]);
-            let at = arguments.iter().position(|it| it == "-args");
-            let at = at.unwrap_or(arguments.len());
-            arguments.splice(at..at, list[usize::from(has_separator)..].to_vec());
-            self.start(&arguments, &invocation.unit, Kind::Listed)
-                .await?;
+        if (matches!(end, End::Early(_)) || is_cut_short) && !list.is_empty() {
+            self.start(
+                &with_options(&arguments, list),
+                &invocation.unit,
+                Kind::Listed,
+            )
+            .await?;
         }
         let problem = (self.recorder).close(self.state.borrow_mut().suite(&package), &end);
         problem.inspect(|it| self.fall_short(it));
@@ -112,6 +122,18 @@ impl<'a> PackageRun<'a> {
             self.reasons.push(why);
         }
         Ok(())
+    }
+
+    /// Asks Go how it starts the tests. Its results do not tell, and flags have many sources.
+    async fn fails_fast(&self, arguments: &[String]) -> Result<bool> {
+        // Even a dry run would empty the profile.
+        let dry = ["-n", "-coverprofile="].map(String::from);
+        let process = program::start(&self.setup, &with_options(arguments, &dry))?;
+        self.state.borrow_mut().process = Some(process);
+        let mut is_set = false;
+        let look = |batch: Batch| is_set |= batch.text.lines().any(has_failfast);
+        read(process, Output::new(&self.setup.package), look).await;
+        Ok(is_set)
     }
 
     /// Runs the runner to its end, for results or only for a list of tests.
@@ -139,7 +161,7 @@ impl<'a> PackageRun<'a> {
             text: format!("{directory}: {}\n", Vec::from_iter(shown).join(" ")),
             reports: Vec::new(),
         });
-        Ok(read(process, Output::new(&package.runner), record).await)
+        Ok(read(process, Output::new(package), record).await)
     }
 
     pub fn fall_short(&self, why: &str) {
@@ -147,6 +169,14 @@ impl<'a> PackageRun<'a> {
         latest.is_incomplete = true;
         latest.note(&format!("{}{why}", self.place));
     }
+}
+
+fn with_options(arguments: &[String], options: &[String]) -> Vec<String> {
+    // The options have a separator for the case that the arguments have none.
+    let has_separator = options[0] == "--" && arguments.contains(&options[0]);
+    let at = arguments.iter().position(|it| it == "-args");
+    let (before, after) = arguments.split_at(at.unwrap_or(arguments.len()));
+    [before, &options[usize::from(has_separator)..], after].concat()
 }
 
 /// Reads a runner's output until it exits.

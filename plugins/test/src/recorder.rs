@@ -168,6 +168,14 @@ impl Recorder {
             .any(|(test, outcome)| test.names.is_empty() && outcome.run == self.run)
     }
 
+    /// Returns the most names that a test has which has failed in this run, or 0.
+    pub fn failure_depth(&self, suite: &Suite) -> usize {
+        let own = suite.failures().filter(|it| it.1.run == self.run);
+        own.map(|it| it.0.selectable().names.len())
+            .max()
+            .unwrap_or_default()
+    }
+
     /// Forgets the tests that no longer exist. A runner can stop at a failure, so earlier failures
     /// stay until a run has none.
     pub fn end(&mut self, suite: &mut Suite) {

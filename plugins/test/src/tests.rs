@@ -41,7 +41,7 @@ fn test(unit: &str, names: &[&str]) -> Test {
 /// Returns the rows after a run, with its counts in the first.
 fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> {
     let mut recorder = Recorder::begin(suite, tests, Snapshot::default(), Counts::default());
-    let mut output = Output::new(&suite.package.runner);
+    let mut output = Output::new(&suite.package);
     let mut reports = Vec::from_iter(
         text.as_bytes()
             .chunks(7)
@@ -135,7 +135,7 @@ fn jest_and_vitest_count_a_repeated_report_once() {
     let text = include_str!("../fixtures/jest.txt");
     check("jest", text, &rows);
     check("jest", text, &["  ✗ is \"2\"  Expected: 1 Received: 2"]);
-    let early = Output::new(&suite("jest").package.runner).read(1, &text.as_bytes()[..200]);
+    let early = Output::new(&suite("jest").package).read(1, &text.as_bytes()[..200]);
     assert_eq!(early.reports[1].names, ["Date", "is \"2\""]);
 }
 
@@ -315,7 +315,7 @@ fn the_runner_says_why_nothing_has_matched() {
         ("ERROR: not found: a.py::b", 4),
         ("2 deselected by -m fast", 0),
     ] {
-        let mut output = Output::new(&suite("pytest").package.runner);
+        let mut output = Output::new(&suite("pytest").package);
         output.read(0, format!("{text}\nno tests ran\n").as_bytes());
         let (rest, end) = output.finish(code);
         assert_eq!((rest.reports.len(), end), (0, End::Unmatched(text.into())));
@@ -341,6 +341,7 @@ fn go_has_benchmarks_late_skips_and_crashes_after_its_tests() {
         ("run", Some("BenchmarkD"), ""),
         ("output", None, "FAIL\n"),
         ("output", None, "panic: late\n"),
+        ("output", None, "exit status 2\n"),
     ]);
     let rows = [
         "1 failed, 1 error, 1 passed, 1 skipped",
@@ -377,4 +378,45 @@ fn a_file_counts_in_each_of_the_projects_of_jest() {
     let text = format!(r#"{{"numFailedTestSuites": 0, "testResults": [{file}, {file}]}}"#);
     let rows = run(&mut suite("jest"), &[], &text.replace('\n', ""), 0);
     assert_eq!(rows[0], "2 passed");
+}
+
+#[test]
+fn the_progress_of_jest_has_its_files_without_the_names_of_projects() {
+    let suite = &mut suite("jest");
+    suite.package.directory = env!("CARGO_MANIFEST_DIR").into();
+    let text =
+        "FAIL my app src/lib.rs (6 s, 30 MB heap size)\n  ✕ a\n PASS   b  src/lib.rs\n  ✓ a\n";
+    assert_eq!(run(suite, &[], text, 137)[0], "1 failed, 1 passed");
+    assert!(suite.outcomes.keys().all(|it| it.unit == "src/lib.rs"));
+}
+
+#[test]
+fn the_exit_of_test_main_is_an_error_unless_a_failure_explains_it() {
+    for (last, counts) in [
+        ("exit status 1\n", "1 failed"),
+        ("exit status 3\n", "1 failed, 1 error"),
+        ("signal: killed\n", "1 failed, 1 error"),
+    ] {
+        let text = go_events(&[
+            ("run", Some("TestA"), ""),
+            ("fail", Some("TestA"), ""),
+            ("output", None, "FAIL\n"),
+            ("output", None, "leak\n"),
+            ("output", None, last),
+        ]);
+        check("go", &text, &[counts]);
+    }
+}
+
+#[test]
+fn a_dry_run_of_go_shows_whether_it_fails_fast() {
+    for (flags, expected) in [
+        ("-test.failfast=true -test.timeout=10m0s", true),
+        ("--test.failfast", true),
+        ("-test.failfast=true -test.failfast=false", false),
+        ("-test.run=failfast", false),
+    ] {
+        let line = format!("$WORK/b001/m.test {flags}");
+        assert_eq!(crate::formats::has_failfast(&line), expected, "{flags}");
+    }
 }

@@ -7,6 +7,7 @@
  * @typedef {{state: string, errors?: Failure[], note?: string}} Result
  * @typedef {{id: string, name: string, filepath?: string, tasks?: Task[], result?: Result,
  *   mode: string, suite?: Task, file?: Task}} Task
+ * @typedef {(files: string[], words: string[], ...rest: unknown[]) => string[]} Filter
  */
 
 const { env } = /** @type {any} */ (globalThis).process;
@@ -86,6 +87,23 @@ function reportUnhandled(errors) {
 
 export default class {
   hasEvents = false;
+
+  /**
+   * Has an absolute path select only itself. vitest takes it for a part of other paths too.
+   * @param {{projects?: Array<{filterFiles?: Filter}>}} vitest
+   */
+  onInit({ projects = [] }) {
+    for (const project of projects) {
+      const filter = project.filterFiles?.bind(project);
+      if (!filter) continue;
+      project.filterFiles = (files, words, ...rest) => {
+        /** @param {string} file */
+        const isMeant = (file) =>
+          words.some((it) => it[0] !== "/" || `${file}/`.startsWith(it.replace(/\/?$/, "/")));
+        return filter(files, words, ...rest).filter((it) => !words?.length || isMeant(it));
+      };
+    }
+  }
 
   /** @param {Array<{moduleId: string}>} files */
   onTestRunStart(files) {

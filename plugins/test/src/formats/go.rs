@@ -13,8 +13,9 @@ const RUNNING_COUNT_MAX: usize = 10_000;
 pub struct Parser {
     running: BTreeMap<String, Running>,
     pub is_unfinished: bool,
-    /// Whether the package's verdict has been printed, after which only `TestMain` runs.
-    has_verdict: bool,
+    /// The output since the package's verdict, after which only `TestMain` runs.
+    epilogue: Option<String>,
+    has_failed: bool,
 }
 
 #[derive(Default)]
@@ -47,14 +48,11 @@ impl Parser {
             }
             // After a crash there is only the line that also names the package.
             ("output", None) if output == "PASS\n" || output == "FAIL\n" => {
-                (self.is_unfinished, self.has_verdict) = (false, true);
+                self.is_unfinished = false;
+                self.has_failed = output == "FAIL\n";
+                self.epilogue = Some(String::new());
             }
-            ("output", None) if self.has_verdict && is_crash(&output) => reports.push(Report {
-                kind: Kind::Error,
-                names: vec!["After the tests".into()],
-                message: output.clone(),
-                ..Report::default()
-            }),
+            ("output", None) if self.epilogue.is_some() => reports.extend(self.after(&output)),
             ("pass", None) => self.is_unfinished = false,
             ("output", None) if !self.is_unfinished => reports.extend(listed(output.trim_end())),
             ("pass", Some(name)) => reports.extend(self.end(&name, Status::Passed)),
@@ -82,6 +80,22 @@ impl Parser {
         }
     }
 
+    /// Reads a line after the verdict. Returns an error if it shows that `TestMain` has failed.
+    fn after(&mut self, line: &str) -> Option<Report> {
+        append(self.epilogue.as_mut()?, line, DETAIL_LEN_MAX);
+        // Failed tests explain only the status 1. Without them, the whole package fails.
+        let is_exit = line.starts_with("exit status ") || line.starts_with("signal: ");
+        let is_hidden = self.has_failed && is_exit && line != "exit status 1\n";
+        let detail = self.epilogue.take_if(|_| is_hidden || is_crash(line))?;
+        Some(Report {
+            kind: Kind::Error,
+            names: vec!["After the tests".into()],
+            message: line.into(),
+            detail,
+            ..Report::default()
+        })
+    }
+
     fn end(&mut self, name: &str, status: Status) -> Option<Report> {
         let Running { output, inner } = self.running.remove(name).unwrap_or_default();
         for (end, _) in name.match_indices('/') {
@@ -102,6 +116,15 @@ impl Parser {
             ..Report::default()
         })
     }
+}
+
+/// Returns whether a line of `go test -n` starts tests that stop at the first failure.
+pub fn has_failfast(line: &str) -> bool {
+    let mut flags = line.rsplit(' ').map(|it| it.trim_start_matches('-'));
+    let value = flags.find_map(|it| it.strip_prefix("test.failfast"));
+    value.is_some_and(|it| {
+        it.is_empty() || it.starts_with("=1") || it.to_lowercase().starts_with("=t")
+    })
 }
 
 /// Reads a line of `-list`.

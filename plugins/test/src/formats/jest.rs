@@ -1,5 +1,6 @@
 //! The JSON that jest prints at its end, and until then the lists of `--verbose`.
 
+use runners::disk;
 use serde::Deserialize;
 
 use crate::report::{Kind, Namesakes, Report, Status, plain};
@@ -8,6 +9,7 @@ const FILE_FAILURE: &str = "● Test suite failed to run";
 
 #[derive(Default)]
 pub struct Parser {
+    directory: String,
     /// The file whose list is being read.
     file: Option<String>,
     groups: Vec<String>,
@@ -39,6 +41,13 @@ struct Assertion {
 }
 
 impl Parser {
+    pub fn new(directory: &str) -> Self {
+        Self {
+            directory: directory.into(),
+            ..Self::default()
+        }
+    }
+
     pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) -> Option<String> {
         let Some(start) = line.find("{\"numFailedTestSuites\"") else {
             reports.extend(self.progress(line).map(|it| self.namesakes.number(it)));
@@ -76,14 +85,23 @@ impl Parser {
         Some(line[..start].into())
     }
 
+    /// Drops a project's `displayName` from a heading. Both it and the path can have spaces.
+    fn file_in(&self, heading: &str) -> String {
+        let ends = heading.match_indices(' ').map(|it| &heading[it.0 + 1..]);
+        let mut all = [heading].into_iter().chain(ends);
+        let file = all.find(|it| disk::is_file(&disk::join(&self.directory, it)));
+        file.unwrap_or(heading).into()
+    }
+
     fn progress(&mut self, line: &str) -> Option<Report> {
         let text = line.trim_start();
         let depth = (line.len() - text.len()) / 2;
-        let timed = text.strip_suffix("s)").and_then(|it| it.rsplit_once(" ("));
+        let timed = text.strip_suffix("s)").or(text.strip_suffix(" heap size)"));
+        let timed = timed.and_then(|it| it.rsplit_once(" ("));
         let text = timed.map_or(text, |it| it.0);
         let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
         if depth == 0 {
-            self.file = matches!(word, "PASS" | "FAIL").then(|| rest.trim().into());
+            self.file = matches!(word, "PASS" | "FAIL").then(|| self.file_in(rest.trim()));
             return None;
         }
         let file = self.file.clone()?;

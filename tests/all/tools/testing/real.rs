@@ -1,5 +1,6 @@
 //! The runners other than pytest.
 
+use std::fs;
 use std::os::unix::fs::symlink;
 
 use apex_tests::harness::{self, running};
@@ -28,6 +29,28 @@ func TestA(t *testing.T) {
         ("m/go.mod", "module m\n"),
     ];
     Project::new(&files).drive("//");
+}
+
+#[test]
+fn go_is_incomplete_if_its_own_settings_have_it_fail_fast() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let text = r#"package p
+import "testing"
+func TestA(t *testing.T) { t.Fail() }
+func TestB(t *testing.T) { t.Run("a", TestA); t.Run("b", TestA) }
+"#;
+    let project = Project::new(&[("a_test.go", text), ("go.mod", "module m\n")]);
+    let settings = project.editor.home.path().join("config/go");
+    fs::create_dir_all(&settings).unwrap();
+    fs::write(settings.join("env"), "GOFLAGS=-failfast\n").unwrap();
+    let error = project.fail("Test package");
+    assert!(error.contains("incomplete, 1 failed, 1 not run"), "{error}");
+
+    project.editor.window(&["select", "4"]);
+    let error = project.fail("Test cursor");
+    assert!(error.contains("stopped at a subtest"), "{error}");
 }
 
 #[test]
@@ -61,6 +84,24 @@ fn vitest() {
         "web/[id] (x)/a.test.ts",
         "import {describe, it} from 'vitest'\ntype A = 1\n",
     );
+}
+
+#[test]
+fn vitest_leaves_out_the_files_with_similar_names() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let text = "import {it} from 'vitest'\nit('a', () => { throw 1 })";
+    let project = Project::new(&[
+        ("a.test.ts", text),
+        ("a.test.tsx", text),
+        ("data.test.ts", text),
+        ("package.json", r#"{"devDependencies": {"vitest": "*"}}"#),
+    ]);
+    let modules = running::directory("node").join("node_modules");
+    symlink(modules, project.editor.home.files().join("node_modules")).unwrap();
+    let error = project.fail("Test file");
+    assert!(error.contains("test: 1 failed"), "{error}");
 }
 
 #[test]
