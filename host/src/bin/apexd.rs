@@ -18,7 +18,7 @@ use apex_host::systemd;
 use apex_host::terminal;
 use apex_host::tools::ToolHost;
 use apex_host::tools::packages::{share, test_grant};
-use apex_host::tools::runtime::{ask, askpass, check, dry_run, filter, precompile, reaper};
+use apex_host::tools::runtime::{ask, check, dry_run, filter, precompile, reaper};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -105,7 +105,7 @@ fn main() -> io::Result<ExitCode> {
     if std::env::args_os().next() == Some(terminal::HOLDER_NAME.into()) {
         match terminal::run_holder()? {}
     }
-    if let Some(code) = askpass::run_if_invoked().or_else(reaper::run_if_invoked) {
+    if let Some(code) = apex_sys::askpass::run_if_invoked().or_else(reaper::run_if_invoked) {
         return Ok(code);
     }
     // Before the first thread.

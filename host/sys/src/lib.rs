@@ -46,6 +46,9 @@ pub mod project;
 pub mod socket;
 
 #[doc(hidden)]
+pub mod askpass;
+
+#[doc(hidden)]
 pub mod terminal;
 
 pub mod watch;

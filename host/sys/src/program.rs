@@ -1,7 +1,7 @@
 //! Internal: finds the running program, beside which the rest of apex is installed.
 
 use std::ffi::OsStr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::{env, io};
 
 /// Returns the path of the running program. Unlike [`env::current_exe`], it works without `/proc`.
@@ -21,6 +21,19 @@ pub fn path() -> io::Result<PathBuf> {
 }
 
 /// Repeats the shell's search for a command.
+/// Returns where a program's directory of data can be: in an unpacked archive, under a prefix, or
+/// in a checkout.
+#[must_use]
+pub fn data_directories(program: &Path, name: &str) -> Vec<PathBuf> {
+    let mut directories = vec![program.with_file_name(name)];
+    let bin = program.parent().filter(|parent| parent.ends_with("bin"));
+    directories.extend(bin.map(|bin| bin.with_file_name("lib/apex").join(name)));
+    let target = program.ancestors().find(|it| it.ends_with("target"));
+    let target = target.filter(|target| target.with_file_name("wit").is_dir());
+    directories.extend(target.map(|target| target.with_file_name(name)));
+    directories
+}
+
 fn find(command: &OsStr, search_path: &OsStr) -> Option<PathBuf> {
     if command.as_encoded_bytes().contains(&b'/') {
         return std::fs::canonicalize(command).ok();

@@ -38,8 +38,7 @@ mod requests;
 
 mod overlays;
 
-#[doc(hidden)]
-pub mod askpass;
+mod askpass;
 
 mod segments;
 

@@ -140,15 +140,7 @@ fn is_covered(new: &Permission, earlier: &Manifest, is_partial: bool) -> bool {
 
 /// Returns where a daemon's own tools are: in a tarball, under a prefix, or in a checkout.
 pub(super) fn directories(daemon: &Path) -> Vec<PathBuf> {
-    let mut directories = vec![daemon.with_file_name("plugins")];
-    let bin = daemon.parent().filter(|parent| parent.ends_with("bin"));
-    directories.extend(bin.map(|bin| bin.with_file_name("lib/apex/plugins")));
-    let target = daemon
-        .ancestors()
-        .find(|ancestor| ancestor.ends_with("target"));
-    let target = target.filter(|target| target.with_file_name("wit").is_dir());
-    directories.extend(target.map(|target| target.with_file_name("plugins")));
-    directories
+    apex_sys::program::data_directories(daemon, "plugins")
 }
 
 fn is_in_history(id: &str) -> bool {

@@ -1,17 +1,8 @@
-//! Internal: passes the questions of a tool's program to the user, and the answers back.
-//!
-//! git and ssh run a program with the question as its argument, and read the answer from its
-//! output. That program is a link to `apexd` in a private directory, beside a socket. It sends the
-//! question there, and receives one line, or nothing if there is no answer.
+//! Passes the questions of a tool's program to the user, and the answers back.
 
 use std::collections::BTreeMap;
-use std::io::{self, Read as _, Write as _};
-use std::net::Shutdown;
-use std::os::unix::fs::symlink;
-use std::os::unix::net::UnixStream;
+use std::io;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
-use std::{env, fs};
 
 use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, RequestId};
@@ -19,50 +10,13 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 use apex_daemon::channels::tool_channel::Channel;
-use apex_sys::process::Process;
-use apex_sys::socket::with_short_path;
+use apex_sys::askpass::{self, QUESTION_LEN_MAX, is_echoed};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixListener;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
-use uuid::Uuid;
 
 use super::overlays::next_id;
-
-const PROGRAM: &str = "apex-askpass";
-const SOCKET: &str = "socket";
-const QUESTION_LEN_MAX: u64 = 4096;
-
-/// Acts as the askpass program, if this process was started under its name.
-#[must_use]
-pub fn run_if_invoked() -> Option<ExitCode> {
-    let mut arguments = env::args_os();
-    let link = arguments
-        .next()
-        .map(PathBuf::from)
-        .filter(|it| it.ends_with(PROGRAM))?;
-    let question = arguments.next().unwrap_or_default();
-    let question = question.to_string_lossy();
-    let result = match env::var("SSH_ASKPASS_PROMPT").as_deref() {
-        // A request to touch a security key has no answer.
-        Ok("none") => writeln!(io::stderr(), "{question}"),
-        Ok("confirm") => print_answer(&link, &format!("{question} (yes/no)")),
-        _ => print_answer(&link, &question),
-    };
-    Some(result.map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS))
-}
-
-fn print_answer(link: &Path, question: &str) -> io::Result<()> {
-    let mut stream = with_short_path(&link.with_file_name(SOCKET), UnixStream::connect)?;
-    stream.write_all(question.as_bytes())?;
-    stream.shutdown(Shutdown::Write)?;
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer)?;
-    if !answer.ends_with(b"\n") {
-        return Err(io::ErrorKind::UnexpectedEof.into());
-    }
-    io::stdout().write_all(&answer)
-}
 
 /// An instance's programs that may ask, by their ids.
 #[derive(Debug, Default)]
@@ -91,7 +45,7 @@ struct Handle {
 struct Server {
     asker: Asker,
     overlay: u64,
-    directory: PathBuf,
+    _askpass: askpass::Askpass,
     answers: mpsc::Receiver<Option<Bytes>>,
 }
 
@@ -105,16 +59,14 @@ impl Askpass {
         asker: Asker,
     ) -> io::Result<PathBuf> {
         let (sender, answers) = mpsc::channel(1);
+        let (askpass, listener) = askpass::Askpass::create(parent)?;
+        let (link, listener) = (askpass.program(), UnixListener::from_std(listener)?);
         let server = Server {
             asker,
             overlay: next_id(),
-            directory: parent.join(format!("askpass-{}", Uuid::new_v4().simple())),
+            _askpass: askpass,
             answers,
         };
-        apex_sys::private::create_dir(&server.directory)?;
-        let link = server.directory.join(PROGRAM);
-        symlink(Process::from(std::process::id()).executable(), &link)?;
-        let listener = with_short_path(&server.directory.join(SOCKET), UnixListener::bind)?;
         let handle = Handle {
             call,
             overlay: server.overlay,
@@ -205,16 +157,6 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        drop(fs::remove_dir_all(&self.directory));
         self.send(Update::Close(self.overlay));
     }
-}
-
-/// Recognizes the questions whose answers are not secret. git and ssh do not translate them.
-fn is_echoed(question: &str) -> bool {
-    let end = question.trim_end_matches(['?', ':']);
-    question.starts_with("Username for ")
-        || question.starts_with("Please type 'yes'")
-        || end.ends_with("(yes/no)")
-        || end.ends_with("(yes/no/[fingerprint])")
 }
