@@ -35,6 +35,7 @@ mod screens;
 mod settings;
 mod sharing;
 mod shell;
+mod ssh;
 mod streams;
 mod takeover;
 mod term_cli;

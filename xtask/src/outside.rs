@@ -59,6 +59,7 @@ pub(crate) const NEEDS: &[Need] = &[
         tests: &[
             "e2e::install::",
             "e2e::shell::environment::ssh_",
+            "e2e::ssh::",
             "e2e::term_input::keys_arrive_once_over_",
             "tools::scripts::passwords::ssh_",
             "web::commands::a_remote_session_",

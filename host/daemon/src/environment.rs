@@ -48,10 +48,13 @@ const LOGIN_VARIABLES: &[&str] = &[
 /// Variables that describe only the process that had them.
 const PROCESS_VARIABLES: &[&str] = &[
     "%",
+    "APEX_LOGIN",
+    "APEX_OVER_SSH",
     "COLUMNS",
     "LINES",
     "OLDPWD",
     "PWD",
+    "SSH_ORIGINAL_COMMAND",
     "TERM_PROGRAM_VERSION",
     "_",
     "acmeaddr",

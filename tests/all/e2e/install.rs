@@ -6,7 +6,7 @@ mod machines;
 use std::fs;
 use std::path::Path;
 
-use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::home::{Patience, built, text};
 use apex_tests::harness::{is_left_to_long, skip};
 
 use self::machines::{INSTALL, Machines, REHASH, VERSION, archive_name, finish, sh};
@@ -118,6 +118,54 @@ fn a_server_without_a_fitting_archive_is_told_what_to_build() {
 }
 
 #[test]
+fn a_server_like_this_machine_gets_the_running_installation() {
+    if is_left_to_long("ssh") {
+        return;
+    }
+    let mut machines = Machines::new();
+    machines.archives = machines.here.files();
+    let path = machines.there.file("a.rs", b"fn plain() {}\n// remark\n");
+    machines.on_login("unset APEX_PLUGINS");
+    machines.there.precompile(&built("syntax", "wasm"));
+    let mut pty = machines.screen(&["files/a.rs"]);
+    pty.wait_for(QUESTION);
+    pty.keys("yes\r");
+    wait_window(&pty, &path);
+    pty.wait("colours", |screen| {
+        (screen.colour_of("remark")? != screen.colour_of("{}")?).then_some(())
+    });
+    assert_eq!(machines.daemon_directory(), machines.current());
+    assert!(!machines.current().join("plugins/words.wasm").exists());
+}
+
+#[test]
+fn a_server_with_another_c_library_gets_one_instruction() {
+    if is_left_to_long("ssh") {
+        return;
+    }
+    let mut machines = Machines::new();
+    machines.archives = machines.here.files();
+    for getconf in ["echo glibc 2.17", "exit 1"] {
+        machines.add_program("getconf", getconf);
+        let (code, screen) = machines.screen(&[]).end();
+        assert!(
+            code == 5 && screen.contains("this apex needs glibc 2."),
+            "{screen}"
+        );
+        assert!(!screen.contains("--install"), "{screen}");
+        machines.expect(INSTALL, 1, "`cargo xtask dist --target ");
+    }
+    assert!(!machines.path(".apex-remote").exists());
+
+    machines.add_program("getconf", "echo glibc 2.1000");
+    let breaking =
+        "PATH=/usr/bin:/bin; tar \"$@\" && for it in */apexd; do echo exit 1 >$it; done; :";
+    machines.add_program("tar", &format!("exec 2>/dev/null; {breaking}"));
+    machines.expect(INSTALL, 1, "does not run there, and apex-");
+    assert_eq!(machines.count(""), 0);
+}
+
+#[test]
 fn any_noisy_login_shell_and_any_home_will_do() {
     if is_left_to_long("ssh") {
         return;
@@ -127,7 +175,7 @@ fn any_noisy_login_shell_and_any_home_will_do() {
         machines.on_login(&format!(
             r#"HOME="$HOME/it's a \$home *"; mkdir -p "$HOME"; cd /
             export CDPATH=/usr GZIP=-l TAR_OPTIONS=--strip-components=1
-            seq 2000; echo "$SSH_ORIGINAL_COMMAND"; printf 'apex 9.9.9\0\377'; seq 30000 >&2
+            seq 2000000; echo "$SSH_ORIGINAL_COMMAND"; printf 'apex 9.9.9\0\377'; seq 30000 >&2
             dd iflag=nonblock of=/dev/null if=/dev/stdin 2>/dev/null
             exec {shell} -c "$SSH_ORIGINAL_COMMAND""#
         ));

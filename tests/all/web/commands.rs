@@ -200,6 +200,7 @@ fn bad_options_are_explained_and_start_nothing() {
 fn a_remote_session_is_served_through_ssh() {
     let (user, there) = (User::new(), Home::new());
     let sshd = Sshd::start(&there, "");
+    sshd.on_login("seq 100000; printf x");
     let (ssh, label) = (sshd.ssh(), "it's a \\ $(name)");
     let run = |words: &[&str]| {
         let words = [words, &["--ssh", Sshd::HOST, "--session", label, "--json"]].concat();

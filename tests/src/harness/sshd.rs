@@ -17,6 +17,8 @@ use super::home::{Home, program, text};
 use super::ordinary::is_root;
 use super::proxy::Way;
 
+const SSHD: &str = "/usr/sbin/sshd";
+
 /// The server. Pass [`Self::ssh`] as `APEX_SSH` and connect to [`Self::HOST`].
 #[derive(Debug)]
 pub struct Sshd {
@@ -77,6 +79,46 @@ impl Sshd {
         self.script("profile", commands);
     }
 
+    /// Has later logins give a password and then a code, in place of the key. Each answer is
+    /// appended to the returned file. It needs root, for PAM and for a mount that only sshd sees.
+    #[must_use]
+    pub fn require_answers(&self, password: &str, code: &str) -> PathBuf {
+        let dir = text(&self.directory);
+        let check = format!("[ \"$given\" = {password} ] || [ \"$given\" = {code} ]");
+        self.script(
+            "check",
+            &format!("read -r given; echo \"$given\" >>{dir}/answers; {check}"),
+        );
+        fs::create_dir(self.directory.join("pam")).unwrap();
+        let rules = format!(
+            "auth requisite pam_exec.so expose_authtok quiet {dir}/check\n\
+             auth required pam_permit.so\naccount required pam_permit.so\n\
+             session required pam_permit.so\n"
+        );
+        fs::write(self.directory.join("pam/sshd"), rules).unwrap();
+        let options = "-oPermitRootLogin=yes -oAuthenticationMethods=password,keyboard-interactive";
+        let start = format!("mount --bind {dir}/pam /etc/pam.d && exec {SSHD} {options} \"$@\"");
+        self.script(
+            "sshd",
+            &format!("exec unshare -m sh -c '{start}' sh \"$@\""),
+        );
+        self.directory.join("answers")
+    }
+
+    /// Gives the client's key a passphrase.
+    pub fn lock_key(&self, home: &Home, passphrase: &str) {
+        let key = self.directory.join("key");
+        let arguments = ["-q", "-p", "-P", "", "-N", passphrase, "-f", text(&key)];
+        let changed = home.program(Path::new("ssh-keygen"), &arguments).output();
+        assert!(changed.unwrap().status.success());
+    }
+
+    /// Returns how many connections it has accepted.
+    #[must_use]
+    pub fn connection_count(&self) -> usize {
+        self.links.lock().unwrap().all.len()
+    }
+
     /// Makes the current connections silently discard what is sent one way.
     pub fn freeze(&self, way: Way) {
         for link in &mut self.links.lock().unwrap().all {
@@ -107,8 +149,8 @@ impl Sshd {
         login += &format!("cd; . {dir}/profile\n");
         self.script("login", &(login + "exec sh -c \"$SSH_ORIGINAL_COMMAND\""));
         let config = format!(
-            "HostKey {key}\nAuthorizedKeysFile {key}.pub\nAuthenticationMethods publickey\n\
-             StrictModes no\nUsePAM yes\nPermitUserRC no\nSetEnv HOME={dir}\n\
+            "HostKey {dir}/host-key\nAuthorizedKeysFile {key}.pub\nStrictModes no\n\
+             AuthenticationMethods publickey\nUsePAM yes\nPermitUserRC no\nSetEnv HOME={dir}\n\
              ForceCommand {dir}/login\n"
         );
         // PAM needs root. Without it, sshd refuses root if its password is locked.
@@ -120,10 +162,11 @@ impl Sshd {
         };
         let (path, log) = (format!("{dir}/sshd_config"), format!("{dir}/log"));
         fs::write(&path, config).unwrap();
-        home.program(
-            Path::new("/usr/sbin/sshd"),
-            &["-i", "-f", &path, "-E", &log],
-        )
+        fs::copy(&key, format!("{dir}/host-key")).unwrap();
+        self.script("sshd", &format!("exec {SSHD} \"$@\""));
+        // A new script cannot be executed while a fork has it open.
+        let arguments = [&format!("{dir}/sshd"), "-i", "-f", &path, "-E", &log];
+        home.program(Path::new("/bin/sh"), &arguments)
     }
 
     fn configure_client(&self, options: &str) {

@@ -76,6 +76,8 @@ mod status;
 
 mod daemon;
 
+mod login_shell;
+
 mod proxy;
 
 mod remote;
@@ -220,6 +222,9 @@ enum Command {
 /// Runs the program and returns its exit code.
 #[must_use]
 pub fn main() -> ExitCode {
+    if let Some(code) = apex_sys::askpass::run_if_invoked().or_else(login_shell::run_if_invoked) {
+        return code;
+    }
     let arguments = match parse(&Vec::from_iter(std::env::args_os())) {
         Ok(arguments) => arguments,
         // clap quotes arguments as they are.
@@ -229,16 +234,26 @@ pub fn main() -> ExitCode {
         }
         Err(error) => error.exit(),
     };
+    let mut remote = None;
+    let running = async {
+        if let Some(destination) = arguments.ssh.clone() {
+            remote = Some(Remote::find(destination).await);
+        }
+        run(arguments, remote.as_ref()).await
+    };
     let result = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(CliError::System)
-        .and_then(|runtime| runtime.block_on(run(arguments)));
+        .and_then(|runtime| runtime.block_on(running));
     let Err(error) = result else {
         return ExitCode::SUCCESS;
     };
     if !error.is_quiet() {
-        complain(&error.words());
+        complain(&match remote {
+            Some(remote) => remote.server().advise(&error.words()),
+            None => error.words(),
+        });
     }
     ExitCode::from(error.exit_code())
 }
@@ -291,7 +306,7 @@ fn install_timeouts() -> Result<(), String> {
     factors.to_string_lossy().parse().map(Timeouts::install)
 }
 
-async fn run(arguments: Arguments) -> Result<(), CliError> {
+async fn run(arguments: Arguments, remote: Option<&Remote>) -> Result<(), CliError> {
     install_timeouts().map_err(CliError::Usage)?;
     if arguments.command.is_some() && (arguments.watch || arguments.steal || arguments.wait) {
         return Err(CliError::Usage(
@@ -313,10 +328,11 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     );
     if is_local && let Some(destination) = &arguments.ssh {
         return Err(CliError::Usage(format!(
-            "this command does not support --ssh; run `ssh {destination} apex ...` instead"
+            "this command does not support --ssh; run `ssh {destination} apex ...` instead, or \
+             `ssh {destination} .apex-remote/current/apex ...` if --ssh has installed apex there"
         )));
     }
-    let context = Box::pin(context(&arguments)).await?;
+    let context = Box::pin(context(&arguments, remote)).await?;
     let mut output = Output::stdout();
     if let Some(Command::Proxy(proxy)) = &arguments.command {
         proxy.check_session(arguments.session.as_deref())?;
@@ -347,23 +363,18 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
 }
 
 /// Chooses the daemon and the session.
-async fn context(arguments: &Arguments) -> Result<Context, CliError> {
+async fn context(arguments: &Arguments, remote: Option<&Remote>) -> Result<Context, CliError> {
     let inherited = std::env::var_os("APEX_SESSION").filter(|label| !label.is_empty());
     let mut is_per_project = arguments.session.is_none()
         && (arguments.project || inherited.is_none() && project::is_default());
     let session = session_label(arguments.session.clone(), inherited)?;
-    let mut context = match arguments.ssh.clone() {
+    let mut context = match remote {
         // A viewer neither starts a daemon nor may ask it anything.
-        Some(destination) if arguments.read_only => {
+        Some(remote) if arguments.read_only => {
             is_per_project &= arguments.project;
-            Context::new(
-                Route::Ssh(Remote::find(destination).await),
-                session,
-                "/".into(),
-            )
+            Context::new(Route::Ssh(remote.clone()), session, "/".into())
         }
-        Some(destination) => {
-            let remote = Remote::find(destination).await;
+        Some(remote) => {
             let route = Route::Ssh(remote.clone());
             match &arguments.command {
                 // A gateway can be stopped while its session's machine is unreachable.
@@ -371,7 +382,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
                     Context::new(route, session, "/".into())
                 }
                 Some(Command::Remote(_)) => Context::new(route, session, "/".into()),
-                _ => Context::connected(route, session, connect(&remote, arguments).await?).await?,
+                _ => Context::connected(route, session, connect(remote, arguments).await?).await?,
             }
         }
         None => {
@@ -418,12 +429,16 @@ async fn connect(remote: &Remote, arguments: &Arguments) -> Result<Link, CliErro
         && io::stdin().is_terminal()
         && io::stdout().is_terminal()
         && io::stderr().is_terminal();
-    let permission = match (arguments.install, is_ui) {
-        (true, _) => remote::Permission::Given,
-        (false, true) => remote::Permission::Ask,
-        (false, false) => return Ok(remote.connect(true).await.map_err(LinkError::Remote)?),
+    let mut link = match (arguments.install, is_ui) {
+        (true, _) => Box::pin(remote::connect(remote, remote::Permission::Given, is_ui)).await?,
+        (false, true) => Box::pin(remote::connect(remote, remote::Permission::Ask, is_ui)).await?,
+        (false, false) => remote.connect(true).await.map_err(LinkError::Remote)?,
     };
-    Box::pin(remote::connect(remote, permission, is_ui)).await
+    // A UI shows it in its status row.
+    if !is_ui && let Some(warning) = link.take_warning() {
+        complain(&format!("apex: {warning}\n"));
+    }
+    Ok(link)
 }
 
 async fn run_command(

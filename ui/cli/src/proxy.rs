@@ -9,12 +9,14 @@ use apex_client::link::start::{Launch, connect_or_start};
 use apex_client::link::{LinkError, connect_bare, login, require_read_only};
 use apex_core::ids::RequestId;
 use apex_core::protocol::features::Features;
+use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::extension::{ClientFrame, Request};
 use apex_core::protocol::wire::{PreambleReader, encode_client_frame};
 use apex_ui_model::handshake::Handshake;
 
 use crate::ask::Context;
 use crate::error::CliError;
+use crate::login_shell;
 
 /// Bytes read at once: what a pipe holds.
 const READ_LEN: usize = 64 << 10;
@@ -47,6 +49,16 @@ impl Arguments {
 /// [`CliError`].
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     let dir = super::discovery::runtime_dir()?;
+    // Before connecting, because the daemon does not wait long for a first message.
+    let login = if arguments.read_only || !login_shell::is_over_ssh() {
+        login::of_process()
+    } else {
+        login_shell::read().await.unwrap_or_else(|warning| {
+            // To a client that does not know this line, it is noise.
+            writeln!(io::stdout(), "\napex-warning: {warning}").ok();
+            login::of_process()
+        })
+    };
     let stream = match connect_bare(&dir).await {
         Err(LinkError::NoDaemon { .. }) if !arguments.no_start && !arguments.read_only => {
             connect_or_start(&dir, Launch::of_process).await?;
@@ -58,12 +70,13 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     // Nothing else runs in this program.
     socket.set_nonblocking(false).map_err(CliError::System)?;
     if !arguments.read_only {
-        return join(&socket, &[], login::request()).map_err(CliError::Output);
+        let login = Request::Shell(ShellRequest::Login(login));
+        return join(&socket, &[], Some(login)).map_err(CliError::Output);
     }
     let (features, greeting) = read_greeting(&socket)?;
     require_read_only(features)?;
     let restriction = Request::Restrict(context.session_name());
-    join(&socket, &greeting, restriction).map_err(CliError::Output)
+    join(&socket, &greeting, Some(restriction)).map_err(CliError::Output)
 }
 
 /// Reads until the daemon's features are known. Returns them, and the bytes that were read.
@@ -83,13 +96,14 @@ fn read_greeting(mut from: impl Read) -> Result<(Features, Vec<u8>), LinkError> 
 
 /// Copies both ways until the daemon has no more to say, or the input has ended that nobody hears
 /// an answer to. `greeting` is what has been read from the daemon already.
-fn join(socket: &UnixStream, greeting: &[u8], first: Request) -> io::Result<()> {
+pub(super) fn join(socket: &UnixStream, greeting: &[u8], first: Option<Request>) -> io::Result<()> {
     let input = File::from(rustix::stdio::stdin().try_clone_to_owned()?);
     let output = File::from(rustix::stdio::stdout().try_clone_to_owned()?);
     let to_daemon = socket.try_clone()?;
     let listening = std::thread::spawn(move || {
         // A daemon that takes nothing more may have said why.
-        pass_preamble(&input, &to_daemon, first)
+        first
+            .map_or(Ok(()), |first| pass_preamble(&input, &to_daemon, first))
             .and_then(|()| pass(&input, &to_daemon))
             .ok();
         to_daemon.shutdown(Shutdown::Write).ok();

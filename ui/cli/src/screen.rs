@@ -8,6 +8,7 @@ use apex_client::client::{self, Start};
 use apex_client::config;
 use apex_client::keep::spool_dir;
 use apex_client::link::connection::Connection;
+use apex_client::link::route::Route;
 use apex_client::link::{LinkError, require_read_only};
 use apex_client::path::name_of;
 use apex_client::tui::{self, UiError};
@@ -174,6 +175,9 @@ async fn attach(
     let snippets = config::snippet_files(&mut words);
     let mut opening = Opening::default();
     (opening.files, opening.is_remote) = (files, is_remote);
+    if let Route::Ssh(remote) = &context.route {
+        opening.server = Some(remote.server());
+    }
     opening.directory = Some(directory.clone());
     opening.skips_listing = request.has_input;
     opening.project_path = opening
@@ -214,7 +218,7 @@ async fn attach(
     };
     let (farewell, next) = tui::run(start).await.map_err(CliError::Screen)?;
     if !farewell.is_empty() {
-        output.line(farewell)?;
+        output.line(context.route.advise(&farewell))?;
     }
     Ok(next)
 }

@@ -233,7 +233,8 @@ async fn grant_dev(context: &Context, path: &OsStr, output: &mut Output) -> Resu
 
 async fn send(context: &Context, order: ToolOrder, output: &mut Output) -> Result<(), CliError> {
     let lines = request(context, order).await?;
-    lines.iter().try_for_each(|line| output.line(line))
+    let mut advice = lines.iter().map(|line| context.route.advise(line));
+    advice.try_for_each(|line| output.line(line))
 }
 
 /// Has the daemon carry out a command, and returns its report.

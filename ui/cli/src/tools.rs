@@ -32,7 +32,7 @@ pub(super) async fn run(
     if arguments.json {
         return output.json(&tools.iter().map(ToolJson::new).collect::<Vec<_>>());
     }
-    output.text(&text(&tools))
+    output.text(&context.route.advise(&text(&tools)))
 }
 
 #[derive(Serialize)]

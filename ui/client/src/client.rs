@@ -154,12 +154,15 @@ impl Driver {
                 }
                 return true;
             }
-            heard = self.connection.hear() => {
-                if self.hear(heard) {
-                    self.take_messages(frontend);
+            heard = self.connection.hear() => match heard {
+                Ok(heard) => {
+                    if self.hear(heard) {
+                        self.take_messages(frontend);
+                    }
+                    return false;
                 }
-                return false;
-            }
+                Err(event) => Event::Login(event),
+            },
             told = self.desktop.hear() => match told {
                 Told::Holds(text) => Event::Clipboard(text),
                 Told::Refused(text) => {
@@ -197,6 +200,11 @@ impl Driver {
     }
 
     fn hear(&mut self, heard: Heard) -> bool {
+        if matches!(heard, Heard::Connected)
+            && let Some(warning) = self.connection.take_warning()
+        {
+            self.handle(Event::Failed(warning));
+        }
         self.handle(match heard {
             Heard::Message(message) => Event::Message(message),
             Heard::Connected => Event::Connected(self.connection.features()),
@@ -210,6 +218,7 @@ impl Driver {
             Effect::Request(id, request) => self.connection.send_extension(id, request),
             Effect::HangUp(error) => self.connection.hang_up(error),
             Effect::Reconnect(retry) => self.connection.reconnect(retry),
+            Effect::Login(effect) => self.connection.log_in(effect),
             Effect::Spool(change) => {
                 if let Err(error) = self.spool.apply(&change) {
                     self.handle(Event::SpoolFailed(error));

@@ -30,8 +30,6 @@ use runtime::RuntimeDir;
 
 pub mod runtime;
 
-#[doc(hidden)]
-pub mod connection;
 mod destination;
 mod error;
 mod heartbeat;
@@ -40,12 +38,19 @@ pub mod start;
 
 #[doc(hidden)]
 pub mod login;
+mod masters;
+mod noise;
 #[doc(hidden)]
 pub mod ssh;
 
 pub mod remote;
 
 pub mod route;
+
+mod attempt;
+
+#[doc(hidden)]
+pub mod connection;
 
 #[cfg(test)]
 pub(crate) mod scratch;
@@ -79,6 +84,8 @@ pub struct Link {
     write_error: Option<io::Error>,
     heartbeat: Option<Heartbeat>,
     is_compressed: bool,
+    /// What `apex proxy` had to say about the login.
+    warning: Option<String>,
 }
 
 impl Link {
@@ -119,8 +126,7 @@ impl Link {
     }
 
     /// Exchanges first frames with a peer. One that ends before, or says too much else, is refused
-    /// with [`WireError::Magic`] and what it said. `start` has been read already, and ends before
-    /// the preamble does.
+    /// with [`WireError::Magic`] and what it said. `start` has been read already.
     async fn open(stream: UnixStream, start: &[u8]) -> Result<Self, LinkError> {
         let mut link = Self {
             stream,
@@ -134,21 +140,23 @@ impl Link {
             write_error: None,
             heartbeat: None,
             is_compressed: false,
+            warning: None,
         };
         let mut handshake = Handshake::default();
-        handshake.push(start)?;
+        let mut pushed = handshake.push(start);
         let agreed = loop {
+            match std::mem::replace(&mut pushed, Ok(None)) {
+                Ok(Some(agreed)) => break agreed,
+                Ok(None) => {}
+                Err(WireError::Version { ours, theirs }) => {
+                    return Err(LinkError::Mismatch { ours, theirs });
+                }
+                Err(error) => return Err(error.into()),
+            }
             match (link.try_read()?, handshake.noise()) {
                 (Some(0), Some(noise)) => return Err(WireError::Magic(noise.to_vec()).into()),
                 (Some(0), None) => return Err(LinkError::Closed(None)),
-                (Some(len), _) => match handshake.push(&link.chunk[..len]) {
-                    Ok(Some(agreed)) => break agreed,
-                    Ok(None) => {}
-                    Err(WireError::Version { ours, theirs }) => {
-                        return Err(LinkError::Mismatch { ours, theirs });
-                    }
-                    Err(error) => return Err(error.into()),
-                },
+                (Some(len), _) => pushed = handshake.push(&link.chunk[..len]),
                 (None, _) => link.wait().await?,
             }
         };
@@ -183,6 +191,12 @@ impl Link {
         } else {
             frame
         }
+    }
+
+    /// Internal: takes the warning about the login on another machine.
+    #[doc(hidden)]
+    pub const fn take_warning(&mut self) -> Option<String> {
+        self.warning.take()
     }
 
     /// Returns what the daemon said of itself.

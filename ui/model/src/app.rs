@@ -99,6 +99,7 @@ pub use self::workspace::geometry::catalog::STDIN_WINDOW;
 use crate::input::Input;
 use crate::layout::Size;
 use crate::progress::Progress;
+use crate::remote::LoginEvent;
 use crate::spool::{HeldTexts, Stranded};
 use crate::theme::Theme;
 use crate::theme::scheme::Scheme;
@@ -191,7 +192,14 @@ impl App {
             Event::Lost(why) => {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
-            Event::Connected(features) => self.connect(features),
+            Event::Login(LoginEvent::Needed(why)) => {
+                self.connection = Connection::Denied(why.clone());
+                self.router.on_login_needed(why);
+            }
+            Event::Connected(features) => {
+                self.router.on_connected();
+                self.connect(features);
+            }
             Event::Fatal(why) => self.end(why),
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
@@ -353,7 +361,15 @@ impl App {
         }
         let queued = || self.ws.pending.last_unplaced_text(&self.ws.session.client);
         let offline = self.connection.status(queued);
-        self.router.status(&self.ws, offline)
+        let mut status = self.router.status(&self.ws, offline);
+        // No other message may hide the only way back.
+        if let Some(login) = self.router.login_announcement(&self.ws) {
+            status.text = format!("{login} | {}", status.text);
+        }
+        if let Some(server) = &self.router.opening().server {
+            status.text = server.advise(&status.text);
+        }
+        status
     }
 
     fn paint(&self, status: Status, is_incremental: bool) -> Frame {

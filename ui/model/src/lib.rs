@@ -43,6 +43,9 @@ pub mod html;
 #[doc(hidden)]
 pub mod browser;
 
+#[doc(hidden)]
+pub mod remote;
+
 mod app;
 
 mod model;

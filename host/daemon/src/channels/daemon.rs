@@ -149,5 +149,5 @@ async fn blocking(work: impl FnOnce() -> Response + Send + 'static) -> Response 
 }
 
 pub(crate) fn stopping() -> ErrorMessage {
-    ErrorMessage::daemon_stop("run apex to start it again")
+    ErrorMessage::daemon_stop("run `apex` to start it again")
 }

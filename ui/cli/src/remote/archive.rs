@@ -1,38 +1,47 @@
-//! Finds and reads the archive that fits a server.
+//! Finds and reads the archive that fits a server, or makes one of the running installation.
 
 use std::env;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use apex_sys::xdg::{self, Base};
+use flate2::Compression;
 use flate2::read::GzDecoder;
+use flate2::write::GzEncoder;
 
+use super::running::Installation;
 use super::version::VERSION;
 use crate::error::CliError;
 
 /// The largest archive, packed or unpacked.
 const LEN_MAX: u64 = 1 << 30;
+/// The user waits while the running installation is compressed.
+const LEVEL: u32 = 2;
 /// From the program's directory: in a checkout, or beside an unpacked archive.
 const PLACES: [&str; 3] = ["../dist", "../../dist", ".."];
 
-/// Returns the archive for a system, as `uname -sm` names it, or else how to get one.
-pub(super) fn find(system: &str) -> Result<PathBuf, String> {
+pub(super) enum Archive {
+    File(PathBuf),
+    /// The running installation, and how to get a file in case it does not start.
+    Running(Installation, String),
+}
+
+/// Returns the archive for a system, as `uname -sm` names it, with this minor version of glibc.
+/// Otherwise it says how to get one.
+pub(super) fn find(system: &str, glibc: Option<u32>) -> Result<Archive, String> {
     let architecture = match system {
-        "Linux x86_64" => "x86_64",
-        "Linux aarch64" | "Linux arm64" => "aarch64",
+        "Linux arm64" => "aarch64",
         // The server could not tell. If the guess is wrong, the new apex does not start.
         "" => env::consts::ARCH,
-        _ => {
-            return Err(format!(
-                "there are archives for Linux on x86_64 and aarch64, but not for {system}; build \
-                 apex on that machine with `cargo xtask install`"
-            ));
-        }
+        _ => system.strip_prefix("Linux ").unwrap_or(system),
     };
     let name = format!("apex-{VERSION}-{architecture}-linux-static.tar.gz");
     let directories = directories();
     let mut paths = directories.iter().map(|directory| directory.join(&name));
-    paths.find(|path| path.is_file()).ok_or_else(|| {
+    if let Some(path) = paths.find(|path| path.is_file()) {
+        return Ok(Archive::File(path));
+    }
+    let advice = if matches!(architecture, "x86_64" | "aarch64") {
         let first = directories.first();
         let first = first.map_or(Path::new("$APEX_ARCHIVES"), PathBuf::as_path);
         format!(
@@ -40,7 +49,16 @@ pub(super) fn find(system: &str) -> Result<PathBuf, String> {
              `cargo xtask dist --target {architecture} --out {}`",
             first.display()
         )
-    })
+    } else {
+        format!(
+            "there are archives for Linux on x86_64 and aarch64, but not for {system}; build \
+             apex on that machine with `cargo xtask install`"
+        )
+    };
+    match Installation::for_server(architecture, glibc) {
+        Ok(installation) => Ok(Archive::Running(installation, advice)),
+        Err(why) => Err(format!("{why}, and {advice}")),
+    }
 }
 
 fn directories() -> Vec<PathBuf> {
@@ -64,8 +82,31 @@ fn is_trusted(directory: &Path) -> bool {
     })
 }
 
-/// Returns the bytes to send. A damaged file is refused here, before the long upload.
-pub(super) fn read(path: &Path, stays_compressed: bool) -> Result<Vec<u8>, CliError> {
+/// Returns the bytes to send.
+pub(super) fn read(archive: &Archive, is_compressed: bool) -> Result<Vec<u8>, CliError> {
+    let pack = |installation: &Installation| {
+        let mut bytes = Vec::new();
+        if is_compressed {
+            let mut encoder = GzEncoder::new(&mut bytes, Compression::new(LEVEL));
+            installation.pack(&mut encoder)?;
+            encoder.finish()?;
+        } else {
+            installation.pack(&mut bytes)?;
+        }
+        Ok(bytes)
+    };
+    match archive {
+        Archive::File(path) => read_file(path, is_compressed),
+        Archive::Running(installation, _) => pack(installation).map_err(|error: io::Error| {
+            CliError::Tool(format!(
+                "cannot read this installation: {error}; install apex again"
+            ))
+        }),
+    }
+}
+
+/// A damaged file is refused here, before the long upload.
+fn read_file(path: &Path, stays_compressed: bool) -> Result<Vec<u8>, CliError> {
     let read = || -> io::Result<Vec<u8>> {
         let packed = apex_sys::file::read_bounded(path, LEN_MAX)?;
         let mut unpacked = Vec::new();

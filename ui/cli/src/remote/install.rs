@@ -1,16 +1,16 @@
 //! Decides whether a server gets this version of apex.
 
 use std::cmp::Ordering;
-use std::path::PathBuf;
 
-use apex_client::link::Link;
-use apex_client::link::remote::Remote;
+use apex_client::link::remote::{Remote, RemoteError};
+use apex_client::link::{Link, LinkError};
 use tokio::signal::ctrl_c;
 
+use super::archive::{self, Archive};
+use super::consent;
 use super::keyboard::{self, Queueing};
 use super::shell::{Server, Shell};
 use super::version::VERSION;
-use super::{archive, consent};
 use crate::error::CliError;
 use crate::output::complain;
 
@@ -19,6 +19,13 @@ use crate::output::complain;
 pub(crate) enum Permission {
     Given,
     Ask,
+}
+
+enum Offer {
+    Accepted((Server, Archive)),
+    Declined,
+    /// Nothing here runs on the server. The text says what to do.
+    Impossible(String),
 }
 
 /// Connects to the daemon, after installing apex if it is missing or older. `takes_keys` says that
@@ -31,12 +38,14 @@ pub(crate) async fn connect(
     let connecting = async {
         let mut shell = Shell::open(remote, true).await?;
         let upload = match permission {
-            _ if !shell.is_waiting || shell.version.is_some_and(Ordering::is_ge) => None,
-            Permission::Given => Some(choose(&mut shell).await?),
+            _ if !shell.is_waiting || shell.version.is_some_and(Ordering::is_ge) => Offer::Declined,
+            Permission::Given => Offer::Accepted(choose(&mut shell).await?),
             Permission::Ask => offer(&mut shell, remote).await?,
         };
-        let Some((server, archive)) = upload else {
-            return shell.connect().await;
+        let (server, archive) = match upload {
+            Offer::Accepted(upload) => upload,
+            Offer::Declined => return shell.connect().await,
+            Offer::Impossible(advice) => return advise(shell.connect().await, advice),
         };
         let _queueing = takes_keys.then(Queueing::start);
         let installing = Box::pin(async move {
@@ -93,35 +102,45 @@ async fn require_shell(remote: &Remote) -> Result<Shell<'_>, CliError> {
 }
 
 /// Returns the server and the archive for it.
-async fn choose(shell: &mut Shell<'_>) -> Result<(Server, PathBuf), CliError> {
+async fn choose(shell: &mut Shell<'_>) -> Result<(Server, Archive), CliError> {
     let server = shell.describe().await?;
-    let path = archive::find(&server.system);
-    let path = path.map_err(|advice| shell.failure("install apex on", &advice))?;
-    Ok((server, path))
+    let archive = archive::find(&server.system, server.glibc);
+    let archive = archive.map_err(|advice| shell.failure("install apex on", &advice))?;
+    Ok((server, archive))
 }
 
 /// Like [`choose`], if there is an archive and the user wants it.
-async fn offer(
-    shell: &mut Shell<'_>,
-    remote: &Remote,
-) -> Result<Option<(Server, PathBuf)>, CliError> {
+async fn offer(shell: &mut Shell<'_>, remote: &Remote) -> Result<Offer, CliError> {
     let destination = remote.destination();
     if consent::was_declined(destination) {
-        return Ok(None);
+        return Ok(Offer::Declined);
     }
     let state = match shell.version {
         Some(_) => format!("{destination} has an older apex"),
         None => format!("{destination} does not have apex"),
     };
     let server = shell.describe().await?;
-    match archive::find(&server.system) {
-        Ok(path) => {
-            let question = format!("{state}. Install {VERSION} in ~/.apex-remote there?");
-            if consent::ask(destination, &question).map_err(CliError::System)? {
-                return Ok(Some((server, path)));
-            }
-        }
-        Err(advice) => complain(&format!("apex: {state}, and {advice}\n")),
+    let archive = match archive::find(&server.system, server.glibc) {
+        Ok(archive) => archive,
+        Err(advice) => return Ok(Offer::Impossible(format!("{state}; {advice}"))),
+    };
+    let question = format!("{state}. Install {VERSION} in ~/.apex-remote there?");
+    if consent::ask(destination, &question).map_err(CliError::System)? {
+        return Ok(Offer::Accepted((server, archive)));
     }
-    Ok(None)
+    Ok(Offer::Declined)
+}
+
+/// Gives the advice. It replaces the hint about `--install`, which would fail too.
+fn advise(link: Result<Link, CliError>, advice: String) -> Result<Link, CliError> {
+    let Err(CliError::Link(LinkError::Remote(RemoteError::NoApex { destination }))) = link else {
+        complain(&format!("apex: {advice}\n"));
+        return link;
+    };
+    Err(CliError::Link(LinkError::Remote(RemoteError::Ended {
+        destination,
+        status: None,
+        reason: Some(advice),
+        printed: Vec::new(),
+    })))
 }

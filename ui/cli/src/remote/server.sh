@@ -1,8 +1,9 @@
 # shellcheck shell=sh
 # The functions that `apex --ssh` calls in the server's shell. They need only tar, and use uname,
-# head, gzip and rm where those exist. Each runs in a subshell, so that the daemon inherits nothing.
+# getconf, head, gzip and rm where those exist. Each runs in a subshell, so that the daemon inherits
+# nothing.
 
-# Prints the shell's process id, the usable helper programs, and the system.
+# Prints the shell's process id, the usable helper programs, glibc's version and the system.
 apex_describe() (
   unset GZIP
   helpers=tar
@@ -10,7 +11,8 @@ apex_describe() (
   [ "$(echo ab | head -c 1)" = a ] && helpers=$helpers,head
   [ "$(echo a | gzip | gzip -dc)" = a ] && helpers=$helpers,gzip
   system=$(uname -sm) || { read -r system </proc/sys/kernel/arch && system="Linux $system"; }
-  echo "$$ $helpers $system"
+  libc=$(getconf GNU_LIBC_VERSION) || libc=none
+  echo "$$ $helpers ${libc##* } $system"
 ) 2>/dev/null
 
 # apex_unpack STAGE TREE SOURCE ROOT_HEADER STAGE_HEADER
@@ -45,9 +47,13 @@ apex_activate() {
     echo 'cannot unpack the archive; check the free space and quota of ~/.apex-remote'
     return 1
   fi
-  if ! "$1/apex" --version </dev/null >/dev/null; then
-    echo 'the new apex does not start; if your home directory is mounted noexec, make'
+  if [ -f "$1/apex" ] && [ ! -x "$1/apex" ]; then
+    echo 'the new apex may not run; if your home directory is mounted noexec, make'
     echo 'a symbolic link from ~/.apex-remote to a directory where programs can run'
+    return 1
+  fi
+  if ! { "$1/apex" --version && "$1/apexd" --version; } </dev/null >/dev/null; then
+    echo 'this build does not run there'
     return 1
   fi
   "$1/apex" remote activate </dev/null

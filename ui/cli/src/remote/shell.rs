@@ -8,18 +8,20 @@
 
 use std::cmp::Ordering;
 use std::io::{self, IsTerminal as _, Write as _};
-use std::path::Path;
 
 use apex_client::link::remote::{FIND_APEX, Remote};
 use apex_client::link::ssh::Ssh;
 use apex_client::link::{Link, LinkError};
 
-use super::archive;
+use super::archive::{self, Archive};
+use super::running;
 use super::version::{self, VERSION};
 use crate::error::CliError;
 use crate::output::complain;
 
 const FUNCTIONS: &str = include_str!("server.sh");
+/// Ends the output of `apex_activate` if the server lacks a library or is of another kind.
+const NOT_RUNNING: &str = "this build does not run there";
 /// Even when escaped, a chunk fits into one argument of a `printf` that is not built in.
 const CHUNK_LEN: usize = 16 << 10;
 
@@ -36,6 +38,8 @@ pub(super) struct Shell<'a> {
 pub(super) struct Server {
     process: u32,
     helpers: String,
+    /// The minor version of its glibc, if it has that.
+    pub(super) glibc: Option<u32>,
     /// As `uname -sm` prints it, or empty.
     pub(super) system: String,
 }
@@ -52,7 +56,7 @@ impl<'a> Shell<'a> {
             r#"while read -r apex_do; do eval "$apex_do"; done"#,
         ];
         let command = format!("sh -c '{}' sh apex proxy", script.join("; "));
-        let mut ssh = remote.start(&command).map_err(LinkError::Remote)?;
+        let mut ssh = remote.start(&command).await.map_err(LinkError::Remote)?;
         let reply = ssh.exchange([]).await;
         let version = reply.as_deref().and_then(|it| it.rsplit_once("apex "));
         Ok(Self {
@@ -72,7 +76,7 @@ impl<'a> Shell<'a> {
                 None => "exec \"${SHELL:-sh}\" -c 'apex proxy'\n".into(),
             };
             self.ssh.exchange([line.into_bytes()]).await;
-            self.remote.note_shell_access();
+            self.remote.note_shell_access(true);
         }
         let link = self.remote.connect_through(self.ssh, true).await;
         Ok(link.map_err(LinkError::Remote)?)
@@ -80,24 +84,33 @@ impl<'a> Shell<'a> {
 
     pub(super) async fn describe(&mut self) -> Result<Server, CliError> {
         let reply = self.call("inspect", "apex_describe", []).await?;
-        let mut words = reply.splitn(3, ' ');
+        let mut words = reply.splitn(4, ' ');
         let process = words.next().and_then(|word| word.parse().ok());
         Ok(Server {
             process: process.ok_or_else(|| self.failure("inspect", &reply))?,
             helpers: words.next().unwrap_or_default().into(),
+            glibc: words
+                .next()
+                .and_then(|it| it.split('.').nth(1)?.parse().ok()),
             system: words.next().unwrap_or_default().into(),
         })
     }
 
     /// Installs an archive, and replaces the daemon if that loses nothing.
-    pub(super) async fn install(&mut self, server: &Server, path: &Path) -> Result<(), CliError> {
+    pub(super) async fn install(
+        &mut self,
+        server: &Server,
+        archive: &Archive,
+    ) -> Result<(), CliError> {
         let doing = "install apex on";
         if !server.helpers.contains("tar") {
             return Err(self.failure(doing, "tar was not found; install it there"));
         }
         let has_head = server.helpers.contains("head");
         let has_gzip = server.helpers.contains("gzip");
-        let bytes = archive::read(path, has_gzip)?;
+        let destination = self.remote.destination();
+        complain(&format!("Installing apex {VERSION} on {destination}\n"));
+        let bytes = archive::read(archive, has_gzip)?;
         let head = format!("head -c {}", bytes.len());
         let frame = if has_head { head.as_str() } else { "sh" };
         let filter = if has_gzip { " | gzip -dc" } else { "" };
@@ -107,8 +120,6 @@ impl<'a> Shell<'a> {
             printf_format(&directory_archive(".apex-remote")),
             printf_format(&directory_archive(&stage)),
         );
-        let destination = self.remote.destination();
-        complain(&format!("Installing apex {VERSION} on {destination}\n"));
         let chunks = with_progress(&bytes).map(|chunk| {
             if has_head {
                 return chunk.to_vec();
@@ -118,7 +129,12 @@ impl<'a> Shell<'a> {
         let end = (!has_head).then(|| b"exit\n".to_vec());
         let unpacked = self.call(doing, &call, chunks.chain(end)).await;
         show_progress("\n");
-        unpacked?;
+        unpacked.map_err(|error| match (archive, error) {
+            (Archive::Running(_, advice), CliError::Tool(why)) if why.ends_with(NOT_RUNNING) => {
+                CliError::Tool(format!("{why}, and {advice}"))
+            }
+            (_, error) => error,
+        })?;
         self.version = Some(Ordering::Equal);
         let warning = self.call("restart apexd on", "apex_adopt", []).await?;
         if !warning.is_empty() {
@@ -193,21 +209,9 @@ fn printf_format(bytes: &[u8]) -> String {
 
 /// Returns a ustar archive of one empty, private directory, so that tar can stand in for mkdir.
 fn directory_archive(name: &str) -> Vec<u8> {
-    const CHECKSUM: usize = 148;
-    // A header, and the two empty blocks that end an archive.
-    let mut bytes = vec![0; 3 * 512];
-    // The mode, owner, group, size and time; then a blank checksum and the type.
-    let numbers = format!("{:07o}\0{1:07}\0{1:07}\0{1:011}\0{2:011}\0", 0o700, 0, 1);
-    let fields = [
-        (0, name),
-        (100, numbers.as_str()),
-        (CHECKSUM, "        5"),
-        (257, "ustar\x0000"),
-    ];
-    for (offset, field) in fields {
-        bytes[offset..][..field.len()].copy_from_slice(field.as_bytes());
-    }
-    let sum: u32 = bytes.iter().copied().map(u32::from).sum();
-    bytes[CHECKSUM..][..7].copy_from_slice(format!("{sum:06o}\0").as_bytes());
-    bytes
+    let mut header = running::header(0o700);
+    header.set_entry_type(tar::EntryType::Directory);
+    let mut archive = tar::Builder::new(Vec::new());
+    let appended = archive.append_data(&mut header, name, io::empty());
+    (appended.and_then(|()| archive.into_inner())).expect("the name is short and relative")
 }

@@ -20,6 +20,7 @@ use rustix::process::{Pid, test_kill_process};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
+use super::running::hash_line;
 use super::version::{self, VERSION};
 use crate::error::CliError;
 
@@ -189,12 +190,7 @@ fn hash_and_sync(tree: &Path, name: &Path, lines: &mut BTreeSet<String>) -> io::
             hasher.update(reader.buffer());
             reader.consume(len);
         }
-        let hash: String = hasher
-            .finalize()
-            .iter()
-            .map(|it| format!("{it:02x}"))
-            .collect();
-        lines.insert(format!("{hash}  {}", name.display()));
+        lines.insert(hash_line(&hasher.finalize(), name));
     }
     file::sync_all(&file)
 }

@@ -76,9 +76,10 @@ pub(super) async fn run(
             code.max(1)
         }
         (None, _) => {
+            let advice = format!("see `apex term read {}`", arguments.window);
             complain(&format!(
-                "apex: timed out; see `apex term read {}`\n",
-                arguments.window
+                "apex: timed out; {}\n",
+                context.route.advise(&advice)
             ));
             TIMED_OUT
         }

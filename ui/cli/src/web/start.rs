@@ -213,37 +213,15 @@ fn proxies(context: &Context, apex: &Path) -> Proxies {
 
 /// Returns the command that runs `apex` with these arguments on the daemon's machine.
 fn beside_daemon(context: &Context, apex: &Path, words: &[&str]) -> Vec<OsString> {
-    match &context.route {
-        Route::Socket(..) => [apex.into()]
-            .into_iter()
-            .chain(words.iter().map(Into::into))
-            .collect(),
-        Route::Ssh(remote) => {
-            let words: Vec<String> = words.iter().map(|word| shell_word(word)).collect();
-            remote
-                .clone()
-                .unattended()
-                .command_line(&format!("apex {}", words.join(" ")))
-        }
+    let mut command = vec![OsString::from(apex)];
+    if let Route::Ssh(remote) = &context.route {
+        command.push(format!("--ssh={}", remote.destination()).into());
+        let plain = (remote.has_shell() == Some(false)).then_some("--plain");
+        let relay = ["remote", "relay"].into_iter().chain(plain).chain(["--"]);
+        command.extend(relay.map(Into::into));
     }
-}
-
-/// Quotes a word for the remote login shell. Backslashes stay outside the quotes, for fish.
-fn shell_word(word: &str) -> String {
-    if word
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || "-=_".contains(c))
-    {
-        return word.into();
-    }
-    let escape = |c| {
-        if matches!(c, '\'' | '\\') {
-            format!("'\\{c}'")
-        } else {
-            c.into()
-        }
-    };
-    format!("'{}'", word.chars().map(escape).collect::<String>())
+    command.extend(words.iter().map(Into::into));
+    command
 }
 
 fn file_url(path: &Path) -> String {

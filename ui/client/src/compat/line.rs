@@ -2,12 +2,13 @@
 
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage};
 use apex_ui_model::backoff::Backoff;
+use apex_ui_model::remote::LoginEvent;
 
 use crate::client::now;
-use crate::link::Link;
 use crate::link::connection::Connection;
 pub use crate::link::connection::Heard;
 use crate::link::route::Route;
+use crate::link::{Link, LinkError};
 
 /// A connection to the daemon, and after its end the next one.
 #[derive(Debug)]
@@ -31,7 +32,13 @@ impl Line {
 
     /// Waits for what happens next. Safe to cancel.
     pub async fn hear(&mut self) -> Heard {
-        let heard = self.connection.hear().await;
+        let heard = self.connection.hear().await.unwrap_or_else(|event| {
+            let why = match event {
+                LoginEvent::Needed(why) => why,
+                _ => "ssh needs a password".into(),
+            };
+            Heard::Lost(LinkError::Io(std::io::Error::other(why)))
+        });
         self.follow(heard)
     }
 
@@ -73,7 +80,6 @@ mod tests {
     use tokio::net::UnixListener;
 
     use super::*;
-    use crate::link::LinkError;
     use crate::link::runtime::{RuntimeDir, Surroundings};
     use crate::link::scratch::Scratch;
     use crate::link::start::{Launch, StartError};

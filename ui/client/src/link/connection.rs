@@ -2,8 +2,6 @@
 //! and the caller decides when to reconnect.
 
 use std::fmt;
-use std::pin::Pin;
-use std::time::Duration;
 
 use apex_core::ids::RequestId;
 use apex_core::protocol::features::{Feature, Features};
@@ -11,8 +9,9 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
 use apex_ui_model::backoff::Retry;
-use tokio::time::sleep;
+use apex_ui_model::remote::{LoginEffect, LoginEvent};
 
+use super::attempt::{Attempt, Step};
 use super::route::Route;
 use super::{Link, LinkError, require_read_only};
 
@@ -27,13 +26,11 @@ pub enum Heard {
     Connected,
 }
 
-/// A connection that is to come.
-type Attempt = Pin<Box<dyn Future<Output = Result<Link, LinkError>>>>;
-
 #[expect(clippy::large_enum_variant, reason = "a UI has one connection")]
 enum State {
     Up(Link),
-    Down(Attempt),
+    Connecting(Attempt),
+    Down,
 }
 
 /// The connection of a UI.
@@ -44,6 +41,8 @@ pub struct Connection {
     directory: Option<String>,
     /// The session to which each connection is restricted, for a read-only UI.
     viewed: Option<SessionName>,
+    /// The last automatic attempt, which a login repeats.
+    retry: Option<Retry>,
     /// Why the connection is of no use any more, until that was heard.
     failed: Option<LinkError>,
 }
@@ -56,6 +55,7 @@ impl Connection {
             state: State::Up(link),
             directory: None,
             viewed: None,
+            retry: None,
             failed: None,
         }
     }
@@ -88,24 +88,32 @@ impl Connection {
         }
     }
 
-    /// Waits for what happens next. Nothing is lost when the future is dropped before it is done.
-    pub(crate) async fn hear(&mut self) -> Heard {
+    /// Waits for what happens next, unless ssh needs the user first. Nothing is lost when the
+    /// future is dropped before it is done.
+    pub(crate) async fn hear(&mut self) -> Result<Heard, LoginEvent> {
         if let Some(error) = self.failed.take() {
-            return self.lose(error);
+            return Ok(self.lose(error));
         }
-        match &mut self.state {
+        let step = match &mut self.state {
             State::Up(link) => match link.receive().await {
-                Ok(message) => Heard::Message(message),
-                Err(error) => self.lose(error),
+                Ok(message) => return Ok(Heard::Message(message)),
+                Err(error) => Step::Failed(error),
             },
-            State::Down(attempt) => match attempt.as_mut().await {
-                Ok(link) => {
-                    self.state = State::Up(link);
-                    self.announce();
-                    Heard::Connected
-                }
-                Err(error) => self.lose(error),
-            },
+            State::Connecting(attempt) => attempt.next().await,
+            State::Down => std::future::pending().await,
+        };
+        match step {
+            Step::Connected(link) => {
+                self.state = State::Up(*link);
+                self.announce();
+                Ok(Heard::Connected)
+            }
+            Step::Failed(error) => Ok(self.lose(error)),
+            Step::Denied(why) => {
+                self.state = State::Down;
+                Err(LoginEvent::Needed(why))
+            }
+            Step::Pending(event) => Err(event),
         }
     }
 
@@ -144,7 +152,7 @@ impl Connection {
     pub const fn features(&self) -> Features {
         match &self.state {
             State::Up(link) => link.features(),
-            State::Down(_) => Features::ALL,
+            State::Connecting(_) | State::Down => Features::ALL,
         }
     }
 
@@ -170,20 +178,36 @@ impl Connection {
     }
 
     /// Starts an attempt to connect, whose result is heard.
-    pub(crate) fn reconnect(&mut self, retry: Retry) {
-        let (route, may_start) = (self.route.clone(), retry.may_start && self.viewed.is_none());
-        self.state = State::Down(Box::pin(async move {
-            sleep(Duration::from_millis(retry.delay_ms)).await;
-            if may_start {
-                route.connect_or_start().await
-            } else {
-                route.connect().await
+    pub(crate) fn reconnect(&mut self, mut retry: Retry) {
+        retry.may_start &= self.viewed.is_none();
+        self.state = State::Connecting(Attempt::start(self.route.clone(), retry, false));
+        retry.delay_ms = 0;
+        self.retry = Some(retry);
+    }
+
+    pub(crate) fn log_in(&mut self, effect: LoginEffect) {
+        match (effect, &self.state, self.retry) {
+            (LoginEffect::Start, State::Down, Some(retry)) => {
+                self.state = State::Connecting(Attempt::start(self.route.clone(), retry, true));
             }
-        }));
+            (LoginEffect::Answer(answer), State::Connecting(attempt), _) => attempt.answer(answer),
+            (LoginEffect::Cancel, State::Connecting(attempt), _) if attempt.is_login => {
+                self.state = State::Down;
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes the server's warning about this connection's login.
+    pub(crate) const fn take_warning(&mut self) -> Option<String> {
+        match &mut self.state {
+            State::Up(link) => link.take_warning(),
+            State::Connecting(_) | State::Down => None,
+        }
     }
 
     fn lose(&mut self, error: LinkError) -> Heard {
-        self.state = State::Down(Box::pin(std::future::pending()));
+        self.state = State::Down;
         Heard::Lost(error)
     }
 }

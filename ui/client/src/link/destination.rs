@@ -24,3 +24,21 @@ impl fmt::Display for Destination {
         f.write_str(&self.0)
     }
 }
+
+/// Quotes a word for any login shell. Backslashes stay outside the quotes, for fish.
+pub(super) fn shell_word(word: &str) -> String {
+    if word
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || "-=_@.:/".contains(c))
+    {
+        return word.into();
+    }
+    let escape = |c| {
+        if matches!(c, '\'' | '\\') {
+            format!("'\\{c}'")
+        } else {
+            c.into()
+        }
+    };
+    format!("'{}'", word.chars().map(escape).collect::<String>())
+}

@@ -8,11 +8,16 @@ use crate::path::name_of;
 
 /// Returns the request that carries the variables and the umask.
 pub fn request() -> Request {
+    Request::Shell(ShellRequest::Login(of_process()))
+}
+
+/// Returns the variables and the umask.
+pub fn of_process() -> Login {
     let variables = std::env::vars_os()
         .filter(|(name, _)| name != Descendants::MARK)
         .map(|(name, value)| (name_of(name), name_of(value)));
-    Request::Shell(ShellRequest::Login(Login {
+    Login {
         variables: variables.collect(),
         umask: Process::current().umask(),
-    }))
+    }
 }

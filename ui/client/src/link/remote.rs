@@ -3,7 +3,8 @@
 //! 1. ssh has one end of a pair of sockets as its input and output, so that a [`Link`] over it is
 //!    one like any other. What shells print there first is noise before the magic.
 //! 2. Before there is a screen, ssh may ask for a password: it does so on the terminal, and what it
-//!    says beside is passed on. Behind a screen it must not ask, and its last line is the reason.
+//!    says beside is passed on. Behind a screen it asks only through [`Askpass`], when the user
+//!    has started a login, and its last line is the reason of a failure.
 //! 3. Nobody ends the ssh of a link that is dropped: it still carries what was written, and ends at
 //!    the end of its input.
 //! 4. `sh` finds the server's apex. A restricted login or a substitute for ssh may only be able to
@@ -11,26 +12,47 @@
 
 use std::env;
 use std::ffi::OsString;
+use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use apex_core::protocol::wire::WireError;
+use apex_core::timeouts::Deadline;
+use apex_sys::askpass::Askpass;
+use apex_ui_model::remote::Server;
 use tokio::net::UnixStream;
 use tokio::process::Command;
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 pub use super::destination::Destination;
+use super::destination::shell_word;
 pub use super::error::RemoteError;
-use super::error::SSH_CONNECT_MS;
+use super::error::{SSH_CONNECT_MS, is_denial};
+use super::masters::Masters;
+use super::noise::Noise;
 use super::ssh::{Ssh, lines};
 use super::{Link, LinkError};
 
-/// Internal: shell commands that set `apex_bin` to the server's apex. They pass through any login
-/// shell in single quotes, because they have no newline, backslash or `!`.
+/// Internal: shell commands that set `apex_bin` to the server's apex, and report it. They pass
+/// through any login shell in single quotes, because they have no newline, backslash or `!`.
 #[doc(hidden)]
-pub const FIND_APEX: &str =
-    r#"apex_bin=$HOME/.apex-remote/current/apex; [ -x "$apex_bin" ] || apex_bin=apex"#;
+pub const FIND_APEX: &str = concat!(
+    // The first output shows that a master is alive, and ends the login scripts' last line.
+    "echo .; export APEX_OVER_SSH=1; ",
+    r#"apex_is() { apex_bin=$1; [ -f "$1" ] && [ -x "$1" ]; }; "#,
+    r#"apex_is "$HOME/.apex-remote/current/apex" || "#,
+    "{ apex_bin=apex; command -v apex >/dev/null; } || ",
+    r#"apex_is "$HOME/.local/bin/apex" || apex_is "$HOME/.cargo/bin/apex" || "#,
+    // Anywhere else, only the login shell knows it.
+    r#"apex_is "$(exec 2>/dev/null; PATH=$(echo "echo; exec printenv PATH" | "#,
+    r#"timeout -s KILL 10 "${SHELL:-sh}" -l | tail -n 1); command -v apex)" || apex_bin=apex; "#,
+    r#"echo "apex-program: ${apex_bin#"$HOME"/}""#,
+);
+
+/// How long a master may take to pass on the first output of a command.
+const MASTER_MS: u64 = 10_000;
 
 /// The exit code of an apex that cannot reach its daemon.
 const NO_DAEMON: i32 = 5;
@@ -49,7 +71,10 @@ const DEFAULTS: [(&str, &str, &str); 2] = [
 
 /// Settings for interactive logins that would break the link: how a line of `ssh -G` starts, and
 /// the option that overrides it. They are passed only if needed, because older ssh lacks some.
-const OVERRIDES: [(&str, &str); 7] = [
+const OVERRIDES: [(&str, &str); 9] = [
+    // A refused login must be told from a network that is down.
+    ("loglevel QUIET", "-oLogLevel=ERROR"),
+    ("loglevel SILENT", "-oLogLevel=ERROR"),
     ("remotecommand ", "-oRemoteCommand=none"),
     ("localforward ", "-oClearAllForwardings=yes"),
     ("remoteforward ", "-oClearAllForwardings=yes"),
@@ -68,10 +93,23 @@ pub struct Remote {
     program: OsString,
     destination: Destination,
     options: Vec<String>,
-    /// Whether ssh may ask the user something.
-    is_attended: bool,
+    asking: Asking,
+    /// The program through which ssh and those of its jump hosts ask behind a screen.
+    askpass: Option<PathBuf>,
+    masters: Masters,
+    /// The server's apex, once a connection has found it.
+    apex: Arc<OnceLock<String>>,
     /// Whether commands can go through `sh`, once a connection has shown that.
     has_shell: Arc<OnceLock<bool>>,
+}
+
+/// Where ssh asks for a password.
+#[derive(Clone, Debug)]
+enum Asking {
+    Terminal,
+    /// The UI also shows what ssh prints.
+    Ui(watch::Sender<String>),
+    Nowhere,
 }
 
 /// An ssh that did not reach a daemon.
@@ -93,11 +131,15 @@ impl Remote {
         let answer = command.stdin(Stdio::null()).output().await;
         // A program that does not know the question is told all.
         let configured = answer.map(|answer| answer.stdout).unwrap_or_default();
+        let configured = String::from_utf8_lossy(&configured);
         Self {
             program,
-            options: open_options(&String::from_utf8_lossy(&configured)),
+            options: open_options(&configured),
             destination,
-            is_attended: true,
+            asking: Asking::Terminal,
+            askpass: None,
+            masters: Masters::new(&configured),
+            apex: Arc::default(),
             has_shell: Arc::default(),
         }
     }
@@ -106,8 +148,18 @@ impl Remote {
     #[must_use]
     pub fn unattended(self) -> Self {
         Self {
-            is_attended: false,
+            asking: Asking::Nowhere,
             ..self
+        }
+    }
+
+    /// Returns the same way with questions sent to `askpass`. Unless a user watches the `output`,
+    /// only a jump host asks, because `BatchMode` does not reach it.
+    pub(super) fn through(&self, askpass: &Askpass, output: Option<watch::Sender<String>>) -> Self {
+        Self {
+            asking: output.map_or(Asking::Nowhere, Asking::Ui),
+            askpass: Some(askpass.program()),
+            ..self.clone()
         }
     }
 
@@ -116,23 +168,76 @@ impl Remote {
     /// # Errors
     /// [`RemoteError`].
     pub async fn connect(&self, is_started: bool) -> Result<Link, RemoteError> {
-        let ssh = self.start(&self.locate(proxy_command(is_started)))?;
+        let ssh = self
+            .start(&self.locate(proxy_command(is_started), ""))
+            .await?;
         Box::pin(self.connect_through(ssh, is_started)).await
     }
 
-    /// Internal: starts a command of the server's login shell.
+    /// Internal: starts a command of the server's login shell, around a master that is dead.
     #[doc(hidden)]
-    pub fn start(&self, command: &str) -> Result<Ssh, RemoteError> {
-        Ssh::spawn(&self.words(command), self.is_attended).map_err(|source| RemoteError::Spawn {
-            program: self.program.clone(),
-            source,
+    pub async fn start(&self, command: &str) -> Result<Ssh, RemoteError> {
+        // A login follows an attempt that has tested the masters.
+        if let Asking::Ui(output) = &self.asking {
+            let mut ssh = self.spawn(command)?;
+            ssh.process.watcher = Some(output.clone());
+            return Ok(ssh);
+        }
+        self.masters.set_dead(false);
+        let limit = Duration::from_millis(Deadline::Handshake.scale(MASTER_MS));
+        // Behind a jump host's master, silence could be a question on the terminal.
+        let counts_hops = matches!(self.asking, Asking::Nowhere);
+        let exist = (self.masters).exist(&self.program, &self.destination, counts_hops);
+        match timeout(limit, exist).await {
+            Ok(false) => return self.spawn(command),
+            Ok(true) => {
+                if let Some(ssh) = self.spawn(command)?.if_responsive(limit).await {
+                    return Ok(ssh);
+                }
+            }
+            Err(_) => {}
+        }
+        self.masters.set_dead(true);
+        self.spawn(command)
+    }
+
+    /// Internal: starts the server's apex with these arguments, for [`Ssh::relay`].
+    #[doc(hidden)]
+    pub async fn start_apex(&self, arguments: &[String]) -> Result<Ssh, RemoteError> {
+        let words = Vec::from_iter(arguments.iter().map(|it| shell_word(it)));
+        let command = format!("apex {}", words.join(" "));
+        self.start(&self.locate(&command, "echo apex-reply:; "))
+            .await
+    }
+
+    fn spawn(&self, command: &str) -> Result<Ssh, RemoteError> {
+        let mut ssh = Command::new(&self.program);
+        ssh.args(matches!(self.asking, Asking::Nowhere).then_some("-oBatchMode=yes"));
+        ssh.arg("-T").args(&self.options);
+        ssh.args(self.masters.options(&self.program));
+        ssh.args(["--", &self.destination.0, command]);
+        if let Some(askpass) = &self.askpass {
+            ssh.env("SSH_ASKPASS", askpass);
+            ssh.env("SSH_ASKPASS_REQUIRE", "force");
+        }
+        Ssh::spawn(ssh, matches!(self.asking, Asking::Terminal)).map_err(|source| {
+            RemoteError::Spawn {
+                program: self.program.clone(),
+                source,
+            }
         })
     }
 
-    /// Internal: notes that the server runs `sh`, so that the plain command is never tried.
+    /// Internal: returns whether the server runs `sh`, once a connection has shown that.
     #[doc(hidden)]
-    pub fn note_shell_access(&self) {
-        self.has_shell.set(true).ok();
+    pub fn has_shell(&self) -> Option<bool> {
+        self.has_shell.get().copied()
+    }
+
+    /// Internal: notes whether the server runs `sh`, so that only one command is ever tried.
+    #[doc(hidden)]
+    pub fn note_shell_access(&self, has_shell: bool) {
+        self.has_shell.set(has_shell).ok();
     }
 
     /// Internal: like [`Self::connect`], with an ssh whose command should become `apex proxy`.
@@ -140,33 +245,39 @@ impl Remote {
     pub async fn connect_through(&self, ssh: Ssh, is_started: bool) -> Result<Link, RemoteError> {
         let first = match self.greet(ssh).await {
             Ok(link) => {
-                self.note_shell_access();
+                self.note_shell_access(true);
                 return Ok(link);
             }
             Err(failure) => failure,
         };
         let code = first.status.and_then(|status| status.code());
-        if self.has_shell.get().is_some()
+        if self.has_shell().is_some()
             || matches!(code, None | Some(SSH_FAILED | NO_DAEMON))
             || !matches!(first.error, LinkError::Wire(WireError::Magic(_)))
         {
             return Err(self.explain(*first));
         }
-        let mut ssh = self.start(proxy_command(is_started))?;
+        let mut ssh = self.spawn(proxy_command(is_started))?;
         // The user has seen the banner and the login script's messages.
         ssh.process.is_shown = false;
         let link = self.greet(ssh).await.map_err(|mut failure| {
             failure.is_shown = first.is_shown && failure.said == first.said;
             self.explain(*failure)
         })?;
-        self.has_shell.set(false).ok();
+        self.note_shell_access(false);
         Ok(link)
     }
 
     async fn greet(&self, mut ssh: Ssh) -> Result<Link, Box<Failure>> {
-        let opening = self.open(ssh.stream, &ssh.printed);
-        match ssh.process.during(opening).await {
-            Ok(link) => {
+        let opening = self.open(ssh.stream, &mut ssh.noise);
+        let opened = ssh.process.during(opening).await;
+        if let Some(apex) = ssh.noise.program {
+            self.apex.set(apex).ok();
+        }
+        match opened {
+            Ok(mut link) => {
+                let warning = ssh.noise.warning.map(|it| lines(it.as_bytes()).concat());
+                link.warning = warning.map(|it| format!("{}: {it}", self.destination));
                 ssh.process.detach();
                 Ok(link)
             }
@@ -189,33 +300,37 @@ impl Remote {
         &self.destination
     }
 
-    /// Internal: returns the program and arguments that run `apex ...` on the other machine.
+    /// Internal: returns the names for the commands that messages suggest.
     #[doc(hidden)]
-    pub fn command_line(&self, command: &str) -> Vec<OsString> {
-        self.words(&self.locate(command))
+    pub fn server(&self) -> Server {
+        Server {
+            name: shell_word(&self.destination.0),
+            // The server's shell splits the words again, and its text is not trusted here.
+            program: match self.apex.get() {
+                Some(path) if shell_word(path) == *path => path.clone(),
+                _ => "apex".into(),
+            },
+        }
     }
 
-    /// Makes the command `apex ...` prefer the apex that `--ssh` installed.
-    fn locate(&self, command: &str) -> String {
-        if self.has_shell.get() == Some(&false) {
+    /// Makes the command `apex ...` find the server's apex, and run it after the commands `first`.
+    fn locate(&self, command: &str, first: &str) -> String {
+        if self.has_shell() == Some(false) {
             return command.into();
         }
-        format!(r#"sh -c '{FIND_APEX}; shift; exec "$apex_bin" "$@"' sh {command}"#)
+        format!(r#"sh -c '{FIND_APEX}; {first}shift; exec "$apex_bin" "$@"' sh {command}"#)
     }
 
-    fn words(&self, command: &str) -> Vec<OsString> {
-        let batch = (!self.is_attended).then_some("-oBatchMode=yes");
-        let options = self.options.iter().map(String::as_str);
-        let rest = ["--", &self.destination.0, command];
-        let arguments = batch.into_iter().chain(["-T"]).chain(options).chain(rest);
-        let program = [self.program.clone()].into_iter();
-        program.chain(arguments.map(OsString::from)).collect()
-    }
-
-    /// A user who is asked for a password has all the time that he wants.
-    async fn open(&self, stream: UnixStream, start: &[u8]) -> Result<Link, LinkError> {
-        let opening = Link::open(stream, start);
-        if self.is_attended {
+    /// There is no deadline while the user can be asked for a password.
+    async fn open(&self, mut stream: UnixStream, noise: &mut Noise) -> Result<Link, LinkError> {
+        let opening = async {
+            while noise.read_reply(&mut stream).await.is_some() {}
+            if noise.is_endless() {
+                return Err(WireError::Magic(noise.rest().into()).into());
+            }
+            Link::open(stream, noise.rest()).await
+        };
+        if !matches!(self.asking, Asking::Nowhere) {
             return opening.await;
         }
         let opened = timeout(Duration::from_millis(SSH_CONNECT_MS), opening).await;
@@ -256,7 +371,10 @@ impl Remote {
         // the machine.
         let of_apex = said.iter().find_map(|line| line.strip_prefix("apex: "));
         let of_apex = of_apex.map(|reason| format!("{destination}: {reason}"));
-        let reason = of_apex.or_else(|| said.last().cloned());
+        let denial = said
+            .iter()
+            .rfind(|it| code == Some(SSH_FAILED) && is_denial(it));
+        let reason = of_apex.or_else(|| denial.or(said.last()).cloned());
         RemoteError::Ended {
             destination,
             status,

@@ -50,6 +50,16 @@ impl Route {
         }
     }
 
+    /// Internal: makes the commands that a message suggests name the daemon's machine.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn advise(&self, message: &str) -> String {
+        match self {
+            Self::Ssh(remote) => remote.server().advise(message),
+            Self::Socket(..) => message.into(),
+        }
+    }
+
     /// Returns whether the daemon, and its files with it, is on another machine.
     #[must_use]
     pub const fn is_remote(&self) -> bool {

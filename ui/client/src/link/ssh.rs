@@ -1,19 +1,20 @@
 //! Internal: a running ssh, until a daemon answers through it.
 
-use std::ffi::OsString;
 use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;
+use std::os::unix::net;
 use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
-use apex_core::protocol::wire::{MAGIC, NOISE_LEN_MAX};
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
+use rustix::process::{Pid, Signal, kill_process_group};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::process::{Child, ChildStderr, Command};
+use tokio::sync::watch;
 use tokio::time::timeout;
 
-/// Starts a line in which a script on the server replies. All other output is noise.
-const REPLY: &[u8] = b"apex-reply:";
+use super::noise::Noise;
+
 /// How long ssh may take to exit once it is of no use.
 const END_MS: u64 = 1_000;
 /// Most lines of ssh's output that an error shows.
@@ -26,8 +27,7 @@ const SAID_LEN_MAX: usize = 16 << 10;
 pub struct Ssh {
     /// Its standard input and output.
     pub(super) stream: UnixStream,
-    /// The output since the last reply. It ends at the daemon's magic, at the latest.
-    pub(super) printed: Vec<u8>,
+    pub(super) noise: Noise,
     pub(super) process: SshProcess,
 }
 
@@ -38,29 +38,76 @@ pub(super) struct SshProcess {
     said: Vec<u8>,
     /// Whether its standard error is copied to ours.
     pub(super) is_shown: bool,
+    /// Receives the last lines of its standard error.
+    pub(super) watcher: Option<watch::Sender<String>>,
+    group: Group,
+}
+
+/// The process group of an ssh behind the screen. Dropping it kills that ssh and its jump hosts'.
+#[derive(Debug)]
+struct Group(Option<Pid>);
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        if let Some(group) = self.0 {
+            kill_process_group(group, Signal::KILL).ok();
+        }
+    }
 }
 
 impl Ssh {
-    pub(super) fn spawn(words: &[OsString], is_shown: bool) -> io::Result<Self> {
-        let (ours, theirs) = std::os::unix::net::UnixStream::pair()?;
+    /// Only an attended ssh may use the terminal.
+    pub(super) fn spawn(mut command: Command, is_attended: bool) -> io::Result<Self> {
+        let (ours, theirs) = net::UnixStream::pair()?;
         ours.set_nonblocking(true)?;
-        let mut child = Command::new(&words[0])
-            .args(&words[1..])
+        if !is_attended {
+            command.process_group(0);
+        }
+        let mut child = command
             .stdin(OwnedFd::from(theirs.try_clone()?))
             .stdout(OwnedFd::from(theirs))
             .stderr(Stdio::piped())
             .spawn()?;
         let stderr = child.stderr.take().expect("its standard error is a pipe");
+        let leader = child.id().filter(|_| !is_attended);
         Ok(Self {
             stream: UnixStream::from_std(ours)?,
-            printed: Vec::new(),
+            noise: Noise::new(),
             process: SshProcess {
                 child,
                 stderr,
                 said: Vec::new(),
-                is_shown,
+                is_shown: is_attended,
+                watcher: None,
+                group: Group(leader.and_then(|id| Pid::from_raw(id.cast_signed()))),
             },
         })
+    }
+
+    /// Returns it if it prints anything or exits in time, and otherwise kills it.
+    pub(super) async fn if_responsive(mut self, limit: Duration) -> Option<Self> {
+        let output = timeout(limit, self.stream.readable());
+        if self.process.during(output).await.is_ok() {
+            return Some(self);
+        }
+        self.process.child.kill().await.ok();
+        None
+    }
+
+    /// Skips the login's output, and runs `work` on a thread with the bytes that were read beyond
+    /// it and with the rest of the stream. ssh's standard error goes to ours.
+    pub async fn relay(
+        mut self,
+        work: impl FnOnce(&[u8], &net::UnixStream) -> io::Result<()> + Send + 'static,
+    ) -> io::Result<()> {
+        self.process.is_shown = true;
+        self.exchange([]).await;
+        let (noise, stream) = (self.noise, self.stream.into_std()?);
+        stream.set_nonblocking(false)?;
+        let working = tokio::task::spawn_blocking(move || work(noise.rest(), &stream));
+        let result = self.process.during(working).await;
+        self.process.end().await;
+        result?
     }
 
     /// Sends `input` and returns the next reply, or `None` if the output ends or a daemon answers.
@@ -74,14 +121,14 @@ impl Ssh {
                 }
             }
         };
-        let reading = beside(read_reply(reader, &mut self.printed), writing);
+        let reading = beside(self.noise.read_reply(reader), writing);
         self.process.during(reading).await
     }
 
     /// Returns the last lines that the server printed in place of a reply.
     #[must_use]
     pub fn printed(&self) -> Vec<String> {
-        lines(&self.printed)
+        lines(self.noise.rest())
     }
 }
 
@@ -92,7 +139,8 @@ impl SshProcess {
     }
 
     /// Leaves ssh running. It would block if nobody read its standard error.
-    pub(super) fn detach(self) {
+    pub(super) fn detach(mut self) {
+        self.group.0 = None;
         let mut stderr = self.stderr;
         tokio::spawn(async move {
             drop(tokio::io::copy(&mut stderr, &mut tokio::io::sink()).await);
@@ -107,6 +155,9 @@ impl SshProcess {
         let status = timeout(limit, self.child.wait()).await;
         if status.is_err() {
             self.child.kill().await.ok();
+        } else {
+            // A master that it has left behind may need the rest of the group.
+            self.group.0 = None;
         }
         (status.ok().and_then(Result::ok), lines(&self.said))
     }
@@ -121,6 +172,9 @@ impl SshProcess {
             self.said.extend(&chunk[..len]);
             let skipped = self.said.len().saturating_sub(SAID_LEN_MAX);
             self.said.drain(..skipped);
+            if let Some(watcher) = &self.watcher {
+                watcher.send_replace(lines(&self.said).join("\n"));
+            }
         }
     }
 }
@@ -133,24 +187,6 @@ async fn beside<T>(work: impl Future<Output = T>, background: impl Future<Output
         () = background => work.await,
         done = &mut work => done,
     }
-}
-
-/// Reads single bytes, so that a daemon's greeting stays in the stream.
-async fn read_reply(mut from: impl AsyncRead + Unpin, printed: &mut Vec<u8>) -> Option<String> {
-    let mut line_start = printed.len();
-    while !printed.ends_with(&MAGIC) && printed.len() < NOISE_LEN_MAX {
-        printed.push(from.read_u8().await.ok()?);
-        if !printed.ends_with(b"\n") {
-            continue;
-        }
-        if let Some(reply) = printed[line_start..].strip_prefix(REPLY) {
-            let reply = String::from_utf8_lossy(reply).trim().to_owned();
-            printed.clear();
-            return Some(reply);
-        }
-        line_start = printed.len();
-    }
-    None
 }
 
 /// Returns the last lines that say something, without what a terminal would act on.

@@ -20,6 +20,8 @@ pub(crate) enum Connection {
     Up,
     /// Disconnected, for this reason.
     Down(String),
+    /// Disconnected until the user logs in, because the last attempt failed for this reason.
+    Denied(String),
     /// Connected again, but not yet accepted by the daemon.
     Rejoining(String),
 }
@@ -47,7 +49,7 @@ impl Connection {
     /// Returns the first message for a new connection.
     pub(crate) fn rejoin(&mut self, session: &mut Session) -> ClientMessage {
         self.discard_unsendable(session);
-        if let Self::Down(why) = self {
+        if let Self::Down(why) | Self::Denied(why) = self {
             *self = Self::Rejoining(std::mem::take(why));
         }
         session.client.rejoin()
@@ -62,7 +64,7 @@ impl Connection {
 
     /// The client resends whatever must arrive once it has rejoined.
     fn discard_unsendable(&self, session: &mut Session) {
-        if matches!(self, Self::Down(_)) {
+        if matches!(self, Self::Down(_) | Self::Denied(_)) {
             session.outbox.clear();
             session.extensions.clear();
         }
@@ -94,16 +96,15 @@ impl Connection {
 
     /// Returns the offline status, which is the only place where queued text is visible.
     pub(crate) fn status(&self, queued: impl FnOnce() -> String) -> Option<String> {
-        let (Self::Down(why) | Self::Rejoining(why)) = self else {
-            return None;
+        let (state, why) = match self {
+            Self::Up => return None,
+            Self::Down(why) | Self::Rejoining(why) => ("offline, trying again", why),
+            Self::Denied(why) => ("offline", why),
         };
         let queued = queued();
         let start = queued.char_indices().rev().nth(QUEUED_COUNT_MAX - 1);
         Some(match &queued[start.map_or(0, |(at, _)| at)..] {
-            "" => format!(
-                "offline, trying again: {}",
-                why.lines().next().unwrap_or_default()
-            ),
+            "" => format!("{state}: {}", why.lines().next().unwrap_or_default()),
             tail => format!("offline; you typed {tail:?}, which is queued"),
         })
     }

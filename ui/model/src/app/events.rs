@@ -15,6 +15,7 @@ use crate::backoff::Retry;
 use crate::browser::{BrowserEffect, BrowserEvent};
 use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
+use crate::remote::{LoginEffect, LoginEvent, Server};
 use crate::shutdown::Shutdown;
 use crate::spool::{Change, Recording};
 use crate::theme::Surroundings;
@@ -83,6 +84,9 @@ pub enum Event {
     /// Internal: the user has used one of a browser's own controls.
     #[doc(hidden)]
     Browser(BrowserEvent),
+    /// Internal: ssh needs the user, in place of [`Self::Lost`] or before [`Self::Connected`].
+    #[doc(hidden)]
+    Login(LoginEvent),
 }
 
 /// Something that the front end must do.
@@ -161,6 +165,9 @@ pub enum Effect {
     /// Internal: show a menu or transfer files.
     #[doc(hidden)]
     Browser(BrowserEffect),
+    /// Internal: act on [`Event::Login`].
+    #[doc(hidden)]
+    Login(LoginEffect),
 }
 
 /// Why the UI ends, with a message for the user.
@@ -231,6 +238,9 @@ pub struct Opening {
     pub complaint: Option<String>,
     /// Whether the daemon and the files are on another machine.
     pub is_remote: bool,
+    /// Internal: that machine, if the front end reaches it over ssh.
+    #[doc(hidden)]
+    pub server: Option<Server>,
     /// Whether the front end shows [`Effect::Media`].
     pub shows_media: bool,
     /// Whether the files become private buffers.

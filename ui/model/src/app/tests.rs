@@ -23,6 +23,7 @@ mod languages;
 mod leading;
 mod lessons;
 mod line_endings;
+mod login;
 mod macros;
 mod media;
 mod menu;
@@ -91,6 +92,7 @@ use super::windows::home;
 use super::*;
 use crate::input::key::Key;
 use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport};
+use crate::remote::LoginEffect;
 use crate::{Model, view};
 
 impl App {
@@ -137,6 +139,7 @@ pub(super) struct Ui {
     jobs: Vec<exec::Job>,
     spool: Vec<u8>,
     media: Vec<Media>,
+    logins: Vec<LoginEffect>,
     connection: ConnectionId,
     from_daemon: VecDeque<ServerMessage>,
     /// Whether its connection was told what entries go on from.
@@ -251,6 +254,7 @@ impl World {
             jobs: Vec::new(),
             spool: Vec::new(),
             media: Vec::new(),
+            logins: Vec::new(),
             connection,
             from_daemon,
             is_told: false,

@@ -28,6 +28,11 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         ..Wait::PLAIN
     },
     Wait {
+        reason: |_| "the login",
+        holds: |ui, _, _| ui.overlays.protected.overtakes_queue(),
+        ..Wait::PLAIN
+    },
+    Wait {
         reason: |_| "the dialog",
         holds: |ui, _, _| ui.overlays.dialogs.is_waiting(),
         target: |ui, ws| ui.overlays.dialogs.target(ws, &ui.gate.queue),

@@ -34,6 +34,8 @@ pub(crate) struct Protected {
     pub(crate) trust: TrustPrompt,
     pub(crate) choice: ChoicePrompt,
     pub(crate) secret: SecretPrompt,
+    /// Whether keys were held when the login was opened. They may be waiting for the connection.
+    has_earlier_keys: bool,
 }
 
 /// The state of the input as a key arrives.
@@ -58,10 +60,16 @@ impl Protected {
 
     pub(crate) fn open_announced(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
         ws.clear_message();
-        if self.secret.open_announced() {
+        self.has_earlier_keys = false;
+        if self.secret.open_announced(ws) {
             return Ok(None);
         }
         self.choice.open_announced(ws)
+    }
+
+    /// Returns whether the prompt takes new keys directly, and the held ones are not meant for it.
+    pub(crate) fn overtakes_queue(&self) -> bool {
+        self.has_earlier_keys && self.secret.is_login()
     }
 
     /// Sees each input as it arrives from the front end.
@@ -71,6 +79,9 @@ impl Protected {
         cx: &mut Arrival<'_>,
         input: Input,
     ) -> Result<Outcome<Input>> {
+        if self.overtakes_queue() {
+            return Ok(Outcome::Used(self.secret.on_arrival(ws, &input)));
+        }
         if self.secret.is_open() {
             if cx.clipboard.is_awaited() && Ending::of(&input) == Some(Ending::Cancelled) {
                 cx.clipboard.cancel();
@@ -83,8 +94,11 @@ impl Protected {
             ws.clear_message();
             return self.choice.take(ws, &input).map(Outcome::Used);
         }
-        if cx.gate.is_empty() && self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION) {
-            return self.open_announced(ws).map(Outcome::Used);
+        let may_open = cx.gate.is_empty() || self.secret.awaits_login();
+        if may_open && self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION) {
+            let intent = self.open_announced(ws)?;
+            self.has_earlier_keys = !cx.gate.is_empty();
+            return Ok(Outcome::Used(intent));
         }
         let may_be_two =
             cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);
@@ -111,6 +125,7 @@ impl Protected {
     pub(crate) fn take_held(&mut self, ws: &mut Workspace, cx: &mut Arrival<'_>) -> Option<Intent> {
         let mut attempt = None;
         while self.secret.is_open()
+            && !self.overtakes_queue()
             && !cx.clipboard.is_awaited()
             && let Some(input) = cx.gate.queue.pop_typed()
         {

@@ -14,6 +14,7 @@ use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};
 use crate::browser::BrowserEvent;
 use crate::input::{Edit, Input, MouseReport};
+use crate::remote::LoginEvent;
 
 impl Router {
     pub(crate) const fn use_workers(&mut self) {
@@ -72,6 +73,13 @@ impl Router {
                     BrowserEvent::Chose(id) => self.choose_from_menu(ws, id),
                 };
                 self.gate.conclude(ws, result, false);
+            }
+            Event::Login(LoginEvent::Question { text, is_echoed }) => {
+                let prompt = &mut self.overlays.protected.secret;
+                prompt.on_login_question(ws, text, is_echoed);
+            }
+            Event::Login(LoginEvent::Printed(text)) => {
+                self.overlays.protected.secret.on_login_output(text);
             }
             Event::Failed(error) => ws.error(&error),
             Event::Due => {

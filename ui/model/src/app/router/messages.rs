@@ -97,6 +97,16 @@ impl Router {
         }
     }
 
+    pub(crate) fn on_login_needed(&mut self, why: String) {
+        let server = self.opening().server.as_ref();
+        let name = server.map_or("the server", |it| &it.name).into();
+        self.overlays.protected.secret.on_login_needed(name, why);
+    }
+
+    pub(crate) fn on_connected(&mut self) {
+        self.overlays.protected.secret.on_connected();
+    }
+
     pub(crate) fn route_event(&mut self, ws: &mut Workspace, event: &ClientEvent) {
         match event {
             _ if self.commands.engine.owns(event) => {}

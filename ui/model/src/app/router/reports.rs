@@ -70,6 +70,11 @@ impl Router {
         self.status_line(ws, offline)
     }
 
+    pub(crate) fn login_announcement(&self, ws: &Workspace) -> Option<String> {
+        let protected = &self.overlays.protected;
+        (protected.secret.awaits_login()).then(|| protected.announcement(ws))?
+    }
+
     fn status_line(&self, ws: &Workspace, offline: Option<String>) -> Status {
         let question = self.overlays.protected.announcement(ws);
         let warning = offline.or_else(|| self.recovery.warning()).or(question);

@@ -78,6 +78,7 @@ impl World {
                 Effect::Select(text) => ui.offered = text,
                 Effect::AskClipboard { .. } => ui.asked_count += 1,
                 Effect::Media(_, media) => ui.media.push(media),
+                Effect::Login(effect) => ui.logins.push(effect),
                 Effect::Title(title) => ui.title = title,
                 Effect::TrackMotion(is_wanted) => ui.tracks_motion = is_wanted,
                 Effect::HangUp(error) => ui.hung_up = Some(error),

@@ -1,4 +1,4 @@
-//! Asks for the passwords that `sudo`, tools and their programs need.
+//! Asks for the passwords that ssh, `sudo`, tools and their programs need.
 //!
 //! 1. A question takes the keyboard only if the user is waiting for it. Any other is announced in
 //!    the top row until the user opens it.
@@ -15,10 +15,12 @@ use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::hidden::{Ending, HiddenLine};
+use crate::app::events::Effect;
 use crate::app::intent::Intent;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::remote::LoginEffect;
 use crate::view::floating::question;
 use crate::view::floating::secret::{self, Contents};
 use crate::view::grid::Grid;
@@ -28,6 +30,8 @@ pub(crate) struct SecretPrompt {
     open: Option<Prompt>,
     /// At most one for each tool and each of its programs, oldest first.
     announced: VecDeque<(AttachmentId, SecretQuestion)>,
+    /// The server on which the user must log in before the UI can reconnect.
+    server: Option<String>,
     /// The tool whose own question has been answered, until the router has seen that.
     pub(crate) answered: Option<AttachmentId>,
 }
@@ -44,6 +48,18 @@ enum Requester {
     Tool(AttachmentId, SecretQuestion),
     /// A save, with the result of its last attempt.
     Sudo(SudoSave, String),
+    Login(Login),
+}
+
+/// The ssh that reconnects this UI.
+#[derive(Debug, Default)]
+struct Login {
+    server: String,
+    printed: String,
+    /// Its last question, or why it failed.
+    text: String,
+    is_echoed: bool,
+    is_repeated: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +77,14 @@ impl SecretPrompt {
         self.open.is_some()
     }
 
+    pub(super) fn is_login(&self) -> bool {
+        (self.open.as_ref()).is_some_and(|it| matches!(it.requester, Requester::Login(_)))
+    }
+
+    pub(crate) const fn awaits_login(&self) -> bool {
+        self.server.is_some() && !self.is_open()
+    }
+
     fn show(&mut self, requester: Requester, stage: Stage) {
         let line = HiddenLine::default();
         self.open = Some(Prompt {
@@ -71,13 +95,23 @@ impl SecretPrompt {
     }
 
     pub(super) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        if let Some(server) = &self.server {
+            return Some(format!("{server} needs your password or key"));
+        }
         let (tool, question) = self.announced.front()?;
         Some(format!("{} has a question", name(ws, *tool, question)))
     }
 
     /// Returns whether there was a question to open.
-    pub(super) fn open_announced(&mut self) -> bool {
-        if let Some((tool, question)) = self.announced.pop_front() {
+    pub(super) fn open_announced(&mut self, ws: &mut Workspace) -> bool {
+        if let Some(server) = self.server.clone() {
+            let login = Login {
+                server,
+                ..Login::default()
+            };
+            self.show(Requester::Login(login), Stage::Answered);
+            ws.effects.push(Effect::Login(LoginEffect::Start));
+        } else if let Some((tool, question)) = self.announced.pop_front() {
             self.show(Requester::Tool(tool, question), Stage::Asking);
         }
         self.is_open()
@@ -94,16 +128,9 @@ impl SecretPrompt {
             && let Requester::Tool(_, last) = &mut open.requester
             && last.id == question.id
         {
+            let is_echoed = question.is_echoed;
             *last = question;
-            let was_answered =
-                std::mem::replace(&mut open.stage, Stage::Asking) == Stage::AnsweredAhead;
-            if last.is_echoed {
-                // Early keys may be a password, and must not accept a host that was not shown.
-                open.line = HiddenLine::default();
-            } else if was_answered {
-                self.submit(ws);
-            }
-            return;
+            return self.ask_next(ws, is_echoed);
         }
         if question.program.is_none() {
             self.announced
@@ -113,6 +140,62 @@ impl SecretPrompt {
             self.show(Requester::Tool(tool, question), Stage::Asking);
         } else {
             self.announced.push_back((tool, question));
+        }
+    }
+
+    /// Goes on to a further question in the open prompt.
+    fn ask_next(&mut self, ws: &mut Workspace, is_echoed: bool) {
+        let Some(open) = &mut self.open else { return };
+        let was_answered =
+            std::mem::replace(&mut open.stage, Stage::Asking) == Stage::AnsweredAhead;
+        if is_echoed {
+            // Early keys may be a password, and must not accept a host that was not shown.
+            open.line = HiddenLine::default();
+        } else if was_answered {
+            self.submit(ws);
+        }
+    }
+
+    pub(crate) fn on_login_needed(&mut self, server: String, why: String) {
+        self.server = Some(server);
+        if let Some(open) = &mut self.open
+            && let Requester::Login(login) = &mut open.requester
+        {
+            (login.text, open.stage) = (why, Stage::Withdrawn);
+            login.printed.clear();
+            open.line = HiddenLine::default();
+        }
+    }
+
+    pub(crate) fn on_login_output(&mut self, text: String) {
+        if let Some(open) = &mut self.open
+            && let Requester::Login(login) = &mut open.requester
+        {
+            login.printed = text;
+        }
+    }
+
+    pub(crate) fn on_login_question(&mut self, ws: &mut Workspace, text: String, is_echoed: bool) {
+        if let Some(open) = &mut self.open
+            && let Requester::Login(login) = &mut open.requester
+        {
+            login.is_repeated = login.text == text;
+            if login.is_repeated {
+                // What was typed ahead answers the question that would have come next.
+                (open.line, open.stage) = (HiddenLine::default(), Stage::Answered);
+            }
+            (login.text, login.is_echoed) = (text, is_echoed);
+            self.ask_next(ws, is_echoed);
+        }
+    }
+
+    pub(crate) fn on_connected(&mut self) {
+        self.server = None;
+        if let Some(open) = &mut self.open
+            && let Requester::Login(login) = &mut open.requester
+        {
+            (login.text, open.stage) = ("You are logged in.".into(), Stage::Withdrawn);
+            self.open.take_if(|it| it.line.is_empty());
         }
     }
 
@@ -143,6 +226,10 @@ impl SecretPrompt {
         let open = self.open.as_mut()?;
         match (Ending::of(input), open.stage) {
             (Some(Ending::Entered), Stage::Asking) => return self.submit(ws),
+            (Some(Ending::Cancelled), _) if matches!(open.requester, Requester::Login(_)) => {
+                self.open = None;
+                ws.effects.push(Effect::Login(LoginEffect::Cancel));
+            }
             (Some(Ending::Cancelled), Stage::Asking) => {
                 if let Requester::Tool(tool, question) = self.open.take()?.requester {
                     tools::send(ws, tool, Event::Cancelled(question.id));
@@ -166,6 +253,10 @@ impl SecretPrompt {
                 let mut attempt = save.clone();
                 attempt.password = answer;
                 Some(Intent::Run(Invocation::SudoSave(attempt)))
+            }
+            Requester::Login(_) => {
+                ws.effects.push(Effect::Login(LoginEffect::Answer(answer)));
+                None
             }
             Requester::Tool(tool, question) => {
                 channel::send(&mut ws.session, ToTool::Secret(*tool, question.id, answer));
@@ -198,6 +289,7 @@ impl SecretPrompt {
         match &open.requester {
             Requester::Tool(tool, question) => open.paint_for_tool(ws, grid, *tool, question),
             Requester::Sudo(save, result) => open.paint_for_sudo(ws, grid, save, result),
+            Requester::Login(login) => open.paint_for_login(grid, login),
         }
     }
 }
@@ -227,6 +319,31 @@ impl Prompt {
             answer: self
                 .line
                 .shown(question.is_echoed && self.stage == Stage::Asking),
+            keys,
+        };
+        secret::paint(grid, &contents);
+    }
+
+    fn paint_for_login(&self, grid: &mut Grid, login: &Login) {
+        let asked = &login.text;
+        let (text, keys) = match self.stage {
+            Stage::Asking if login.is_repeated => (
+                format!("The last answer was wrong, or this is for the next host.\n{asked}"),
+                "Enter: answer  Esc: cancel",
+            ),
+            Stage::Asking => (asked.clone(), "Enter: answer  Esc: cancel"),
+            Stage::Answered | Stage::AnsweredAhead => ("Connecting…".into(), "Esc: cancel"),
+            Stage::Withdrawn => (
+                format!("{asked}\nKeys typed here are discarded."),
+                "Enter: close",
+            ),
+        };
+        let text = format!("{}\n{text}", login.printed);
+        let contents = Contents {
+            title: &format!("Log in to {}", login.server),
+            origin: "",
+            text: text.trim_start(),
+            answer: (self.line).shown(login.is_echoed && self.stage == Stage::Asking),
             keys,
         };
         secret::paint(grid, &contents);

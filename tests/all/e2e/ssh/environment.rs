@@ -1,0 +1,128 @@
+//! The server feels like a login.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+
+use apex_tests::harness::deadlines::{Deadline, with_factor};
+use apex_tests::harness::home::program;
+use apex_tests::harness::is_left_to_long;
+
+use super::Machines;
+use crate::e2e::EXIT;
+
+impl Machines {
+    /// Returns what a command prints for `words`, in a new session.
+    #[track_caller]
+    fn echo(&self, session: &str, words: &str) -> String {
+        let opened = self.run(&["--session", session, "open", "files/a"]);
+        assert_eq!((opened.code, opened.stderr.as_str()), (Some(0), ""));
+        let windows = (self.there).json(&["--session", session, "window", "ls", "--json"]);
+        let id = windows.as_array().unwrap().last().unwrap()["id"].to_string();
+        let command = format!("echo {words} >~/out");
+        let exec = ["window", "-w", &id, "exec", "--wait", &command];
+        self.there
+            .ok(&[&["--session", session], &exec[..]].concat());
+        let out = fs::read_to_string(self.there.path().join("out")).unwrap();
+        out.trim_end().into()
+    }
+}
+
+#[test]
+fn commands_get_the_variables_and_the_umask_of_noisy_login_scripts() {
+    let machines = Machines::new("");
+    machines
+        .sshd
+        .on_login("export SHELL=/bin/bash; PATH=/kept:$PATH; seq 1000000; printf x");
+    let profile = "PATH=/first:/usr/bin:/bin; export A='1\n2'; umask 027; seq 100000; printf x
+        read -r line; (while [ -e ~/files/a ]; do sleep 0.1; done) &
+        . ~/.bashrc";
+    machines.write(".profile", profile);
+    machines.write(".bashrc", "case $- in *i*) export B=interactive ;; esac");
+    let words = "$A $B $(umask) ${PATH%%:/kept:*} $APEX_LOGIN $APEX_OVER_SSH";
+    let expected = "1 2 interactive 0027 /first:/usr/bin:/bin";
+    assert_eq!(machines.echo("main", words), expected);
+    machines.screen();
+}
+
+#[test]
+fn a_script_that_starts_another_program_still_gives_its_variables() {
+    let machines = Machines::new("");
+    for (name, last) in [
+        ("tmux", "case $- in *i*) exec false; esac"),
+        ("zsh", "exec sh"),
+    ] {
+        machines.write(".profile", &format!("export A={name}; {last}"));
+        assert_eq!(machines.echo(name, "$A"), name);
+    }
+    machines.write(".profile", "exit");
+    let ended = machines.run(&["ls"]);
+    assert_eq!(ended.code, Some(0));
+    let warning = "apex: there: the login scripts of /bin/bash exit early";
+    assert!(ended.stderr.starts_with(warning), "{}", ended.stderr);
+    machines
+        .screen()
+        .wait_for("login scripts of /bin/bash exit early");
+}
+
+#[test]
+fn other_shells_read_their_own_scripts() {
+    if is_left_to_long("ssh") {
+        return;
+    }
+    let machines = Machines::new("");
+    for (shell, script, text) in [
+        ("dash", ".profile", "export A=dash"),
+        (
+            "fish",
+            "config/fish/config.fish",
+            "status is-login; and set -x A fish",
+        ),
+        ("tcsh", ".login", "setenv A tcsh"),
+    ] {
+        machines.write(script, &format!("{text}\n"));
+        (machines.sshd).on_login(&format!("export SHELL=$(command -v {shell})"));
+        assert_eq!(machines.echo(shell, "$A"), shell);
+    }
+}
+
+#[test]
+fn a_script_that_hangs_is_ended_and_named() {
+    if is_left_to_long("ssh") {
+        return;
+    }
+    let machines = with_factor(Deadline::Answer, 2, || Machines::new(""));
+    machines.write(".profile", "echo $$ >~/shell; sleep 1000");
+    machines.screen().wait_for("did not finish in 20 s");
+    let shell = fs::read_to_string(machines.there.path().join("shell")).unwrap();
+    let command = fs::read(format!("/proc/{}/cmdline", shell.trim()));
+    assert_eq!(command.unwrap_or_default(), b"");
+}
+
+#[test]
+fn an_apex_that_only_a_login_finds_is_used_and_named_in_advice() {
+    let machines = Machines::new("");
+    machines
+        .sshd
+        .on_login("export SHELL=/bin/sh PATH=/usr/bin:/bin");
+    machines.write(".profile", "printf noise; PATH=$HOME/opt/bin:$PATH");
+    for directory in ["opt/bin", ".local/bin"] {
+        let path = machines.there.path().join(directory);
+        fs::create_dir_all(&path).unwrap();
+        symlink(program("apex"), path.join("apex")).unwrap();
+        let mut pty = machines.screen();
+        let missing = machines.run(&["cat", "none"]).stderr;
+        assert!(
+            missing.contains("`apex --ssh there ls --buffers`"),
+            "{missing}"
+        );
+        pty.keys(EXIT);
+        let (_, farewell) = pty.end();
+        assert!(
+            farewell.contains("`apex --ssh there --session main`"),
+            "{farewell}"
+        );
+    }
+    let pty = machines.screen();
+    machines.there.ok(&["daemon", "stop"]);
+    pty.wait_for("there: no daemon is running");
+}

@@ -1,0 +1,114 @@
+//! Internal: what a UI over ssh knows about its server, and the steps of logging in there again.
+
+use apex_core::bytes::Bytes;
+
+/// The subcommands that `--ssh` refuses, because they concern the machine that they run on.
+const LOCAL_COMMANDS: [&str; 7] = [
+    "daemon",
+    "doctor",
+    "language",
+    "tool index",
+    "tool install --bundled",
+    "tool pack",
+    "tool search",
+];
+
+/// The machine of the session. Both fields are words for a shell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Server {
+    pub name: String,
+    /// Runs apex there in a command of ssh.
+    pub program: String,
+}
+
+/// A step of a login behind the screen.
+#[derive(Debug, PartialEq, Eq)]
+pub enum LoginEvent {
+    /// ssh failed for this reason, and only the user can start the next attempt.
+    Needed(String),
+    /// These are the last lines that ssh has printed, such as a server's instructions.
+    Printed(String),
+    /// ssh asks this.
+    Question { text: String, is_echoed: bool },
+}
+
+/// What the user does about a login.
+#[derive(Debug, PartialEq, Eq)]
+pub enum LoginEffect {
+    Start,
+    Answer(Bytes),
+    Cancel,
+}
+
+impl Server {
+    /// Makes the commands that a message quotes name the server. Typed as the daemon and tools give
+    /// them, they would act on the user's own machine.
+    #[must_use]
+    pub fn advise(&self, message: &str) -> String {
+        let (mut advice, mut rest) = (String::new(), message);
+        while let Some((before, quoted)) = rest.split_once('`')
+            && let Some((command, after)) = quoted.split_once('`')
+        {
+            advice += before;
+            advice += &self.quote(command, before.ends_with("run "));
+            rest = after;
+        }
+        advice + rest
+    }
+
+    fn quote(&self, command: &str, is_to_run: bool) -> String {
+        let Self { name, program } = self;
+        let (first, rest) = command.split_once(' ').unwrap_or((command, ""));
+        let is_apex = first == "apex";
+        // Commands of the editor start with a capital.
+        let is_program = is_to_run && first.starts_with(char::is_lowercase);
+        if first == "ssh" || rest.contains("--ssh") || rest.ends_with("--help") {
+            format!("`{command}`")
+        } else if is_apex && LOCAL_COMMANDS.iter().any(|it| rest.starts_with(it)) {
+            format!("`ssh {name} {program} {rest}`")
+        } else if is_apex && !rest.starts_with("trust") {
+            format!("`apex --ssh {name}{}`", &command[first.len()..])
+        } else if is_apex || is_program {
+            // These depend on the working directory, which `--ssh` does not have.
+            format!("`{command}` on {name}")
+        } else {
+            format!("`{command}`")
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn suggested_commands_name_the_server() {
+        let server = Server {
+            name: "me@box".into(),
+            program: ".local/bin/apex".into(),
+        };
+        for (message, advice) in [
+            ("`apex` starts one", "`apex --ssh me@box` starts one"),
+            (
+                "`apex ls`, or `apex --session a`",
+                "`apex --ssh me@box ls`, or `apex --ssh me@box --session a`",
+            ),
+            (
+                "run `apex daemon start`",
+                "run `ssh me@box .local/bin/apex daemon start`",
+            ),
+            ("run `apex trust` in /p", "run `apex trust` on me@box in /p"),
+            ("run `npm install`", "run `npm install` on me@box"),
+        ] {
+            assert_eq!(server.advise(message), advice);
+        }
+        for message in [
+            "run `Lsp restart`",
+            "run `ssh box apex ...`, or `apex --ssh box`",
+            "run `apex --help`",
+            "cannot find `apexd` in `apex",
+        ] {
+            assert_eq!(server.advise(message), message);
+        }
+    }
+}
