@@ -429,9 +429,22 @@ async fn connect(remote: &Remote, arguments: &Arguments) -> Result<Link, CliErro
         && io::stdin().is_terminal()
         && io::stdout().is_terminal()
         && io::stderr().is_terminal();
+    let only_reads = matches!(
+        arguments.command,
+        Some(
+            Command::Cat(_)
+                | Command::Hash(_)
+                | Command::Log(_)
+                | Command::Ls(_)
+                | Command::Status(_)
+        )
+    );
     let mut link = match (arguments.install, is_ui) {
         (true, _) => Box::pin(remote::connect(remote, remote::Permission::Given, is_ui)).await?,
         (false, true) => Box::pin(remote::connect(remote, remote::Permission::Ask, is_ui)).await?,
+        (false, false) if only_reads => {
+            remote.connect_briefly().await.map_err(LinkError::Remote)?
+        }
         (false, false) => remote.connect(true).await.map_err(LinkError::Remote)?,
     };
     // A UI shows it in its status row.

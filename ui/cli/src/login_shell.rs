@@ -20,6 +20,7 @@ use tokio::time::{Instant, timeout_at};
 const SCRIPTS_MS: u64 = 10_000;
 /// Holds the path of apex while the scripts run. They can test it to skip slow parts.
 const VARIABLE: &str = "APEX_LOGIN";
+const AGENT: &str = "SSH_AUTH_SOCK";
 const START_FLAG: &str = "--start-login";
 const PRINT_FLAG: &str = "--print-login";
 /// It means the same in every shell.
@@ -51,10 +52,12 @@ fn start(shell: &ffi::OsStr, arguments: impl Iterator<Item = ffi::OsString>) -> 
     std::process::Command::new(shell).args(arguments).exec()
 }
 
-/// Returns whether a client has started this process through ssh, or a forced command stands in.
-pub(super) fn is_over_ssh() -> bool {
-    let signs = ["APEX_OVER_SSH", "SSH_ORIGINAL_COMMAND"];
-    signs.into_iter().any(|name| env::var_os(name).is_some())
+/// Returns whether the client has asked for it through ssh, or a forced command stands in.
+pub(super) fn is_wanted() -> bool {
+    match env::var_os("APEX_OVER_SSH") {
+        Some(value) => value != "brief",
+        None => env::var_os("SSH_ORIGINAL_COMMAND").is_some(),
+    }
 }
 
 /// Returns the environment after the login scripts, or a warning.
@@ -63,7 +66,7 @@ pub(super) async fn read() -> Result<Login, String> {
     let shell = shell.unwrap_or_else(|| "/bin/sh".into());
     let limit = Duration::from_millis(Deadline::Answer.scale(SCRIPTS_MS));
     let deadline = Instant::now() + limit;
-    let mut problem = "exit early".to_owned();
+    let mut problem = "exited early".to_owned();
     // The second way suits csh, and scripts that start tmux or another shell.
     for is_interactive in [true, false] {
         let mut child = match spawn(&shell, is_interactive) {
@@ -74,21 +77,19 @@ pub(super) async fn read() -> Result<Login, String> {
             }
         };
         match timeout_at(deadline, find_login(&mut child)).await {
-            Ok(Some(login)) => return Ok(with_own_path(login)),
+            Ok(Some(login)) => return Ok(with_own_variables(login)),
             Ok(None) => {}
             Err(_) => {
                 if let Some(group) = child.id().and_then(|id| Pid::from_raw(id.cast_signed())) {
                     kill_process_group(group, Signal::KILL).ok();
                 }
-                problem = format!("did not finish in {} s", limit.as_secs());
+                problem = "timed out".into();
                 break;
             }
         }
     }
     Err(format!(
-        "the login scripts of {} {problem}, so commands lack their variables; have the scripts \
-         skip that step if ${VARIABLE} is set",
-        shell.display()
+        "login scripts {problem}; see {VARIABLE} in `Help remote`"
     ))
 }
 
@@ -126,8 +127,12 @@ async fn find_login(shell: &mut Child) -> Option<Login> {
     }
 }
 
-/// Adds the directories that `/etc/profile` has dropped from the `PATH` of ssh's commands.
-fn with_own_path(mut login: Login) -> Login {
+/// Keeps a forwarded agent, and the directories that `/etc/profile` has dropped from the `PATH`.
+fn with_own_variables(mut login: Login) -> Login {
+    if let Ok(agent) = env::var(AGENT) {
+        login.variables.retain(|it| it.0 != AGENT);
+        login.variables.push((AGENT.into(), agent));
+    }
     let own = env::var("PATH").unwrap_or_default();
     if let Some((_, path)) = login.variables.iter_mut().find(|it| it.0 == "PATH") {
         for directory in own.split(':').filter(|it| !it.is_empty()) {

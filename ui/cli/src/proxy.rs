@@ -50,7 +50,7 @@ impl Arguments {
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     let dir = super::discovery::runtime_dir()?;
     // Before connecting, because the daemon does not wait long for a first message.
-    let login = if arguments.read_only || !login_shell::is_over_ssh() {
+    let login = if arguments.read_only || !login_shell::is_wanted() {
         login::of_process()
     } else {
         login_shell::read().await.unwrap_or_else(|warning| {

@@ -190,11 +190,10 @@ pub(super) async fn run(
             example: Some(name),
             ..
         } => ToolOrder::Install(format!("examples/{name}.js")),
-        Order::Install { .. } if context.route.is_remote() => {
-            let message = "--bundled does not work with --ssh; run it on the other machine";
-            return Err(CliError::Usage(message.into()));
+        Order::Install { .. } => {
+            share::require_local(context)?;
+            return bundled::install(output).await;
         }
-        Order::Install { .. } => return bundled::install(output).await,
         Order::Remove { name } => ToolOrder::Remove(name),
         Order::New { lang, name } => {
             let made = new::make(Path::new(&context.directory), lang, &name)?;

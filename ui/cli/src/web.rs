@@ -95,7 +95,7 @@ pub(super) async fn run(
         Action::Transfer => Box::pin(transfer::serve(context, io::stdin().lock(), io::stdout()))
             .await
             .map_err(CliError::Output),
-        Action::Status { json } => status(json, output).await,
+        Action::Status { json } => status(context, json, output).await,
         Action::Stop { all, json } => stop(&select(all)?, json, output).await,
         Action::Revoke { id, all, json } => {
             revoke(&select(all || id.is_some())?, id, json, output).await
@@ -113,7 +113,7 @@ fn preferences(output: &mut Output) -> Result<(), CliError> {
     }))
 }
 
-async fn status(json: bool, output: &mut Output) -> Result<(), CliError> {
+async fn status(context: &Context, json: bool, output: &mut Output) -> Result<(), CliError> {
     let mut gateways = Vec::new();
     for directory in control::directories()? {
         gateways.extend(control::status(&directory).await?);
@@ -122,7 +122,8 @@ async fn status(json: bool, output: &mut Output) -> Result<(), CliError> {
         return output.json(&gateways);
     }
     if gateways.is_empty() {
-        return output.line("no gateway is running; start one with `apex web start`");
+        let advice = "no gateway is running; start one with `apex web start`";
+        return output.line(context.route.advise(advice));
     }
     let texts: Vec<String> = gateways.iter().map(describe::gateway).collect();
     output.text(&texts.join("\n"))

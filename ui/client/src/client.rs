@@ -29,10 +29,14 @@ use self::spool::{Orphan, SpoolFile};
 use crate::keep::keep;
 use crate::link::LinkError;
 use crate::link::connection::{Connection, Heard};
+use crate::link::remote::RemoteError;
 use crate::path::path_of;
 
 /// The most messages that are handled before the next frame.
 const MESSAGE_COUNT_MAX: usize = 256;
+
+/// How every release of `apex proxy` reports a daemon that was stopped.
+const NO_DAEMON: &str = "no daemon is running";
 
 /// A screen and a keyboard.
 pub(crate) trait Frontend {
@@ -314,6 +318,13 @@ fn lost(error: &LinkError) -> Event {
     let why = match error {
         // It was stopped on purpose, or another would have been started.
         LinkError::NoDaemon { .. } => "start apexd with `apex daemon start`".to_owned(),
+        LinkError::Remote(RemoteError::Ended {
+            destination,
+            reason: Some(reason),
+            ..
+        }) if reason.contains(NO_DAEMON) => {
+            format!("{destination}: {NO_DAEMON}; run `apex daemon start`")
+        }
         LinkError::Io(cause) if cause.kind() == io::ErrorKind::TimedOut => cause.to_string(),
         error => error.to_string(),
     };

@@ -13,6 +13,9 @@ const LOCAL_COMMANDS: [&str; 7] = [
     "tool search",
 ];
 
+/// The denial that no password helps with.
+pub(crate) const UNKNOWN_HOST: &str = "Host key verification failed";
+
 /// The machine of the session. Both fields are words for a shell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Server {
@@ -38,6 +41,17 @@ pub enum LoginEffect {
     Start,
     Answer(Bytes),
     Cancel,
+}
+
+/// Recognizes the lines in which ssh says that it cannot log in without the user.
+#[must_use]
+pub fn is_denial(line: &str) -> bool {
+    const DENIALS: [&str; 3] = [
+        "Permission denied (",
+        "Too many authentication failures",
+        UNKNOWN_HOST,
+    ];
+    DENIALS.iter().any(|it| line.contains(it))
 }
 
 impl Server {

@@ -12,6 +12,7 @@ use apex_core::protocol::wire::WireError;
 use apex_ui_model::handshake::Handshake;
 use apex_ui_model::heartbeat::Heartbeat;
 use apex_ui_model::input::Buttons;
+use apex_ui_model::remote::{LoginEffect, LoginEvent, is_denial};
 use apex_ui_model::shutdown::{Cleanup, Shutdown};
 use apex_ui_model::spool::{Change, Recording};
 use apex_ui_model::{Effect, Event, Model};
@@ -42,6 +43,8 @@ pub(crate) struct Driver {
     /// The paste event whose text the page keeps for the model.
     paste_event: Option<u32>,
     has_spool: bool,
+    /// Whether the user has asked for the current attempt to connect.
+    is_logging_in: bool,
     snapshot_len_max: u64,
 }
 
@@ -190,6 +193,7 @@ impl Driver {
             self.model = Some(std::mem::take(&mut self.startup).into_model());
         }
         if let Some(features) = self.link.features() {
+            self.is_logging_in = false;
             self.report(Event::Connected(features));
         }
     }
@@ -223,6 +227,10 @@ impl Driver {
 
     fn lose(&mut self, reason: String) {
         self.link = Link::Down;
+        // A gateway's ssh cannot ask for anything, but the user can unlock its agent.
+        if self.model.is_some() && (self.is_logging_in || is_denial(&reason)) {
+            return self.report(Event::Login(LoginEvent::Needed(reason)));
+        }
         self.report(Event::Lost(reason));
     }
 
@@ -271,6 +279,13 @@ impl Driver {
                 delay_ms: retry.delay_ms,
                 may_start: retry.may_start,
             },
+            Effect::Login(LoginEffect::Start) => {
+                self.is_logging_in = true;
+                Output::Reconnect {
+                    delay_ms: 0,
+                    may_start: true,
+                }
+            }
             Effect::Spool(change) => {
                 self.has_spool = change != Change::Clear;
                 match change {

@@ -1,7 +1,9 @@
 // No edit is lost to the network, a reload, a crash or another UI.
 
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import { command, settle } from "./gestures.ts";
+import { APEX } from "./harness/user.ts";
 import { scenario, type Tab, until, type User } from "./harness.ts";
 
 async function typeOffline(user: User, tab: Tab, text: string): Promise<void> {
@@ -196,3 +198,32 @@ scenario("a session that is too large for the device is refused", async (user) =
 interface Session {
   attachments: { id: number; kind: string }[];
 }
+
+scenario("a login that ssh has refused waits for the user", async (user) => {
+  const ssh = `#!/bin/sh
+[ "$1" = -G ] && exit
+[ -e ~/denied ] && echo >>~/denied && echo 'Permission denied (publickey).' >&2 && exit 255
+for command; do :; done
+PATH='${dirname(APEX)}':$PATH exec sh -c "$command"
+`;
+  user.environment["APEX_SSH"] = user.write("ssh", ssh);
+  await user.run("chmod", "+x", "ssh");
+  user.write("notes", "text\n");
+  await user.apex("open", "notes");
+  const tab = await user.visit(await user.link("--ssh", "there"));
+  await tab.waitFor("text");
+  const denied = user.write("../denied", "");
+  await typeOffline(user, tab, "first ");
+  user.network.restore();
+  await tab.waitFor("needs your password or key");
+  await tab.press("Alt+Shift+Z");
+  await tab.waitFor("Keys typed here are discarded");
+  assert.equal(user.read(denied), "\n\n");
+  await user.run("rm", denied);
+  await tab.press("Enter");
+  await tab.press("Alt+Shift+Z");
+  await tab.waitFor("You are logged in");
+  await tab.press("Enter");
+  await tab.press("Control+s");
+  await user.waitForFile("notes", "first text\n");
+});

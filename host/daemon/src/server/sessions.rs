@@ -53,7 +53,7 @@ impl Sessions {
         let found = id.and_then(|id| self.running.get(&id));
         found.map(|(handle, _)| handle.clone()).ok_or_else(|| {
             let message =
-                format!("no session {name}; apex ls lists them, apex new {name} creates it");
+                format!("no session {name}; `apex ls` lists them, `apex new {name}` creates it");
             ErrorMessage::new(ErrorCode::NotFound, message)
         })
     }

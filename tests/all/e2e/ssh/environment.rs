@@ -45,6 +45,24 @@ fn commands_get_the_variables_and_the_umask_of_noisy_login_scripts() {
 }
 
 #[test]
+fn a_forwarded_agent_wins_over_one_that_a_script_starts() {
+    let machines = Machines::new("");
+    machines.write(".profile", "export SSH_AUTH_SOCK=/own");
+    for (session, forwarded) in [
+        ("own", "unset SSH_AUTH_SOCK"),
+        ("sent", "export SSH_AUTH_SOCK=/sent"),
+    ] {
+        machines
+            .sshd
+            .on_login(&format!("export SHELL=/bin/sh; {forwarded}"));
+        assert_eq!(
+            machines.echo(session, "$SSH_AUTH_SOCK"),
+            format!("/{session}")
+        );
+    }
+}
+
+#[test]
 fn a_script_that_starts_another_program_still_gives_its_variables() {
     let machines = Machines::new("");
     for (name, last) in [
@@ -55,13 +73,12 @@ fn a_script_that_starts_another_program_still_gives_its_variables() {
         assert_eq!(machines.echo(name, "$A"), name);
     }
     machines.write(".profile", "exit");
-    let ended = machines.run(&["ls"]);
+    assert_eq!(machines.run(&["ls"]).stderr, "", "it needs no login");
+    let ended = machines.run(&["new", "other"]);
     assert_eq!(ended.code, Some(0));
-    let warning = "apex: there: the login scripts of /bin/bash exit early";
+    let warning = "apex: there: login scripts exited early";
     assert!(ended.stderr.starts_with(warning), "{}", ended.stderr);
-    machines
-        .screen()
-        .wait_for("login scripts of /bin/bash exit early");
+    machines.screen().wait_for("login scripts exited early");
 }
 
 #[test]
@@ -92,7 +109,9 @@ fn a_script_that_hangs_is_ended_and_named() {
     }
     let machines = with_factor(Deadline::Answer, 2, || Machines::new(""));
     machines.write(".profile", "echo $$ >~/shell; sleep 1000");
-    machines.screen().wait_for("did not finish in 20 s");
+    machines
+        .screen()
+        .wait_for("login scripts timed out; see APEX_LOGIN");
     let shell = fs::read_to_string(machines.there.path().join("shell")).unwrap();
     let command = fs::read(format!("/proc/{}/cmdline", shell.trim()));
     assert_eq!(command.unwrap_or_default(), b"");
@@ -124,5 +143,5 @@ fn an_apex_that_only_a_login_finds_is_used_and_named_in_advice() {
     }
     let pty = machines.screen();
     machines.there.ok(&["daemon", "stop"]);
-    pty.wait_for("there: no daemon is running");
+    pty.wait_for("run `ssh there .local/bin/apex daemon start`");
 }

@@ -12,6 +12,7 @@ use crate::e2e::wait_end;
 
 const LOG_IN: &str = "\x1bZ";
 const NEEDED: &str = "there needs your password or key (Alt-Shift-Z)";
+const ASKING: &str = "Enter: answer";
 const MASTERS: &str = "ControlMaster auto\nControlPath HOME/%n\nControlPersist 100";
 
 impl Machines {
@@ -40,10 +41,12 @@ fn a_passphrase_is_asked_for_in_the_ui_at_each_reconnection() {
         machines.sshd.cut();
         pty.wait_for(NEEDED);
         pty.keys(&format!("a{LOG_IN}"));
-        pty.wait_for("Enter passphrase for key");
+        pty.wait_for(ASKING);
         pty.keys("\x03");
         pty.wait_for(NEEDED);
-        pty.keys(&format!("{LOG_IN}wrong\r"));
+        pty.keys(LOG_IN);
+        pty.wait_for(ASKING);
+        pty.keys("wrong\r");
         pty.wait_for("The last answer was wrong");
         pty.keys("sesame\r");
         pty.wait_gone("Log in to there");
@@ -69,9 +72,15 @@ fn a_password_and_a_code_reach_the_server_only_as_they_were_typed() {
     pty.wait_for(NEEDED);
     pty.keys(&format!("a{LOG_IN}"));
     pty.wait_for("'s password:");
-    pty.keys(&format!("\x03{LOG_IN}wrong\r"));
+    pty.keys("\x03");
+    pty.wait_for(NEEDED);
+    pty.keys(LOG_IN);
+    pty.wait_for(ASKING);
+    pty.keys("wrong\r");
     pty.wait_for("Keys typed here are discarded");
-    pty.keys(&format!("\r{LOG_IN}secret\r"));
+    pty.keys(&format!("\r{LOG_IN}"));
+    pty.wait_for(ASKING);
+    pty.keys("secret\r");
     pty.wait_for(") Password:");
     pty.keys("123456\r");
     machines.wait_text(&pty, "a");
@@ -89,7 +98,9 @@ fn a_jump_host_asks_in_the_ui_and_never_on_the_terminal() {
     machines.sshd.lock_key(&machines.here, "sesame");
     machines.sshd.cut();
     pty.wait_for(NEEDED);
-    pty.keys(&format!("a{LOG_IN}sesame\r"));
+    pty.keys(&format!("a{LOG_IN}"));
+    pty.wait_for(ASKING);
+    pty.keys("sesame\r");
     pty.wait_for("for the next host");
     pty.keys("sesame\r");
     machines.wait_text(&pty, "a");
@@ -125,4 +136,18 @@ fn dead_masters_are_gone_around_and_left_alone() {
         }
         assert!(machines.ssh(&["-O", "exit", Sshd::HOST]));
     }
+}
+
+#[test]
+fn a_master_is_kept_for_a_server_that_is_slow_to_start_a_command() {
+    if is_left_to_long("ssh") {
+        return;
+    }
+    deadlines::use_real();
+    let machines = Machines::new(MASTERS);
+    assert!(machines.ssh(&[Sshd::HOST, "true"]));
+    machines.sshd.on_login("sleep 16");
+    assert_eq!(machines.run(&["ls"]).code, Some(0));
+    assert_eq!(machines.sshd.connection_count(), 1);
+    assert!(machines.ssh(&["-O", "exit", Sshd::HOST]));
 }

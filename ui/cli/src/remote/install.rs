@@ -45,7 +45,7 @@ pub(crate) async fn connect(
         let (server, archive) = match upload {
             Offer::Accepted(upload) => upload,
             Offer::Declined => return shell.connect().await,
-            Offer::Impossible(advice) => return advise(shell.connect().await, advice),
+            Offer::Impossible(advice) => return explain(shell.connect().await, advice),
         };
         let _queueing = takes_keys.then(Queueing::start);
         let installing = Box::pin(async move {
@@ -132,7 +132,7 @@ async fn offer(shell: &mut Shell<'_>, remote: &Remote) -> Result<Offer, CliError
 }
 
 /// Gives the advice. It replaces the hint about `--install`, which would fail too.
-fn advise(link: Result<Link, CliError>, advice: String) -> Result<Link, CliError> {
+fn explain(link: Result<Link, CliError>, advice: String) -> Result<Link, CliError> {
     let Err(CliError::Link(LinkError::Remote(RemoteError::NoApex { destination }))) = link else {
         complain(&format!("apex: {advice}\n"));
         return link;

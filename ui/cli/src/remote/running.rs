@@ -34,7 +34,9 @@ impl Installation {
             needed = needed.max(needed_glibc(path).map_err(unreadable)?);
         }
         match needed {
-            Some(minor) if needed > glibc => Err(format!("this apex needs glibc 2.{minor}")),
+            Some(minor) if needed > glibc => Err(format!(
+                "this apex needs glibc 2.{minor}, which getconf does not report there"
+            )),
             _ => Ok(installation),
         }
     }

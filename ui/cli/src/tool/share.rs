@@ -6,7 +6,9 @@ use std::path::Path;
 use std::process::Command;
 
 use apex_client::link::LinkError;
+use apex_client::link::route::Route;
 use apex_client::link::start::Launch;
+use apex_ui_model::remote::Server;
 
 use crate::ask::Context;
 use crate::error::CliError;
@@ -126,9 +128,11 @@ pub(crate) fn is_address(place: &OsStr) -> bool {
 }
 
 pub(crate) fn require_local(context: &Context) -> Result<(), CliError> {
-    if context.route.is_remote() {
-        let message = "this command does not support --ssh; run it on the other machine";
-        return Err(CliError::Usage(message.into()));
+    if let Route::Ssh(remote) = &context.route {
+        let Server { name, program } = remote.server();
+        return Err(CliError::Usage(format!(
+            "this command does not support --ssh; run `ssh {name} {program} ...` instead"
+        )));
     }
     Ok(())
 }

@@ -9,13 +9,12 @@ use std::time::Duration;
 use apex_core::bytes::Bytes;
 use apex_sys::askpass::{Askpass, QUESTION_LEN_MAX, is_echoed};
 use apex_ui_model::backoff::Retry;
-use apex_ui_model::remote::LoginEvent;
+use apex_ui_model::remote::{LoginEvent, is_denial};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixListener;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
-use super::error::is_denial;
 use super::remote::{Remote, RemoteError};
 use super::route::Route;
 use super::runtime::{RuntimeDir, Surroundings};

@@ -349,16 +349,6 @@ pub enum RemoteError {
     },
 }
 
-/// Recognizes the lines in which ssh says that it cannot log in without the user.
-pub(super) fn is_denial(line: &str) -> bool {
-    const DENIALS: [&str; 3] = [
-        "Permission denied (",
-        "Too many authentication failures",
-        "Host key verification failed",
-    ];
-    DENIALS.iter().any(|it| line.contains(it))
-}
-
 impl RemoteError {
     /// Returns what the user can do about it, where there is something.
     #[must_use]

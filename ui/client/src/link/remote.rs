@@ -20,7 +20,7 @@ use std::time::Duration;
 use apex_core::protocol::wire::WireError;
 use apex_core::timeouts::Deadline;
 use apex_sys::askpass::Askpass;
-use apex_ui_model::remote::Server;
+use apex_ui_model::remote::{Server, is_denial};
 use tokio::net::UnixStream;
 use tokio::process::Command;
 use tokio::sync::watch;
@@ -29,7 +29,7 @@ use tokio::time::timeout;
 pub use super::destination::Destination;
 use super::destination::shell_word;
 pub use super::error::RemoteError;
-use super::error::{SSH_CONNECT_MS, is_denial};
+use super::error::SSH_CONNECT_MS;
 use super::masters::Masters;
 use super::noise::Noise;
 use super::ssh::{Ssh, lines};
@@ -51,8 +51,8 @@ pub const FIND_APEX: &str = concat!(
     r#"echo "apex-program: ${apex_bin#"$HOME"/}""#,
 );
 
-/// How long a master may take to pass on the first output of a command.
-const MASTER_MS: u64 = 10_000;
+/// How long a command may be silent before its master is tested. The test may take twice that.
+const MASTER_MS: u64 = 5_000;
 
 /// The exit code of an apex that cannot reach its daemon.
 const NO_DAEMON: i32 = 5;
@@ -168,9 +168,19 @@ impl Remote {
     /// # Errors
     /// [`RemoteError`].
     pub async fn connect(&self, is_started: bool) -> Result<Link, RemoteError> {
-        let ssh = self
-            .start(&self.locate(proxy_command(is_started), ""))
-            .await?;
+        self.connect_after("", is_started).await
+    }
+
+    /// Internal: like [`Self::connect`], for a client that starts no program there and so need not
+    /// run the login scripts.
+    #[doc(hidden)]
+    pub async fn connect_briefly(&self) -> Result<Link, RemoteError> {
+        self.connect_after("APEX_OVER_SSH=brief; ", true).await
+    }
+
+    async fn connect_after(&self, first: &str, is_started: bool) -> Result<Link, RemoteError> {
+        let command = self.locate(proxy_command(is_started), first);
+        let ssh = self.start(&command).await?;
         Box::pin(self.connect_through(ssh, is_started)).await
     }
 
@@ -191,9 +201,11 @@ impl Remote {
         match timeout(limit, exist).await {
             Ok(false) => return self.spawn(command),
             Ok(true) => {
-                if let Some(ssh) = self.spawn(command)?.if_responsive(limit).await {
+                let mut ssh = self.spawn(command)?;
+                if ssh.responds_within(limit).await || self.is_reachable(2 * limit).await? {
                     return Ok(ssh);
                 }
+                ssh.kill().await;
             }
             Err(_) => {}
         }
@@ -208,6 +220,14 @@ impl Remote {
         let command = format!("apex {}", words.join(" "));
         self.start(&self.locate(&command, "echo apex-reply:; "))
             .await
+    }
+
+    /// Asks for a subsystem that does not exist. The server refuses that without starting a shell,
+    /// so slow login scripts are not taken for a dead master.
+    async fn is_reachable(&self, limit: Duration) -> Result<bool, RemoteError> {
+        let mut probing = self.clone().unattended();
+        probing.options.push("-s".into());
+        Ok(probing.spawn("apex-probe")?.responds_within(limit).await)
     }
 
     fn spawn(&self, command: &str) -> Result<Ssh, RemoteError> {

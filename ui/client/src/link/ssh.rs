@@ -84,14 +84,14 @@ impl Ssh {
         })
     }
 
-    /// Returns it if it prints anything or exits in time, and otherwise kills it.
-    pub(super) async fn if_responsive(mut self, limit: Duration) -> Option<Self> {
+    /// Returns whether it prints anything or exits in time.
+    pub(super) async fn responds_within(&mut self, limit: Duration) -> bool {
         let output = timeout(limit, self.stream.readable());
-        if self.process.during(output).await.is_ok() {
-            return Some(self);
-        }
+        self.process.during(output).await.is_ok()
+    }
+
+    pub(super) async fn kill(mut self) {
         self.process.child.kill().await.ok();
-        None
     }
 
     /// Skips the login's output, and runs `work` on a thread with the bytes that were read beyond

@@ -12,7 +12,7 @@ import { PATIENCE_MS, until } from "./wait.ts";
 
 export const ROOT = process.env["APEX_ROOT"] ?? "";
 export const TARGET = resolve(ROOT, process.env["CARGO_TARGET_DIR"] ?? "target");
-const APEX = join(process.env["APEX_BIN"] ?? join(TARGET, "release"), "apex");
+export const APEX = join(process.env["APEX_BIN"] ?? join(TARGET, "release"), "apex");
 
 /** A user with private directories, a daemon and a browser profile. */
 export class User {

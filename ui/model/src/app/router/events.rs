@@ -76,7 +76,7 @@ impl Router {
             }
             Event::Login(LoginEvent::Question { text, is_echoed }) => {
                 let prompt = &mut self.overlays.protected.secret;
-                prompt.on_login_question(ws, text, is_echoed);
+                prompt.on_login_question(text, is_echoed);
             }
             Event::Login(LoginEvent::Printed(text)) => {
                 self.overlays.protected.secret.on_login_output(text);

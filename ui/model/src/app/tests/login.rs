@@ -44,8 +44,9 @@ fn only_the_user_starts_a_login_and_its_answers_go_nowhere_else() {
         let status = world.status(0);
         assert!(status.contains("password or key (Alt-Shift-Z) | offline: refused"));
         assert_eq!(steps(&mut world), "");
-        world.act(0, &format!("{OPEN}\ntype early\nkey Enter"));
+        world.act(0, &format!("{OPEN}\ntype ear"));
         ask(&mut world, "Password:");
+        world.act(0, "type ly\nkey Enter");
         world.event(
             0,
             Event::Login(LoginEvent::Printed("Open your app.".into())),
@@ -65,16 +66,15 @@ fn only_the_user_starts_a_login_and_its_answers_go_nowhere_else() {
 }
 
 #[test]
-fn early_keys_answer_neither_a_question_about_the_host_nor_a_repeated_one() {
+fn no_question_is_answered_before_it_is_shown() {
     let (mut world, _) = denied("standard");
-    world.act(0, &format!("{OPEN}\ntype yes\nkey Enter"));
+    world.act(0, &format!("{OPEN}\ntype yes"));
     ask(&mut world, "Trust it?");
-    assert_eq!(steps(&mut world), "Start");
-    world.act(0, "type yes\nkey Enter");
+    world.act(0, "type yes\nkey Enter\ntype for another host\nkey Enter");
     ask(&mut world, "Password:");
     world.act(0, "type wrong\nkey Enter\ntype 123\nkey Enter");
     ask(&mut world, "Password:");
-    assert_eq!(steps(&mut world), "yes wrong");
+    assert_eq!(steps(&mut world), "Start yes wrong");
     assert!(shows(&world, "The last answer was wrong"));
 }
 
@@ -89,6 +89,35 @@ fn a_login_that_ends_keeps_the_rest_of_a_password_from_the_file() {
     world.act(0, "type ret\nkey Enter\ntype x");
     assert_eq!(steps(&mut world), "Start Start Cancel Start");
     assert_eq!(world.shown(0, view), "x|");
+}
+
+#[test]
+fn a_login_that_asks_nothing_waits_for_enter() {
+    let (mut world, view) = denied("standard");
+    world.act(0, OPEN);
+    world.connect(0);
+    assert!(shows(&world, "You are logged in."));
+    world.act(0, "type secret\nkey Enter\ntype x");
+    assert_eq!(world.shown(0, view), "x|");
+}
+
+#[test]
+fn a_changed_host_key_keeps_its_warning_and_invites_no_password() {
+    let (mut world, _) = denied("standard");
+    world.act(0, OPEN);
+    let why = "Host key verification failed.";
+    world.event(
+        0,
+        Event::Login(LoginEvent::Printed(format!("It has changed!\n{why}"))),
+    );
+    world.event(0, Event::Login(LoginEvent::Needed(why.into())));
+    assert!(shows(&world, "It has changed!"));
+    world.act(0, "key Enter");
+    assert!(
+        world
+            .status(0)
+            .starts_with("check the host key of the server")
+    );
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::app::intent::Intent;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::remote::LoginEffect;
+use crate::remote::{LoginEffect, UNKNOWN_HOST};
 use crate::view::floating::question;
 use crate::view::floating::secret::{self, Contents};
 use crate::view::grid::Grid;
@@ -30,8 +30,8 @@ pub(crate) struct SecretPrompt {
     open: Option<Prompt>,
     /// At most one for each tool and each of its programs, oldest first.
     announced: VecDeque<(AttachmentId, SecretQuestion)>,
-    /// The server on which the user must log in before the UI can reconnect.
-    server: Option<String>,
+    /// The server on which the user must log in before the UI can reconnect, and the reason.
+    denial: Option<(String, String)>,
     /// The tool whose own question has been answered, until the router has seen that.
     pub(crate) answered: Option<AttachmentId>,
 }
@@ -82,7 +82,7 @@ impl SecretPrompt {
     }
 
     pub(crate) const fn awaits_login(&self) -> bool {
-        self.server.is_some() && !self.is_open()
+        self.denial.is_some() && !self.is_open()
     }
 
     fn show(&mut self, requester: Requester, stage: Stage) {
@@ -95,8 +95,12 @@ impl SecretPrompt {
     }
 
     pub(super) fn announcement(&self, ws: &Workspace) -> Option<String> {
-        if let Some(server) = &self.server {
-            return Some(format!("{server} needs your password or key"));
+        if let Some((server, why)) = &self.denial {
+            return Some(if why.contains(UNKNOWN_HOST) {
+                format!("check the host key of {server}")
+            } else {
+                format!("{server} needs your password or key")
+            });
         }
         let (tool, question) = self.announced.front()?;
         Some(format!("{} has a question", name(ws, *tool, question)))
@@ -104,7 +108,7 @@ impl SecretPrompt {
 
     /// Returns whether there was a question to open.
     pub(super) fn open_announced(&mut self, ws: &mut Workspace) -> bool {
-        if let Some(server) = self.server.clone() {
+        if let Some((server, _)) = self.denial.clone() {
             let login = Login {
                 server,
                 ..Login::default()
@@ -128,9 +132,16 @@ impl SecretPrompt {
             && let Requester::Tool(_, last) = &mut open.requester
             && last.id == question.id
         {
-            let is_echoed = question.is_echoed;
             *last = question;
-            return self.ask_next(ws, is_echoed);
+            let was_answered =
+                std::mem::replace(&mut open.stage, Stage::Asking) == Stage::AnsweredAhead;
+            if last.is_echoed {
+                // Early keys may be a password, and must not accept a host that was not shown.
+                open.line = HiddenLine::default();
+            } else if was_answered {
+                self.submit(ws);
+            }
+            return;
         }
         if question.program.is_none() {
             self.announced
@@ -143,26 +154,13 @@ impl SecretPrompt {
         }
     }
 
-    /// Goes on to a further question in the open prompt.
-    fn ask_next(&mut self, ws: &mut Workspace, is_echoed: bool) {
-        let Some(open) = &mut self.open else { return };
-        let was_answered =
-            std::mem::replace(&mut open.stage, Stage::Asking) == Stage::AnsweredAhead;
-        if is_echoed {
-            // Early keys may be a password, and must not accept a host that was not shown.
-            open.line = HiddenLine::default();
-        } else if was_answered {
-            self.submit(ws);
-        }
-    }
-
     pub(crate) fn on_login_needed(&mut self, server: String, why: String) {
-        self.server = Some(server);
+        self.denial = Some((server, why.clone()));
         if let Some(open) = &mut self.open
             && let Requester::Login(login) = &mut open.requester
         {
             (login.text, open.stage) = (why, Stage::Withdrawn);
-            login.printed.clear();
+            login.printed = login.printed.replace(&login.text, "").trim_end().into();
             open.line = HiddenLine::default();
         }
     }
@@ -175,27 +173,28 @@ impl SecretPrompt {
         }
     }
 
-    pub(crate) fn on_login_question(&mut self, ws: &mut Workspace, text: String, is_echoed: bool) {
+    pub(crate) fn on_login_question(&mut self, text: String, is_echoed: bool) {
         if let Some(open) = &mut self.open
             && let Requester::Login(login) = &mut open.requester
         {
-            login.is_repeated = login.text == text;
-            if login.is_repeated {
-                // What was typed ahead answers the question that would have come next.
-                (open.line, open.stage) = (HiddenLine::default(), Stage::Answered);
+            // An answer that was entered ahead could go to another host than it was meant for.
+            if is_echoed || open.stage == Stage::AnsweredAhead {
+                open.line = HiddenLine::default();
             }
+            (login.is_repeated, open.stage) = (login.text == text, Stage::Asking);
             (login.text, login.is_echoed) = (text, is_echoed);
-            self.ask_next(ws, is_echoed);
         }
     }
 
     pub(crate) fn on_connected(&mut self) {
-        self.server = None;
+        self.denial = None;
         if let Some(open) = &mut self.open
             && let Requester::Login(login) = &mut open.requester
         {
+            // If ssh has asked nothing, the user may be about to type a password.
+            let is_done = !login.text.is_empty() && open.line.is_empty();
             (login.text, open.stage) = ("You are logged in.".into(), Stage::Withdrawn);
-            self.open.take_if(|it| it.line.is_empty());
+            self.open.take_if(|_| is_done);
         }
     }
 
