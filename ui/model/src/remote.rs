@@ -51,7 +51,8 @@ pub fn is_denial(line: &str) -> bool {
         "Too many authentication failures",
         UNKNOWN_HOST,
     ];
-    DENIALS.iter().any(|it| line.contains(it))
+    // The server's apex reports a file that it may not open in nearly the same words.
+    DENIALS.iter().any(|it| line.contains(it)) && !line.contains("(os error")
 }
 
 impl Server {
@@ -94,6 +95,15 @@ impl Server {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_denial_is_told_from_other_failures() {
+        assert!(is_denial("me@box: Permission denied (publickey,password)."));
+        assert!(!is_denial("connect to host box port 22: Permission denied"));
+        assert!(!is_denial(
+            "box: cannot lock: Permission denied (os error 13)"
+        ));
+    }
 
     #[test]
     fn suggested_commands_name_the_server() {
