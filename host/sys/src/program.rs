@@ -20,7 +20,6 @@ pub fn path() -> io::Result<PathBuf> {
     })
 }
 
-/// Repeats the shell's search for a command.
 /// Returns where a program's directory of data can be: in an unpacked archive, under a prefix, or
 /// in a checkout.
 #[must_use]
@@ -34,6 +33,7 @@ pub fn data_directories(program: &Path, name: &str) -> Vec<PathBuf> {
     directories
 }
 
+/// Repeats the shell's search for a command.
 fn find(command: &OsStr, search_path: &OsStr) -> Option<PathBuf> {
     if command.as_encoded_bytes().contains(&b'/') {
         return std::fs::canonicalize(command).ok();

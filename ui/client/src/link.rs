@@ -84,7 +84,7 @@ pub struct Link {
     write_error: Option<io::Error>,
     heartbeat: Option<Heartbeat>,
     is_compressed: bool,
-    /// What `apex proxy` had to say about the login.
+    /// A warning from `apex proxy` about the server's login scripts.
     warning: Option<String>,
 }
 
@@ -145,7 +145,7 @@ impl Link {
         let mut handshake = Handshake::default();
         let mut pushed = handshake.push(start);
         let agreed = loop {
-            match std::mem::replace(&mut pushed, Ok(None)) {
+            match pushed {
                 Ok(Some(agreed)) => break agreed,
                 Ok(None) => {}
                 Err(WireError::Version { ours, theirs }) => {
@@ -153,12 +153,15 @@ impl Link {
                 }
                 Err(error) => return Err(error.into()),
             }
-            match (link.try_read()?, handshake.noise()) {
+            pushed = match (link.try_read()?, handshake.noise()) {
                 (Some(0), Some(noise)) => return Err(WireError::Magic(noise.to_vec()).into()),
                 (Some(0), None) => return Err(LinkError::Closed(None)),
-                (Some(len), _) => pushed = handshake.push(&link.chunk[..len]),
-                (None, _) => link.wait().await?,
-            }
+                (Some(len), _) => handshake.push(&link.chunk[..len]),
+                (None, _) => {
+                    link.wait().await?;
+                    Ok(None)
+                }
+            };
         };
         (link.peer, link.features, link.frames) = (agreed.peer, agreed.features, agreed.frames);
         link.out.extend(agreed.answer);

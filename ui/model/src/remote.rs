@@ -35,7 +35,7 @@ pub enum LoginEvent {
     Question { text: String, is_echoed: bool },
 }
 
-/// What the user does about a login.
+/// The user's response to a [`LoginEvent`].
 #[derive(Debug, PartialEq, Eq)]
 pub enum LoginEffect {
     Start,

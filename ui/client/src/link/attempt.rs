@@ -101,11 +101,11 @@ async fn log_in(remote: &Remote, may_start: bool, user: Option<User>) -> Step {
         Ok((askpass, listener)) => {
             let remote = remote.through(&askpass, user.as_ref().map(|it| it.output.clone()));
             // This is dropped last. If its askpass program failed, ssh would try an empty password.
-            let mut asker = None;
+            let mut requester = None;
             let connecting = pin!(remote.connect(may_start));
             tokio::select! {
                 result = connecting => result,
-                why = serve(&listener, &mut asker, user) => {
+                why = serve(&listener, &mut requester, user) => {
                     return Step::Denied(why.unwrap_or_else(|error| cannot_ask(&error)));
                 }
             }
@@ -136,11 +136,11 @@ fn listen() -> io::Result<(Askpass, UnixListener)> {
 /// Passes questions to the user. Returns one that has nobody to answer it.
 async fn serve(
     listener: &UnixListener,
-    asker: &mut Option<tokio::net::UnixStream>,
+    requester: &mut Option<tokio::net::UnixStream>,
     mut user: Option<User>,
 ) -> io::Result<String> {
     loop {
-        let stream = asker.insert(listener.accept().await?.0);
+        let stream = requester.insert(listener.accept().await?.0);
         let mut question = Vec::new();
         let mut start = (&mut *stream).take(QUESTION_LEN_MAX);
         start.read_to_end(&mut question).await?;
@@ -151,7 +151,7 @@ async fn serve(
         drop(user.questions.send(question).await);
         let answer = user.answers.recv().await.ok_or(io::ErrorKind::BrokenPipe)?;
         stream.write_all(&[&answer[..], b"\n"].concat()).await?;
-        *asker = None;
+        *requester = None;
     }
 }
 
