@@ -104,6 +104,14 @@ fn a_file_is_sent_with_brotli_only_to_a_browser_that_accepts_it() {
     assert_eq!(packed.header("content-encoding"), "br");
     assert_eq!(packed.body, b"packed");
     assert_eq!(get("").body, b"plain");
+    for (accepted, is_packed) in [
+        ("gzip;q=0.9, BR ; q=0.5", true),
+        ("*", true),
+        ("*, br;q=0", false),
+    ] {
+        let response = get(&format!("Accept-Encoding: {accepted}\r\n"));
+        assert_eq!(response.body == b"packed", is_packed, "{accepted}");
+    }
 }
 
 #[test]
@@ -143,6 +151,11 @@ fn files_are_compressed_validated_and_confined() {
     ] {
         assert!([400, 404].contains(&get(path, "").status), "{path}");
     }
+    let refused = request(host, "DELETE /", &own_headers(host), "");
+    assert_eq!(
+        (refused.status, refused.header("allow")),
+        (405, "get, head")
+    );
     for response in [plain, get("/missing", "")] {
         let policy = response.header("content-security-policy");
         assert!(policy.starts_with("default-src 'none'; ") && !policy.contains("'unsafe-"));

@@ -100,6 +100,7 @@ impl Asset {
             "json" => "application/json",
             "webmanifest" => "application/manifest+json",
             "svg" => "image/svg+xml",
+            "ttf" => "font/ttf",
             "png" => "image/png",
             _ => "text/plain; charset=utf-8",
         };

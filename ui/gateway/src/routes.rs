@@ -29,7 +29,8 @@ const WEBSOCKET_GUID: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 /// Allows the page's own files, WebAssembly, and pictures that the page made from bytes.
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; \
     worker-src 'self'; style-src 'self'; img-src 'self' blob: data:; manifest-src 'self'; \
-    connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    font-src 'self'; connect-src 'self'; \
+    base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// The headers of every response.
 const HEADERS: [(&str, &str); 8] = [
@@ -91,7 +92,17 @@ async fn route(
         (&Method::POST, "/login") => log_in(request, peer, &origin.unwrap_or(own), gateway).await,
         (&Method::GET, "/ws") => accept_websocket(&request, upgrade),
         (&Method::GET | &Method::HEAD, _) => asset(&request, gateway),
-        _ => error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed."),
+        _ => {
+            let mut refusal = error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed.");
+            let allowed = match path {
+                "/login" => "POST",
+                "/ws" => "GET",
+                _ => "GET, HEAD",
+            };
+            let allowed = HeaderValue::from_static(allowed);
+            refusal.headers_mut().insert(header::ALLOW, allowed);
+            refusal
+        }
     }
 }
 
@@ -176,13 +187,12 @@ fn asset(request: &Request, gateway: &Gateway) -> Response {
     let Some(asset) = gateway.assets.get(request.uri().path()) else {
         return error(StatusCode::NOT_FOUND, "Not found.");
     };
-    let lists = |name, item: &str| items(request.headers(), name, b',').any(|it| it == item);
     let tag = format!("W/\"{}\"", gateway.assets.version);
     let mut headers = vec![
         (header::ETAG, tag.as_str()),
         (header::VARY, "Accept-Encoding"),
     ];
-    if lists(header::IF_NONE_MATCH, &tag) {
+    if items(request.headers(), header::IF_NONE_MATCH, b',').any(|it| it == tag) {
         return response(StatusCode::NOT_MODIFIED, &headers, Bytes::new());
     }
     headers.push((header::CONTENT_TYPE, asset.content_type));
@@ -195,12 +205,26 @@ fn asset(request: &Request, gateway: &Gateway) -> Response {
     ];
     let mut accepted = forms
         .into_iter()
-        .filter(|(name, _)| lists(header::ACCEPT_ENCODING, name));
+        .filter(|(name, _)| accepts(request.headers(), name));
     let Some((encoding, body)) = accepted.find_map(|(name, body)| Some((name, body?))) else {
         return response(StatusCode::OK, &headers, asset.plain.clone());
     };
     headers.push((header::CONTENT_ENCODING, encoding));
     response(StatusCode::OK, &headers, body.clone())
+}
+
+/// Returns whether a request lists an encoding, or else `*`, with a weight above 0.
+fn accepts(headers: &HeaderMap, encoding: &str) -> bool {
+    let weight_of = |wanted: &str| {
+        items(headers, header::ACCEPT_ENCODING, b',').find_map(|item| {
+            let (name, weight) = item.split_once(';').unwrap_or((item, "q=1"));
+            let weight = weight
+                .split_once('=')
+                .and_then(|(_, it)| it.trim().parse().ok());
+            (name.trim().eq_ignore_ascii_case(wanted)).then(|| weight.unwrap_or(0.0_f32))
+        })
+    };
+    weight_of(encoding).or_else(|| weight_of("*")) > Some(0.0)
 }
 
 fn error(status: StatusCode, text: &'static str) -> Response {
