@@ -31,6 +31,8 @@ pub struct Row {
     pub when: When,
     /// Its name in a window's row of hints. Without one, only the window's list of keys has it.
     pub hint: String,
+    /// The name of its icon in a browser, or empty.
+    pub icon: String,
     /// The lists that show it, besides the menu and the hints.
     pub places: Vec<Place>,
 }
@@ -48,6 +50,14 @@ pub enum Place {
     Help,
     /// The first screen, which lists the paths that the command prints.
     StartFiles,
+    /// A browser's buttons for the main views, at the edge of the page.
+    Launcher,
+    /// A browser's buttons beside the files' tabs.
+    Toolbar,
+    /// A browser's buttons in the title of each of the tool's panels.
+    Title,
+    /// A browser's buttons on each row of those panels.
+    RowButtons,
 }
 
 /// Requirements that must all hold. Each is met by any of its conditions.
@@ -170,12 +180,13 @@ fn parse_row(row: &Value) -> Result<Row, String> {
             "words" => row.words = text.into(),
             "group" => row.group = text.into(),
             "hint" => row.hint = text.into(),
+            "icon" => row.icon = parse_icon(text)?,
             "menu" => row.menu = parse_menu(text)?,
             "when" => row.when = When::parse(text)?,
             "in" => row.places = parse_places(text)?,
             _ => {
                 return Err(format!(
-                    "unknown key {key}; use run, label, words, group, menu, when, hint or in"
+                    "unknown key {key}; use run, label, words, group, menu, when, hint, icon or in"
                 ));
             }
         }
@@ -186,6 +197,14 @@ fn parse_row(row: &Value) -> Result<Row, String> {
     Ok(row)
 }
 
+fn parse_icon(name: &str) -> Result<String, String> {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    if !name.chars().all(is_allowed) {
+        return Err(r#"icon must be the name of a codicon, such as "debug-stop""#.into());
+    }
+    Ok(name.into())
+}
+
 fn parse_places(text: &str) -> Result<Vec<Place>, String> {
     let place = |word| match word {
         "palette" => Ok(Place::Palette),
@@ -193,8 +212,13 @@ fn parse_places(text: &str) -> Result<Vec<Place>, String> {
         "tab-menu" => Ok(Place::TabMenu),
         "help" => Ok(Place::Help),
         "start-files" => Ok(Place::StartFiles),
+        "launcher" => Ok(Place::Launcher),
+        "toolbar" => Ok(Place::Toolbar),
+        "title" => Ok(Place::Title),
+        "row" => Ok(Place::RowButtons),
         _ => Err(format!(
-            "unknown list {word}; use palette, context-menu, tab-menu, help or start-files"
+            "unknown list {word}; use palette, context-menu, tab-menu, help, start-files, \
+             launcher, toolbar, title or row"
         )),
     };
     text.split_whitespace().map(place).collect()
@@ -284,7 +308,7 @@ mod tests {
     fn a_row_is_published_and_read_back() {
         let manifest = "id = 'x'\n[titles]\n'+Go' = 'Go there'\n[[actions]]\nrun = 'Go far'\n\
                         label = 'Go'\nmenu = 'X Space | G'\nwhen = 'file|panel status:on'\n\
-                        in = 'help'";
+                        in = 'help row'\nicon = 'go-1'";
         let mut meta = Meta::default();
         meta.settings.extend(records("t", manifest, false));
         let expected = Row {
@@ -295,7 +319,8 @@ mod tests {
                 vec![Condition::File, Condition::Panel],
                 vec![Condition::Status("on".into())],
             ]),
-            places: vec![Place::Help],
+            icon: "go-1".into(),
+            places: vec![Place::Help, Place::RowButtons],
             ..Row::default()
         };
         assert_eq!(Vec::from_iter(published(&meta)), [("t", expected)]);
@@ -319,6 +344,7 @@ mod tests {
                 "unknown condition",
             ),
             ("run = 'A', label = 'A', in = 'x'", "unknown list x"),
+            ("run = 'A', label = 'A', icon = 'a b'", "icon must be"),
             ("run = 'A', label = 'A', key = 'x'", "unknown key key"),
         ] {
             let error = parse_one(fields).unwrap_err();
