@@ -16,7 +16,8 @@ pub(crate) fn set_up() -> Result<(), ProcessError> {
     if !Path::new("/usr/sbin/nginx").exists() {
         toolchain::of("conda").words("nginx nginx").run_quietly()?;
     }
-    toolchain::require("openssl tmux")
+    toolchain::require_python_tools()?;
+    toolchain::require("git openssl tmux")
 }
 
 /// Runs the tests whose names match a pattern, with the programs and the page in these directories.

@@ -30,6 +30,9 @@ pub(crate) const DISTRIBUTION_FILE: &str = "LICENSE-THIRD-PARTY";
 /// The name of the notices among the page's files. `index.html` links to it.
 pub(crate) const PAGE_FILE: &str = "licences.txt";
 
+/// The npm package with the page's icons.
+pub(crate) const ICONS: &str = "ui/web/node_modules/@vscode/codicons";
+
 const THEMES_PACKAGE: &str = "palette-core";
 
 const PROGRAMS: Product = Product {
@@ -83,6 +86,9 @@ pub(crate) fn for_distribution(static_target: Option<&'static str>) -> Result<St
         notices.extend(runtime::static_archive()?);
     }
     notices.extend(crates_in(&products, &packages)?);
+    // Without npm, a distribution has no page.
+    let icons = files::root().join(ICONS);
+    notices.extend(icons.is_dir().then(|| scripts::icons(&icons)).transpose()?);
     Ok(notice::render("apex", &notices))
 }
 
@@ -91,6 +97,7 @@ pub(crate) fn for_page() -> Result<String, ChoreError> {
     let packages = Packages::load(&[PAGE])?;
     let mut notices = runtime::standard_library(&packages)?;
     notices.extend(crates_in(&[PAGE], &packages)?);
+    notices.push(scripts::icons(&files::root().join(ICONS))?);
     Ok(notice::render("apex's browser page", &notices))
 }
 

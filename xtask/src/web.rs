@@ -13,6 +13,7 @@ const PAGE: &str = "ui/web/page";
 const PACKAGE: &str = "apex-ui-web";
 const MODULE: &str = "apex.wasm";
 const COMPRESSED: &str = "apex.wasm.br";
+const ICON_FILES: [&str; 2] = ["codicon.css", "codicon.ttf"];
 const QUICK: &str = "web-quick";
 
 /// Installs the compiler and the npm packages. It may ask a question.
@@ -73,7 +74,8 @@ fn assemble(
         .folder(&root.join(PAGE))
         .run()?;
     let fixed = files::list(&root.join(PAGE).join("static"))?;
-    for file in files::list(&scripts)?.into_iter().chain(fixed) {
+    let icons = ICON_FILES.map(|name| root.join(notices::ICONS).join("dist").join(name));
+    for file in files::list(&scripts)?.into_iter().chain(fixed).chain(icons) {
         files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
     }
     let licences = notices::for_page()?;

@@ -83,6 +83,7 @@ use self::input::pending;
 use self::router::Router;
 pub use self::screen::regions::Region;
 use self::screen::render::{Layers, Renderer};
+use self::screen::sheet::Sheet;
 use self::screen::{regions, themes};
 use self::sync::awaited;
 use self::sync::excerpt::Excerpt;
@@ -96,13 +97,15 @@ pub use self::windows::media::Embed;
 use self::workspace::Workspace;
 use self::workspace::delivery::Transport;
 pub use self::workspace::geometry::catalog::STDIN_WINDOW;
+use crate::browser::BrowserEvent;
+use crate::browser::parts::Controls;
 use crate::input::Input;
 use crate::layout::Size;
 use crate::progress::Progress;
 use crate::remote::LoginEvent;
 use crate::spool::{HeldTexts, Stranded};
-use crate::theme::Theme;
 use crate::theme::scheme::Scheme;
+use crate::theme::{Role, Theme};
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
@@ -144,7 +147,7 @@ impl App {
         ws.session.delivery.next_stream = seed;
         ws.peers.name = opening.name.take();
         ws.own_vim_keys = vim_keys;
-        ws.geometry.is_browser = opening.shows_media;
+        ws.geometry.is_browser = opening.has_controls;
         Self {
             ws,
             router: Router::new(opening, bindings, actions::functions(), waits::TABLE),
@@ -174,7 +177,10 @@ impl App {
         if let Event::Mouse(report, None) = event {
             return self.router.hover(&mut self.ws, report);
         }
-        let is_input = matches!(event, Event::Input(_) | Event::Mouse(..));
+        let is_input = matches!(
+            event,
+            Event::Input(_) | Event::Mouse(..) | Event::Browser(BrowserEvent::Pressed(_))
+        );
         let is_typing = self.router.is_typing(&self.ws, &event);
         if !is_typing {
             self.run_deferred();
@@ -399,6 +405,17 @@ impl App {
         let mut grid = self.renderer.present(&self.ws, frame);
         self.router.paint_over(&self.ws, &mut grid);
         grid
+    }
+
+    pub(crate) fn controls(&self, grid: &Grid, number: &mut dyn FnMut(Role) -> usize) -> Controls {
+        let (mut sheet, status) = (Sheet::new(grid, number), self.status());
+        let shown = self.excerpt.shown.as_deref();
+        let of_excerpt = shown.map(|_| self.paint(status.clone(), false));
+        if let Some(frame) = of_excerpt.as_ref().or(self.renderer.last_frame()) {
+            let workspaces = [&self.ws, shown.unwrap_or(&self.ws)];
+            self.router.describe(workspaces, &mut sheet, frame, &status);
+        }
+        sheet.parts
     }
 
     pub(crate) fn regions(&self) -> Vec<Region> {

@@ -1,35 +1,35 @@
-//! Internal: the messages about the controls that only a browser has: menus and file transfers.
+//! Internal: the messages about what only a browser has: its controls, menus and file transfers.
+
+pub mod parts;
 
 use serde::{Deserialize, Serialize};
 
-/// Something that the user has done with them.
-#[derive(Clone, Copy, Debug, Deserialize)]
+use self::parts::Button;
+use crate::input::{Press, Token};
+
+/// Something that the user has done in the page.
+#[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum BrowserEvent {
-    /// The item with this id was chosen from a menu.
-    Chose(usize),
-    /// Files were dropped at a column and a row. The page keeps them under the number.
-    Dropped(u16, u16, u32),
+    /// A control was used.
+    Pressed(Press),
+    /// The list with this name shows a number of rows, from an index on.
+    Scrolled(String, usize, usize),
+    /// Files were dropped at a column and a row, and perhaps on a control. The page keeps them
+    /// under the number.
+    Dropped(u16, u16, Option<Token>, u32),
 }
 
 /// Something that the page must do.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum BrowserEffect {
-    /// Show groups of items at a cell, or else at the cursor.
-    Menu(Vec<Vec<MenuItem>>, Option<(u16, u16)>),
+    /// Show groups of items, at the pointer or else at the cursor.
+    Menu(Vec<Vec<Button>>, bool),
     /// Upload the files of a drop, or else ask for some.
     Upload(FilePlace, Option<u32>),
     /// Download a file.
     Download(FilePlace),
-}
-
-/// A row of a menu.
-#[derive(Debug, Serialize)]
-pub struct MenuItem {
-    pub(crate) id: usize,
-    pub(crate) label: String,
-    pub(crate) key: Option<String>,
 }
 
 /// A file or directory on the daemon's machine.

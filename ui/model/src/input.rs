@@ -2,6 +2,7 @@
 //! actions.
 
 mod action;
+pub(crate) mod control;
 mod edit;
 pub mod encode;
 pub mod key;
@@ -11,6 +12,8 @@ pub(crate) mod vim;
 
 pub use action::{Action, Definition, Direction, Input};
 pub(crate) use action::{Listing, ToolUse};
+#[doc(hidden)]
+pub use control::{Press, Token};
 pub(crate) use edit::ViFunction;
 pub use edit::{Edit, Erase, Motion, TextFunction};
 pub use mouse::{Button, Buttons, Mouse, MouseKind, MouseReport};

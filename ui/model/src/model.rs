@@ -10,10 +10,12 @@ use apex_core::timeouts::Deadline;
 
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;
+use crate::browser::parts::Controls;
 use crate::layout::Size;
 use crate::progress::Progress;
 use crate::shutdown::Shutdown;
 use crate::spool::Recorder;
+use crate::theme::Role;
 use crate::view::Status;
 use crate::view::grid::Grid;
 
@@ -148,6 +150,14 @@ impl Model {
     #[must_use]
     pub fn regions(&self) -> Vec<Region> {
         self.app.regions()
+    }
+
+    /// Internal: describes the elements of a page, for the frame that has just been painted.
+    /// `number` names the style of a role.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn controls(&self, grid: &Grid, number: &mut dyn FnMut(Role) -> usize) -> Controls {
+        self.app.controls(grid, number)
     }
 
     /// Returns the message in the top row.

@@ -1,5 +1,6 @@
 // The contents of the screen, and arithmetic on its cells.
 
+import type { Part } from "./controls/parts";
 import type { Area, Frame, Region, Run, Style } from "./messages";
 
 /** The size of a cell in CSS pixels. It is a whole number of device pixels. */
@@ -15,7 +16,10 @@ export interface Point {
 
 /** The sum of the frames so far. */
 export class Contents {
+  width = 0;
   rows: Run[][] = [];
+  /** An unchanged part is the same object after the next frame. */
+  parts = new Map<string, Part>();
   styles: Style[] = [];
   regions: Region[] = [];
   cursor: Point | null = null;
@@ -29,6 +33,13 @@ export class Contents {
     }
     for (const style of frame.styles) this.styles.push(style);
     for (const [y, runs] of frame.rows) this.rows[y] = runs;
+    const known = new Map([...this.parts, ...frame.parts]);
+    this.parts = new Map();
+    for (const name of frame.order) {
+      const part = known.get(name);
+      if (part) this.parts.set(name, part);
+    }
+    this.width = frame.width;
     this.cursor = frame.cursor && { x: frame.cursor[0], y: frame.cursor[1] };
     this.cursorShape = frame.cursorShape;
     this.regions = frame.regions;

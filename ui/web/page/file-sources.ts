@@ -1,5 +1,6 @@
 // The user's own files, from a drop or from the browser's file picker.
 
+import { targetAt } from "./controls/presses";
 import { element } from "./dom";
 import type { Reporter } from "./messages";
 import { cellAt } from "./mouse";
@@ -37,7 +38,8 @@ export class FileSources {
       if (files.length === 0) return;
       this.drops.set(++this.serial, files.map(itemOf));
       const { x, y } = cellAt(screen.locate(event));
-      report({ browser: { dropped: [x, y, this.serial] } });
+      const target = targetAt(document.elementFromPoint(event.clientX, event.clientY));
+      report({ browser: { dropped: [x, y, target?.control ?? null, this.serial] } });
     });
   }
 

@@ -28,7 +28,6 @@ export function fillKeyBar(keyboard: Keyboard): void {
       keyboard.latch(name);
     }).className = name;
   };
-  action("Menu", "palette");
   key("Esc");
   key("Tab");
   modifier("Ctrl", "ctrl");
@@ -41,6 +40,7 @@ export function fillKeyBar(keyboard: Keyboard): void {
   action("Paste", "paste");
   action("Run", "execute");
   action("Look", "look");
+  action("Commands", "palette");
   // The textarea must keep the focus, or the on-screen keyboard would close.
   bar.addEventListener("mousedown", (event) => {
     event.preventDefault();

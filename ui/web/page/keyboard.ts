@@ -1,7 +1,7 @@
 // Reads keys and composed text through a hidden textarea, which follows the cursor so that an
 // input method shows its candidates there.
 
-import { element } from "./dom";
+import { element, setAttribute } from "./dom";
 import { isCharacter, translate, typed } from "./keys";
 import { NO_MODIFIERS, type Report, type Reporter } from "./messages";
 
@@ -27,6 +27,8 @@ export class Keyboard {
   /** Whether Ctrl or Cmd is down, in which case an attempt to close the tab may be a slip. */
   isShortcutHeld = false;
   private readonly preedit = element("preedit");
+  private current: Element | null = null;
+  private menuItem: Element | null = null;
   private latched = NO_MODIFIERS;
   private isComposing = false;
   private isRightAltHeld = false;
@@ -55,6 +57,29 @@ export class Keyboard {
 
   focus(): void {
     this.input.focus({ preventScroll: true });
+  }
+
+  /** Takes the focus back, together with a key that was pressed elsewhere. */
+  adopt(event: KeyboardEvent): void {
+    this.focus();
+    this.onKeyDown(event);
+  }
+
+  /** Says which row or item has the model's focus, and whether an on-screen keyboard is of use. */
+  describe({ current, takesText }: { current: Element | null; takesText: boolean }): void {
+    this.current = current;
+    this.pointAt(this.menuItem);
+    const mode = takesText ? "text" : "none";
+    if (this.input.inputMode !== mode) this.input.inputMode = mode;
+  }
+
+  /** Makes a screen reader follow an item of the context menu, or else the model's focus. */
+  pointAt(menuItem: Element | null): void {
+    this.menuItem = menuItem;
+    const active = menuItem ?? this.current;
+    const owner = active?.closest("[role=tree], [role=listbox], [role=menu]");
+    setAttribute(this.input, "aria-controls", owner?.id);
+    setAttribute(this.input, "aria-activedescendant", active?.id);
   }
 
   /** Makes the input method deliver its text now, before the cursor moves. */

@@ -58,8 +58,8 @@ const MAC_PUNCTUATION: Partial<Record<number, string>> = {
   222: "Quote",
 };
 
-/** Zoom, full screen, a forced reload, and the keys that make the browser send a paste event. */
-const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|F11|Ctrl-Shift-[rv]|Shift-Insert)$/;
+/** Zoom, a forced reload, and the keys that make the browser send a paste event. */
+const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|Ctrl-Shift-[rv]|Shift-Insert)$/;
 /** Cmd with these keys zooms, pastes, or acts on the browser's windows. */
 const FOR_MAC = /^(Shift-)?[-+=0-9,`hmnqtvw]$/;
 /** With Ctrl, these are other names of Tab and Enter, which nobody means by Cmd. */

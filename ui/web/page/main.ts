@@ -1,6 +1,9 @@
 // The page's entry point. It connects the devices to the session, and the session to the screen.
 
 import { Clipboard } from "./clipboard";
+import { Controls } from "./controls";
+import { watchFocus } from "./controls/focus";
+import { Presses } from "./controls/presses";
 import { setFont } from "./font";
 import { FileSources } from "./file-sources";
 import { fillKeyBar } from "./key-bar";
@@ -30,7 +33,10 @@ const mouse = new Mouse(screen, keyboard, report);
 const menu = new Menu(screen, keyboard, report);
 const files = new FileSources(screen, report);
 new Fingers(screen, keyboard, new Scroller(screen, report), report);
+new Controls(screen, keyboard, report);
+new Presses(keyboard, report);
 new Reader(screen);
+watchFocus(keyboard, report);
 fillKeyBar(keyboard);
 watchColourScheme(report);
 const measure = watchMetrics((cell, columns, rows) => {

@@ -1,7 +1,7 @@
 // Shows pictures and previews over the cells that the model leaves blank for them.
 
 import { create, element, px } from "./dom";
-import type { Area, Embed, MediaChange } from "./messages";
+import type { Embed, MediaChange } from "./messages";
 import { Picture } from "./picture";
 import { Preview } from "./preview";
 import type { Screen } from "./screen";
@@ -68,17 +68,12 @@ export class MediaLayer {
       const embed = this.embeds.find((it) => it.window === window);
       box.hidden = !embed;
       if (!embed) continue;
-      const { area, covered, sourceLine } = embed;
-      const outline = (it: Area) =>
-        `M${String((it.x - area.x) * width)} ${String((it.y - area.y) * height)}` +
-        `h${String(it.width * width)}v${String(it.height * height)}h${String(-it.width * width)}z`;
+      const { area, sourceLine } = embed;
       Object.assign(box.style, {
         left: px(area.x * width),
         top: px(area.y * height),
         width: px(area.width * width),
         height: px(area.height * height),
-        // Dialogs and menus are part of the screen below, and show through holes.
-        clipPath: `path(evenodd, "${[area, ...covered].map(outline).join("")}")`,
       });
       if (content instanceof Preview) content.follow(sourceLine);
     }

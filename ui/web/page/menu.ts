@@ -1,15 +1,20 @@
 // Shows the model's context menu. The textarea keeps the focus, so an on-screen keyboard stays
 // as it is, and a key that the menu has no use for closes it and reaches the editor.
 
+import type { Button } from "./controls/parts";
+import { pressed } from "./controls/presses";
+import { keyCap } from "./controls/view";
 import { create, element, px } from "./dom";
 import type { Keyboard } from "./keyboard";
-import type { MenuItem, Reporter, Run } from "./messages";
+import type { Reporter, Run } from "./messages";
 import type { Screen } from "./screen";
 
 export class Menu {
   private readonly element = element("menu");
   private rows: HTMLElement[] = [];
   private current: HTMLElement | undefined;
+  /** The place of the last press. */
+  private pointer = new DOMRect();
 
   constructor(
     private readonly screen: Screen,
@@ -23,50 +28,56 @@ export class Menu {
       };
       addEventListener(type, onEvent, { capture: true });
     }
+    const onPress = ({ clientX, clientY }: PointerEvent) => {
+      this.pointer = new DOMRect(clientX, clientY, 2, 2);
+    };
+    addEventListener("pointerdown", onPress, { capture: true });
     this.element.onmousedown = (event) => event.preventDefault();
     this.element.oncontextmenu = (event) => event.preventDefault();
     keyboard.input.oncontextmenu = (event) => event.preventDefault();
   }
 
-  show(groups: MenuItem[][], cell: [x: number, y: number] | null): void {
-    const { element, screen } = this;
+  show(groups: Button[][], isAtPointer: boolean): void {
+    const { element } = this;
     const rows = groups.map((items) => items.map((item) => this.row(item)));
     this.rows = rows.flat();
+    this.rows.forEach((row, index) => (row.id = `item-${String(index)}`));
     this.select(undefined);
     element.replaceChildren(...rows.flatMap((group) => [create("hr"), ...group]).slice(1));
     element.hidden = false;
 
-    const [x, y] = cell ?? this.selectionCell();
+    const { right, top, bottom } = isAtPointer ? this.pointer : this.focusBounds();
+    const { offsetWidth: width, offsetHeight: height } = document.body;
     // On a phone, the menu scrolls rather than cover the selection.
-    const room = Math.max(y, screen.contents.rows.length - y - 1) * screen.cell.height;
-    element.style.maxHeight = cell ? "" : px(room);
+    element.style.maxHeight = isAtPointer ? "" : px(Math.max(top, height - bottom));
     element.scrollTop = 0;
-    const leftMax = screen.element.clientWidth - element.offsetWidth;
-    const topMax = screen.element.clientHeight - element.offsetHeight;
-    const below = (y + 1) * screen.cell.height;
-    const above = y * screen.cell.height - element.offsetHeight;
-    element.style.left = px(Math.min((x + 1) * screen.cell.width, leftMax));
-    element.style.top = px(below > topMax && above >= 0 ? above : Math.min(below, topMax));
+    const [above, topMax] = [top - element.offsetHeight, height - element.offsetHeight];
+    element.style.left = px(Math.min(right, width - element.offsetWidth));
+    element.style.top = px(bottom > topMax && above >= 0 ? above : Math.min(bottom, topMax));
   }
 
-  private selectionCell(): [x: number, y: number] {
+  /** Returns the place of the current row, the cursor or the selection. */
+  private focusBounds(): DOMRect {
+    const row = document.querySelector(".panel.focused .entry.current .text");
+    if (row) return row.getBoundingClientRect();
     const { contents } = this.screen;
-    if (contents.cursor) return [contents.cursor.x, contents.cursor.y];
+    if (contents.cursor) return this.screen.boundsOf(contents.cursor);
     const area = contents.regions.find((it) => it.isFocused)?.text;
-    if (!area) return [0, 0];
+    if (!area) return this.pointer;
     const isSelected = ([, , style]: Run) => contents.styles[style]?.isSelected;
-    return [area.x, area.y + contents.within(area).findLastIndex((runs) => runs.some(isSelected))];
+    const last = contents.within(area).findLastIndex((runs) => runs.some(isSelected));
+    return this.screen.boundsOf({ x: area.x, y: area.y + last });
   }
 
-  private row({ id, label, key }: MenuItem): HTMLElement {
+  private row({ control, label, key }: Button): HTMLElement {
     const row = create("div", label);
-    Object.assign(row, { id: `item-${id}`, role: "menuitem", ariaLabel: label });
-    row.append(create("kbd", key ?? ""));
+    Object.assign(row, { role: "menuitem", ariaLabel: label, ariaDescription: key });
+    row.append(keyCap(key));
     row.onmousemove = () => this.select(row);
     row.onclick = () => {
       this.close();
       this.keyboard.focus();
-      this.report({ browser: { chose: id } });
+      if (control !== null) this.report(pressed(control));
     };
     return row;
   }
@@ -106,7 +117,7 @@ export class Menu {
     this.current = row;
     row?.classList.add("current");
     row?.scrollIntoView({ block: "nearest" });
-    this.keyboard.input.setAttribute("aria-activedescendant", row?.id ?? "");
+    this.keyboard.pointAt(row ?? null);
   }
 
   private close(): void {

@@ -1,6 +1,8 @@
 // The messages between the page, the worker and the module. The module's side of them is in
 // ui/web/src/{input,output,frame}.rs.
 
+import type { Button, Gesture as ControlGesture, Part, Token } from "./controls/parts";
+
 export type Bytes = Uint8Array<ArrayBuffer>;
 export type Rgb = [red: number, green: number, blue: number];
 
@@ -16,6 +18,11 @@ export type Gesture = { down: number } | { up: number } | "drag" | "move" | { wh
 
 export type Key = [name: string, held: Modifiers];
 
+export type BrowserEvent =
+  | { pressed: [control: Token, gesture: ControlGesture] }
+  | { scrolled: [list: string, first: number, count: number] }
+  | { dropped: [x: number, y: number, control: Token | null, serial: number] };
+
 /** An event for the model. */
 export type Report =
   | { key: Key }
@@ -25,7 +32,7 @@ export type Report =
   | { mouse: [x: number, y: number, gesture: Gesture, held: Modifiers] }
   | { sideWheel: [x: number, y: number, columns: number] }
   | { resize: [width: number, height: number] }
-  | { browser: { chose: number } | { dropped: [x: number, y: number, serial: number] } }
+  | { browser: BrowserEvent }
   | { foreground: boolean }
   | { background: Rgb }
   | { clipboard: string }
@@ -88,8 +95,8 @@ export interface Area {
 /** The body of a visible window. */
 export interface Region {
   window: string;
-  name: string;
-  /** Includes the scroll bar and the gutter. */
+  label: string;
+  /** Includes the gutter. */
   body: Area;
   text: Area;
   isFocused: boolean;
@@ -117,6 +124,9 @@ export interface Frame {
   isFresh: boolean;
   styles: Style[];
   rows: [y: number, runs: Run[]][];
+  /** The parts that are new or have changed, and the names of all. */
+  parts: [name: string, part: Part][];
+  order: string[];
   cursor: [x: number, y: number] | null;
   cursorShape: number;
   regions: Region[];
@@ -128,8 +138,6 @@ export interface Frame {
 export interface Embed {
   window: string;
   area: Area;
-  /** The parts that dialogs and menus cover. */
-  covered: Area[];
   sourceLine: number | null;
 }
 
@@ -166,12 +174,6 @@ export interface MediaChange {
   bytes: Bytes;
 }
 
-export interface MenuItem {
-  id: number;
-  label: string;
-  key: string | null;
-}
-
 /** A path, and the rows of a panel that lead down from it. */
 export interface FilePlace {
   path: string;
@@ -179,7 +181,7 @@ export interface FilePlace {
 }
 
 export type BrowserEffect =
-  | { menu: [groups: MenuItem[][], cell: [x: number, y: number] | null] }
+  | { menu: [groups: Button[][], isAtPointer: boolean] }
   | { upload: [place: FilePlace, drop: number | null] }
   | { download: FilePlace };
 

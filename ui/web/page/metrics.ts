@@ -3,7 +3,8 @@
 import type { CellSize } from "./cells";
 import { create, element, px } from "./dom";
 
-const LINE_SPACING = 1.32;
+/** On a touch screen, two rows are as high as a finger needs. */
+const LINE_SPACING = matchMedia("(pointer: coarse)").matches ? 1.47 : 1.32;
 const SAMPLE = "M".repeat(100);
 /** Keeps the frames of a window that is zoomed far out small. */
 const COUNT_MAX = 1000;

@@ -1,14 +1,18 @@
-// Describes the screen to screen readers, which would otherwise read across panes and popups. Each
-// body is a section, a popup is a dialog, and live regions speak messages and the cursor's moves.
+// Describes the grid to screen readers, which would otherwise read across panes. Each body is a
+// section of lines, and live regions speak messages, new dialogs and the cursor's moves.
 
 import { contains, type Contents, type Point, slice, textOf } from "./cells";
-import { create, element, setText } from "./dom";
+import { textOf as wordsOf } from "./controls/view";
+import { create, element, setAttribute, setText } from "./dom";
 import type { Region, Run, Style } from "./messages";
 import type { Screen } from "./screen";
 
 /** The pause after a paint that keeps this work away from keys, and the longest wait for one. */
 const PAUSE_MS = 150;
 const DELAY_MAX_MS = 1000;
+
+/** The words for a line, by the style of the sign in its gutter. */
+const CHANGES = { "diff.plus": "added", "diff.minus": "removed", "diff.delta": "changed" };
 
 /** Where the user is. */
 interface Place {
@@ -22,10 +26,9 @@ interface Place {
 
 export class Reader {
   private readonly bodies = element("bodies");
-  private readonly dialog = element("dialog");
   private readonly contents: Contents;
   private place: Place = { name: "", line: "", cursor: null, selection: "", output: [] };
-  private choice = "";
+  private dialog = "";
   private timer = 0;
   private deadline = Infinity;
 
@@ -43,47 +46,50 @@ export class Reader {
     this.deadline = Infinity;
     setText(element("status"), this.contents.status);
     this.describeBodies();
-    const [place, choice] = [this.locate(), this.describeDialog()];
-    const speech = choice !== this.choice && choice ? choice : this.change(this.place, place);
-    [this.place, this.choice] = [place, choice];
-    element("input").ariaLabel = place.name;
+    const [place, [title, words, typed]] = [this.locate(), this.describeDialogs()];
+    const dialog = `${title} ${words}`.trim();
+    const speech = dialog !== this.dialog && dialog ? dialog : this.change(this.place, place);
+    [this.place, this.dialog] = [place, dialog];
+    setAttribute(element("input"), "aria-label", typed === undefined ? place.name : title);
+    setAttribute(element("input"), "aria-description", typed);
     if (speech) element("speech").replaceChildren(create("p", speech));
   };
 
+  /** Panels are elements already. */
   private describeBodies(): void {
-    const { regions } = this.contents;
+    const regions = this.contents.regions.filter((region) => !region.isPanel);
     while (this.bodies.children.length > regions.length) this.bodies.lastChild?.remove();
     regions.forEach((region, index) => {
       const section = this.bodies.children[index] ?? this.bodies.appendChild(create("section"));
-      section.ariaLabel = region.name;
-      setText(section, this.lines(region).join("\n").trimEnd());
+      section.ariaLabel = region.label;
+      const lines = this.lines(region);
+      lines.length = lines.findLastIndex(Boolean) + 1;
+      while (section.children.length > lines.length) section.lastChild?.remove();
+      lines.forEach((line, y) => {
+        setText(section.children[y] ?? section.appendChild(create("div")), line);
+      });
     });
   }
 
-  /** Returns what to say about the dialog: its title when it opens, and its selected row. */
-  private describeDialog(): string {
-    const all = this.contents.rows;
-    const title = this.styled(all, named("ui.popup.title"))[0] ?? "";
-    const lines = this.styled(all, (style) => isDialog(style) && !named("ui.popup.border")(style));
-    const [selected] = this.styled(all, named("ui.popup.selected"));
-    const isNew = this.dialog.hidden || this.dialog.ariaLabel !== title;
-    this.dialog.hidden = lines.length === 0;
-    this.dialog.ariaLabel = title;
-    setText(this.dialog, lines.join("\n"));
-    if (lines.length === 0) return "";
-    if (selected === undefined) return isNew || !title ? lines.join("\n") : this.choice;
-    if (!isNew && this.choice.endsWith(selected)) return this.choice;
-    return isNew ? `${title} ${selected}` : selected;
+  /** Returns the title and the words of whatever floats on top, and the text in its field. */
+  private describeDialogs(): [title: string, words: string, typed: string | undefined] {
+    const top = [...this.contents.parts.values()].at(-1);
+    if (top?.kind === "menu") return [top.title, "", undefined];
+    if (top?.kind !== "dialog") return ["", "", undefined];
+    const keys = top.field ? [] : top.buttons.map((it) => `${it.key}: ${it.label}.`);
+    const words = [top.origin, wordsOf(top.text), top.cell ? "" : top.note, ...keys].join(" ");
+    const title = top.title || (top.field ? "Command" : "");
+    return [title, words, top.field ? top.field.before + top.field.after : undefined];
   }
 
   private locate(): Place {
     const { cursor, regions, rows } = this.contents;
     const region = regions.find((it) => it.isFocused && (!cursor || contains(it.text, cursor)));
     const row = (cursor && rows[cursor.y]) ?? [];
-    const area = region ? this.contents.within(region.text) : [row];
+    const area = region && !region.isPanel ? this.contents.within(region.text) : [row];
     return {
-      name: region?.name ?? "apex",
-      line: textOf(region ? slice(row, region.text.x, region.text.width) : row).trim(),
+      name: region?.label || "apex",
+      line: (region ? this.line(region, row) : textOf(row)).trim(),
       cursor,
       selection: this.styled(area, (style) => style.isSelected).join("\n"),
       output: region?.isTerminal ? this.lines(region) : [],
@@ -105,8 +111,17 @@ export class Reader {
   }
 
   private lines(region: Region): string[] {
-    const isText = ([, , number]: Run) => !this.hasStyle(number, isDialog);
-    return this.contents.within(region.text).map((runs) => textOf(runs.filter(isText)).trimEnd());
+    const { y, height } = region.text;
+    return this.contents.rows.slice(y, y + height).map((row) => this.line(region, row));
+  }
+
+  /** Returns a body's part of a row, after a word for its change if it has one. */
+  private line({ body, text }: Region, row: Run[]): string {
+    const gutter = slice(row, body.x, text.x - body.x);
+    const names = gutter.flatMap(([, , style]) => this.contents.styles[style]?.names ?? []);
+    const change = Object.entries(CHANGES).find(([name]) => names.includes(name));
+    const words = textOf(slice(row, text.x, text.width)).trimEnd();
+    return change ? `${change[1]}: ${words}` : words;
   }
 
   /** Returns the text in matching styles, for each row that has any. */
@@ -119,12 +134,4 @@ export class Reader {
     const style = this.contents.styles[number];
     return style !== undefined && matches(style);
   }
-}
-
-function named(name: string): (style: Style) => boolean {
-  return (style) => style.names.includes(name);
-}
-
-function isDialog(style: Style): boolean {
-  return named("ui.popup")(style) || named("ui.question")(style);
 }

@@ -51,9 +51,24 @@ export class Screen {
   }
 
   /** Returns the position of a pointer in cells, with fractions. */
-  locate({ pageX, pageY }: MouseEvent): Point {
+  locate({ clientX, clientY }: MouseEvent): Point {
+    const { left, top, width, height } = this.boundsOf({ x: 0, y: 0 });
+    return { x: Math.max(clientX - left, 0) / width, y: Math.max(clientY - top, 0) / height };
+  }
+
+  /** Returns the place of a cell in the viewport. */
+  boundsOf({ x, y }: Point): DOMRect {
+    const { left, top } = this.element.getBoundingClientRect();
     const { width, height } = this.cell;
-    return { x: Math.max(pageX, 0) / width, y: Math.max(pageY, 0) / height };
+    return new DOMRect(left + x * width, top + y * height, width, height);
+  }
+
+  /** Moves the textarea to a field's caret, if there is one, for the sake of input methods. */
+  followField(caret: Element | null): void {
+    this.caret.classList.toggle("in-field", caret !== null);
+    if (!caret) return;
+    const [origin, { left, top }] = [this.boundsOf({ x: 0, y: 0 }), caret.getBoundingClientRect()];
+    this.caret.style.translate = `${px(left - origin.left)} ${px(top - origin.top)}`;
   }
 
   private paint(): void {

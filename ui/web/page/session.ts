@@ -214,6 +214,7 @@ export class Session {
 }
 
 function isUserInput(report: Report): boolean {
-  const kinds = ["key", "cmdKey", "paste", "action", "mouse", "browser"];
-  return typeof report === "object" && kinds.some((kind) => kind in report);
+  if (typeof report !== "object") return false;
+  if ("browser" in report) return !("scrolled" in report.browser);
+  return ["key", "cmdKey", "paste", "action", "mouse"].some((kind) => kind in report);
 }

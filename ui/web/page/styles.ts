@@ -51,12 +51,19 @@ function colourPage({ foreground, background }: Style): void {
   if (background) titleBar?.setAttribute("content", css(background));
 }
 
-function declarations(style: Style, plain: Style): string {
-  const has = (attribute: string) => style.attributes.includes(attribute);
-  let foreground = style.foreground ? css(style.foreground) : "var(--foreground)";
-  let background = style.background ? css(style.background) : "var(--background)";
+/** Returns a style's foreground and background. */
+export function colourOf(style: Style | undefined): [string, string] {
+  const has = (attribute: string) => style?.attributes.includes(attribute);
+  let foreground = style?.foreground ? css(style.foreground) : "var(--foreground)";
+  let background = style?.background ? css(style.background) : "var(--background)";
   if (has("inverse")) [foreground, background] = [background, foreground];
   if (has("dim")) foreground = `color-mix(in srgb, ${foreground} 65%, ${background})`;
+  return [foreground, background];
+}
+
+function declarations(style: Style, plain: Style): string {
+  const has = (attribute: string) => style.attributes.includes(attribute);
+  const [foreground, background] = colourOf(style);
   // A needless background would cut off the overhang of the italics before it.
   const isPlain = !has("inverse") && String(style.background) === String(plain.background);
   const shape = ["wavy", "double"].find(has) ?? (has("underline") ? "solid" : "");

@@ -8,9 +8,9 @@ import { cellAt } from "./mouse";
 import type { Screen } from "./screen";
 import type { Scroller } from "./scroll";
 
-const LONG_PRESS_MS = 450;
+export const LONG_PRESS_MS = 450;
 /** How far a finger may move in a tap, in pixels. */
-const SLOP = 8;
+export const SLOP = 8;
 /** The time in which the speed of a fling falls to a third. */
 const FRICTION_MS = 325;
 /** The speeds at which a fling stops, and at most starts, in pixels per millisecond. */
@@ -75,11 +75,6 @@ export class Fingers {
     this.contact = contact;
     if (!this.isInBody(contact.cell)) return;
     this.longPress = window.setTimeout(() => {
-      if (this.isInPanel(contact.cell)) {
-        this.contact = undefined;
-        this.press(contact.cell, { down: 2 }, { up: 2 });
-        return;
-      }
       // A double click selects the word, and dragging then extends that.
       contact.kind = "select";
       this.press(contact.cell, { down: 0 }, { up: 0 }, { down: 0 });
@@ -117,8 +112,7 @@ export class Fingers {
       return;
     } else if (contact.kind === "undecided") {
       this.press(contact.cell, { down: 0 }, { up: 0 });
-      // An on-screen keyboard would cover half of the rows.
-      if (!this.isInPanel(contact.cell)) this.keyboard.focus();
+      this.keyboard.focus();
     } else if (event.timeStamp - contact.time < REST_MS) {
       this.coast(contact.cell, contact.speed, performance.now());
     }
@@ -142,10 +136,6 @@ export class Fingers {
   private isInBody(cell: Point): boolean {
     const region = this.screen.contents.regionAt(cell);
     return region !== undefined && !contains({ ...region.body, width: 1 }, cell);
-  }
-
-  private isInPanel(cell: Point): boolean {
-    return this.screen.contents.regionAt(cell)?.isPanel === true;
   }
 
   private press({ x, y }: Point, ...gestures: Gesture[]): void {

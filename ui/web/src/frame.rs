@@ -1,10 +1,10 @@
-//! Turns grids into the rows that have changed, as runs of styled text.
+//! Turns frames into the rows and the controls that have changed.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::model::term::attribute;
-use apex_ui_model::layout::Rect;
+use apex_ui_model::browser::parts::{Area, Controls};
 use apex_ui_model::theme::rgb::Rgb;
 use apex_ui_model::theme::scheme::{Scheme, to_rgb};
 use apex_ui_model::theme::{Colours, Depth, Mark, Role, Theme};
@@ -36,6 +36,8 @@ pub(crate) struct Frame {
     /// The styles that are used for the first time. They are numbered in this order.
     styles: Vec<Style>,
     rows: Vec<(u16, Vec<Run>)>,
+    /// The parts that are new or have changed.
+    parts: Controls,
     #[serde(flatten)]
     details: Details,
     #[serde(skip)]
@@ -49,6 +51,8 @@ struct Details {
     cursor: Option<(u16, u16)>,
     cursor_shape: u8,
     regions: Vec<Body>,
+    /// The names of all parts, in order.
+    order: Vec<String>,
     status: String,
     /// The settings for the family and the size.
     font: [Option<String>; 2],
@@ -66,7 +70,7 @@ struct Style {
     background: Option<Rgb>,
     underline: Option<Rgb>,
     attributes: Vec<&'static str>,
-    /// The theme's names for it, from which a screen reader learns what is a dialog.
+    /// The theme's names for it, from which a screen reader learns which lines were added.
     names: Vec<String>,
     is_selected: bool,
 }
@@ -75,20 +79,12 @@ struct Style {
 #[serde(rename_all = "camelCase")]
 struct Body {
     window: String,
-    name: String,
+    label: String,
     body: Area,
     text: Area,
     is_focused: bool,
     is_terminal: bool,
     is_panel: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Area {
-    x: u16,
-    y: u16,
-    width: u16,
-    height: u16,
 }
 
 /// Remembers what the page shows.
@@ -100,6 +96,7 @@ pub(crate) struct Encoder {
     /// The numbers of the roles' styles, by the number of the look.
     numbers: Vec<Vec<(Role, usize)>>,
     style_count: usize,
+    parts: Controls,
     details: Details,
 }
 
@@ -125,11 +122,13 @@ impl Encoder {
             is_fresh,
             styles: Vec::new(),
             rows: Vec::new(),
+            parts: Vec::new(),
             changes_nothing: false,
             details: Details {
                 cursor: grid.cursor,
                 cursor_shape: grid.cursor_shape,
                 regions: model.regions().into_iter().map(Body::from).collect(),
+                order: Vec::new(),
                 status: model.status().text,
                 font: ["browser.font", "browser.font-size"]
                     .map(|key| model.state()?.meta().settings.get(key).cloned()),
@@ -152,11 +151,17 @@ impl Encoder {
                 frame.rows.push((y, runs));
             }
         }
+        let parts = model.controls(&grid, &mut |role| self.number(role, &mut added));
+        frame.details.order = parts.iter().map(|(name, _)| name.clone()).collect();
+        let changed = parts.iter().filter(|part| !self.parts.contains(part));
+        frame.parts = changed.cloned().collect();
+        self.parts = parts;
         let style = |role| Style::new(role, &grid.looks, &scheme);
         frame.styles = added.into_iter().map(style).collect();
         (self.grid, self.scheme) = (grid, Some(scheme));
         let old = std::mem::replace(&mut self.details, frame.details.clone());
-        frame.changes_nothing = !is_fresh && frame.rows.is_empty() && old == frame.details;
+        let is_same = frame.rows.is_empty() && frame.parts.is_empty() && frame.styles.is_empty();
+        frame.changes_nothing = !is_fresh && is_same && old == frame.details;
         frame
     }
 
@@ -234,23 +239,12 @@ impl From<Region> for Body {
     fn from(region: Region) -> Self {
         Self {
             window: region.window.raw().to_string(),
-            name: region.name,
+            label: region.label,
             body: region.body.into(),
             text: region.text.into(),
             is_focused: region.is_focused,
             is_terminal: region.is_terminal,
             is_panel: region.is_panel,
-        }
-    }
-}
-
-impl From<Rect> for Area {
-    fn from(rect: Rect) -> Self {
-        Self {
-            x: rect.x,
-            y: rect.y,
-            width: rect.width,
-            height: rect.height,
         }
     }
 }

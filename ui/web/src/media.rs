@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::WindowId;
+use apex_ui_model::browser::parts::Area;
 use apex_ui_model::{Embed, Media};
 use serde::Serialize;
 
-use crate::frame::Area;
 use crate::markdown::{Document, Splice};
 
 /// A change of a window's media. A picture's bytes follow the JSON.
@@ -36,7 +36,6 @@ enum Change {
 pub(crate) struct Place {
     window: String,
     area: Area,
-    covered: Vec<Area>,
     source_line: Option<u64>,
 }
 
@@ -85,7 +84,6 @@ impl From<Embed> for Place {
         Self {
             window: embed.window.raw().to_string(),
             area: embed.area.into(),
-            covered: embed.covered.into_iter().map(Area::from).collect(),
             source_line: embed.source_line,
         }
     }

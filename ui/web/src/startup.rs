@@ -124,7 +124,7 @@ impl Startup {
         (opening.directory, opening.is_remote) = (start.directory, true);
         (opening.keys, opening.keys_path) = (start.keys, start.keys_path);
         (opening.key_note, opening.snippets) = (start.key_note, start.snippets);
-        opening.shows_media = true;
+        (opening.shows_media, opening.has_controls) = (true, true);
         let owner = self.orphans.iter().find_map(Recording::session);
         let hello = Hello {
             session: owner.map_or(SessionName::Label(start.session), SessionName::Id),

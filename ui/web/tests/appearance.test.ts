@@ -5,12 +5,13 @@ import { scenario, until } from "./harness.ts";
 scenario("the font follows its settings, and clicks follow the font", async (user) => {
   user.write("notes", "one two three\n");
   const tab = await user.open("notes");
-  const small = await find(tab, "three");
+  const width = async () => (await find(tab, "three")).x - (await find(tab, "one")).x;
+  const small = await width();
   await user.apex("set", "browser.font", "serif");
   await tab.waitFor("no monospaced font named serif");
   await user.apex("set", "browser.font", "'No Such 3', monospace");
   await user.apex("set", "browser.font-size", "28");
-  await until("larger text", async () => (await find(tab, "three")).x > 1.8 * small.x);
+  await until("larger text", async () => (await width()) > 1.8 * small);
   assert.match(await tab.page.evaluate(() => document.body.style.fontFamily), /^monospace/);
   const { x, y } = await find(tab, "three");
   await tab.page.mouse.click(x, y);
@@ -32,8 +33,7 @@ scenario("on a phone, the tree and the file take turns", async (user) => {
   await tab.page.touchscreen.tap(x, y);
   await tab.waitFor("second text");
   await tab.waitUntilGone("unopened");
-  await tab.press("ContextMenu");
-  await tab.page.getByRole("menuitem", { name: "File tree" }).tap();
+  await tab.page.getByRole("tab", { name: "Files", exact: true }).tap();
   await tab.waitFor("unopened");
 });
 

@@ -14,13 +14,16 @@ import { command } from "./gestures.ts";
 import { launchOptions } from "./harness/chromium.ts";
 import { Network } from "./harness/network.ts";
 import { Tab } from "./harness/tab.ts";
-import { ROOT, User } from "./harness/user.ts";
+import { APEX, ROOT, User } from "./harness/user.ts";
 import { until } from "./harness/wait.ts";
 
 const ROUND_TRIP_MS = 100;
 const ROUND_COUNT = 5;
 const KEYS = "thequickbrownfoxjumpsoverthelazydogandrunsbackhomeagainquick";
 const SCROLL_COUNT = 200;
+const LIST_ROW_COUNTS = [100, 100_000];
+/** The height of a list's row, in pixels. */
+const ROW_HEIGHT = 22;
 const CPU_STEP_COUNT = 60;
 const CPU_PAUSE_MS = 100;
 const LARGE_LEN = 100_000_000;
@@ -212,6 +215,40 @@ async function scrolling(browser: Browser, user: User): Promise<void> {
   }
 }
 
+/** Scrolls the list of files in a project of 100, and in one of 100,000. */
+async function lists(browser: Browser, user: User): Promise<void> {
+  await user.addTool("find");
+  const subjects = new Map<Subject, number[]>();
+  for (const count of LIST_ROW_COUNTS) {
+    const project = `project${String(count)}`;
+    for (let index = 0; index < count; index++) {
+      user.write(`${project}/${String(index % 100)}/file${String(index)}`, "");
+    }
+    await user.run("git", "init", "-q", project);
+    await user.run("sh", "-c", 'cd "$1" && "$0" new "$1"', APEX, project);
+    const { page } = await visit(browser, await user.link("--session", project), "#tabs", project);
+    await command(new Tab(page), "Files");
+    await page.locator(".hint", { hasText: new RegExp(`/${String(count)}$`) }).waitFor();
+    await page.locator("#matches .current").hover();
+    await page.mouse.wheel(0, ((count - 100) / 2) * ROW_HEIGHT + 30 * ROW_HEIGHT);
+    await setTimeout(1000);
+    subjects.set({ page, rows: "#matches" }, []);
+  }
+  for (let round = 0; round < ROUND_COUNT; round++) {
+    for (const [subject, times] of subjects) {
+      for (let step = 0; step < SCROLL_COUNT / ROUND_COUNT; step++) {
+        const distance = (step % 2 === 0 ? 10 : -10) * ROW_HEIGHT;
+        times.push(await measure(subject, null, () => subject.page.mouse.wheel(0, distance)));
+      }
+    }
+  }
+  const [short = [], long = []] = subjects.values();
+  report("scrolling a list of 100 rows", short);
+  report("scrolling a list of 100,000 rows", long);
+  const ratio = percentile(long, 50) / percentile(short, 50);
+  console.log(`  at the median, the long list takes ${ratio.toFixed(2)}x (target: 1.5x)`);
+}
+
 /** Returns the CPU time of an action in milliseconds, in all of the browser's processes. */
 async function cpuTime(browser: Browser, act: () => Promise<void>): Promise<number> {
   const device = await browser.newBrowserCDPSession();
@@ -275,4 +312,5 @@ await run([], firstLoad);
 await run(WITHOUT_VSYNC, (browser, user) => typing(browser, user, "no vsync"));
 await run([], (browser, user) => typing(browser, user, "60 Hz"));
 await run(WITHOUT_VSYNC, scrolling);
+await run(WITHOUT_VSYNC, lists);
 await run([], drawing);

@@ -1,6 +1,6 @@
 // The comparison view.
 
-import { command, find } from "./gestures.ts";
+import { command } from "./gestures.ts";
 import { scenario } from "./harness.ts";
 
 scenario("a comparison takes changes by key and by click", async (user) => {
@@ -12,8 +12,7 @@ scenario("a comparison takes changes by key and by click", async (user) => {
   await tab.waitFor("change 1 of 2");
   await tab.press("Alt+t", "Alt+j");
   await tab.waitFor("change 1 of 1");
-  const { x, y } = await find(tab, "take");
-  await tab.page.mouse.click(x, y);
+  await tab.page.getByRole("button", { name: "Take" }).first().click();
   await tab.waitFor("no differences");
   await tab.press("Control+s");
   await user.waitForFile("new", "one\nsame\ntwo\n");

@@ -4,12 +4,8 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { choose, command, drop, find, rightClick } from "./gestures.ts";
-import { scenario, type Tab, until } from "./harness.ts";
-
-function answer(tab: Tab, name: string): Promise<void> {
-  return tab.page.getByRole("button", { name, exact: true }).click();
-}
+import { button, choose, command, drop, find, rightClick, settle } from "./gestures.ts";
+import { scenario, until } from "./harness.ts";
 
 scenario("the menu acts on the selections, or where it was opened", async (user) => {
   user.write("notes", "one two one\nlast\n");
@@ -40,7 +36,9 @@ scenario("the menu acts on the selections, or where it was opened", async (user)
   await user.apex("open", user.write("other", "innocent\n"));
   await tab.waitFor("innocent");
   await choose(tab, "Cut");
-  await tab.waitFor("the focus has moved");
+  await tab.waitFor("NORMAL");
+  await settle(tab);
+  assert.equal(await user.apex("cat", "other"), "innocent\n");
 });
 
 scenario("the menu does not overtake input that waits", async (user) => {
@@ -54,26 +52,21 @@ scenario("the menu does not overtake input that waits", async (user) => {
   await choose(tab, "Paste");
   await tab.type("b");
   // A menu that had to wait can appear after later keys.
-  await tab.page.getByLabel("Cut").dispatchEvent("click");
+  await tab.page.getByLabel("Select all").dispatchEvent("click");
   await tab.page.evaluate(() => dispatchEvent(new Event("allow")));
-  await tab.press("Control+s");
-  await user.waitForFile("notes", "abkept\n");
+  await tab.press("c", "Control+s");
+  await user.waitForFile("notes", "c");
 });
 
 scenario("a double click closes one file, and discards nothing", async (user) => {
   for (const name of ["a1", "a2", "a3"]) user.write(name, `text of ${name}\n`);
   const tab = await user.open("a1", "a2", "a3");
-  await tab.waitFor("a1 ×  a2 ×  a3 ×");
-  const close = async (label: string) => {
-    const { x, y } = await find(tab, label);
-    const cell = x - (await find(tab, ` ${label}`)).x;
-    const marks = (await tab.text()).includes("•") ? 1 : 0;
-    await tab.page.mouse.dblclick(x + (3 + marks) * cell, y);
-  };
+  const close = (name: string) => tab.page.getByTitle(`Close ${name}`).dblclick();
+  await tab.page.getByRole("tab", { name: "a1" }).hover();
   await close("a1");
-  await tab.waitUntilGone("a1 ×");
+  await tab.page.getByRole("tab", { name: "a1" }).waitFor({ state: "detached" });
   await tab.type("my ");
-  await tab.waitFor("a2 ×  a3• ×");
+  await tab.page.getByRole("tab", { name: "a3, unsaved" }).waitFor();
   await close("a3");
   await choose(tab, "Save and close");
   await user.waitForFile("a3", "my text of a3\n");
@@ -103,14 +96,14 @@ scenario("files go up and come down unchanged, and replacing asks", async (user)
 
   const theirs = user.write("../desk/notes", "theirs\n");
   await drop(tab, "mine", theirs);
-  await answer(tab, "Skip");
+  await button(tab.page, "Skip").click();
   await tab.page.getByText("Nothing was uploaded").waitFor();
   assert.equal(user.read("notes"), "mine\n");
   const picker = tab.page.waitForEvent("filechooser");
   await rightClick(tab, "mine");
   await choose(tab, "Upload files…");
   await (await picker).setFiles(theirs);
-  await answer(tab, "Replace");
+  await button(tab.page, "Replace").click();
   await tab.waitFor("theirs");
 
   const viewer = await user.visit(await user.link("--read-only"));
@@ -125,7 +118,7 @@ scenario("a lost connection ends an upload, and keeps the old file", async (user
   const tab = await user.open("notes");
   await drop(tab, "mine", user.write("../desk/notes", Buffer.alloc(30 << 20)));
   user.network.delayMs = 100;
-  await answer(tab, "Replace");
+  await button(tab.page, "Replace").click();
   await until("the upload to start", () => readdirSync(user.files).length === 2);
   user.network.cut();
   await tab.page.getByText("Cannot upload notes").waitFor();
@@ -140,7 +133,7 @@ scenario("an upload over unsaved changes loses neither version", async (user) =>
   await tab.waitFor("mine");
   await tab.type("unsaved ");
   await drop(tab, "unsaved mine", user.write("../desk/notes", "theirs\n"));
-  await answer(tab, "Replace");
+  await button(tab.page, "Replace").click();
   await user.waitForFile("notes", "theirs\n");
   await tab.waitFor("Merge");
   await tab.press("Control+s");

@@ -153,12 +153,12 @@ scenario("a tablet scrolls and selects, and a screen reader can follow", async (
   const clipboard = () => tab.page.evaluate(() => navigator.clipboard.readText());
   await until("the copied word", async () => (await clipboard()) === "word5");
   const body = tab.page.getByRole("region", { name: "long" });
-  assert.match((await body.textContent()) ?? "", /^line1 word1\nline2 word2\n/);
+  assert.match(await body.innerText(), /^line1 word1\nline2 word2\n/);
 
-  await tab.page.getByRole("button", { name: "Menu" }).tap();
+  await tab.page.getByRole("button", { name: "Commands", exact: true }).tap();
   const dialog = tab.page.getByRole("dialog", { name: "Commands" });
   await dialog.filter({ hasText: "Replace in file" }).waitFor({ state: "attached" });
-  await tab.page.getByRole("button", { name: "Esc" }).tap();
+  await tab.page.getByRole("button", { name: "Esc", exact: true }).tap();
   await tab.waitUntilGone("Replace in file");
 
   const [from, to] = [await find(tab, "word20"), await find(tab, "word10")];

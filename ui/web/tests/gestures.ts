@@ -1,5 +1,6 @@
 // Finds text on the screen and acts on it, as a user does.
 
+import type { Locator, Page } from "playwright-core";
 import { type Tab, until } from "./harness.ts";
 
 export interface Position {
@@ -11,8 +12,12 @@ export interface Position {
 export function find(tab: Tab, text: string): Promise<Position> {
   return until(JSON.stringify(text), () =>
     tab.page.evaluate((text) => {
-      const runs = Array.from(document.querySelectorAll("#screen span"));
-      const node = runs.find((run) => run.textContent.includes(text))?.firstChild;
+      // The rows of a list cover its cells.
+      const runs = [".entry span", "#screen span"].flatMap((it) => [
+        ...document.querySelectorAll(it),
+      ]);
+      const has = (run: Element) => run.childElementCount === 0 && run.textContent.includes(text);
+      const node = runs.find(has)?.firstChild;
       if (!node) return null;
       const [range, start] = [new Range(), node.textContent?.indexOf(text) ?? 0];
       range.setStart(node, start);
@@ -26,6 +31,11 @@ export function find(tab: Tab, text: string): Promise<Position> {
 export async function pointAt(tab: Tab, text: string): Promise<void> {
   const { x, y } = await find(tab, text);
   await tab.page.mouse.move(x, y);
+}
+
+/** Returns the topmost button with a name. */
+export function button(within: Page | Locator, name: string): Locator {
+  return within.getByRole("button", { name, exact: true }).last();
 }
 
 /** Runs a command from the command line. */

@@ -1,9 +1,30 @@
-//! Checks that the page bundles no npm package, because its notices list none.
+//! Credits the page's icons, and checks that its scripts bundle no other npm package.
 
 use std::path::Path;
 
+use super::notice::{Notice, Text};
+use super::texts;
 use crate::ChoreError;
 use crate::files;
+
+/// Returns the notice for the icon font and its style sheet, given their package.
+pub(super) fn icons(package: &Path) -> Result<Notice, ChoreError> {
+    let text = |name: &str| {
+        let body = texts::read(&package.join(name))?;
+        let origin = name.into();
+        Ok::<_, ChoreError>(Text { origin, body })
+    };
+    let facts = [
+        "Licence: CC-BY-4.0 for the icons, and MIT for their style sheet. Both are unchanged.",
+        "Authors: Microsoft Corporation",
+        "Source: https://github.com/microsoft/vscode-codicons",
+    ];
+    Ok(Notice {
+        title: "Codicons".into(),
+        facts: facts.map(Into::into).into(),
+        texts: vec![text("LICENSE")?, text("LICENSE-CODE")?],
+    })
+}
 
 /// Fails if a script in or below `directory` imports a package.
 pub(super) fn check(directory: &Path) -> Result<(), ChoreError> {

@@ -11,7 +11,7 @@
 
 mod row;
 
-use apex_config::actions::Place::{self, ContextMenu, Help, Palette, TabMenu};
+use apex_config::actions::Place::{self, ContextMenu, Help, Launcher, Palette, TabMenu, Toolbar};
 use apex_core::editing::motion::{Target, go};
 use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
@@ -22,7 +22,7 @@ use self::row::{Row, ask, call, change, command, edit, extend, motion, select, s
 use super::connection;
 use super::settings;
 use super::sync::awaited;
-use crate::app::browser::menu::Subject;
+use crate::app::browser::menu::{self, Opener, Subject};
 use crate::app::browser::transfer;
 use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::comparison::take_changes;
@@ -67,7 +67,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("show-keys", "", "list the keys of the panel or comparison", show_keys)
             .label("Keys here", "").menu(".", "Show").when("panel|comparison"),
         command("save", "Ctrl-S", "save the file", "Put")
-            .label("Save", "write").menu("F s", "Save").listed(MAIN_TAB).when("text"),
+            .label("Save", "write").menu("F s", "Save").when("text")
+            .listed(&[Palette, Help, TabMenu, Toolbar]).icon("save"),
         command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved()
             .label("Quit", "exit, close editor").menu("q", "More").listed(MAIN),
         command("undo", "Ctrl-Z", "undo the last change", "Undo")
@@ -443,7 +444,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .hint("close").in_comparison("Alt-D", "<Space>c"),
     ]),
     ("File history", &[
-        submenu("history-menu", "open the menu for the history", "History", "H", "More"),
+        submenu("history-menu", "open the menu for the history", "History", "H", "More")
+            .listed(&[Launcher]).icon("history"),
         ask("file-history", "Alt-H H", "list the file's earlier versions",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History")))))
            
@@ -465,7 +467,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Edits by author", "").menu("H a", "History"),
     ]),
     ("Settings and tools", &[
-        submenu("settings-menu", "open the menu for settings", "Settings", ",", "More"),
+        submenu("settings-menu", "open the menu for settings", "Settings", ",", "More")
+            .listed(&[Launcher]).icon("settings-gear"),
         command("choose-theme", "", "choose a colour theme", "Theme")
            
             .label("Change theme", "color theme, colour scheme, colorscheme, dark mode, light mode")
@@ -511,7 +514,7 @@ const TABLE: &[(&str, &[Row])] = &[
                 "keyboard shortcuts, key bindings, keybindings, keymap, bind a key, remap")
             .menu(", k", "Files"),
         call("context-menu", "", "open the context menu in a browser",
-            |ui, ws| ui.clicks.menu.open(ws, &ui.bindings, Subject::Contents, None))
+            |ui, ws| menu::open(ws, &ui.bindings, Subject::Contents, Opener::Key))
             .label("Context menu", "").when("browser"),
         call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws))
             .label("Upload files…", "").when("browser").listed(BOTH_MENUS),
@@ -528,7 +531,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| terminal::project::toggle(ws))
             .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`")
             .label("Show/hide terminal", "terminal, toggle terminal, shell, leave terminal")
-            .menu("t", "Show").listed(MAIN),
+            .menu("t", "Show").listed(&[Palette, Help, Launcher]).icon("terminal"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
             .label("Search output", "copy mode, scrollback").menu("V", "Terminal").when("terminal"),

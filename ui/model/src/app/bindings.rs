@@ -53,6 +53,8 @@ pub(crate) struct Bindings {
     table: OnceCell<Table>,
     /// The keys that have led to the open part of the menu.
     menu: Option<Vec<char>>,
+    /// The key of the row that is selected there, which Enter stands for.
+    selected: Option<Key>,
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
@@ -277,6 +279,7 @@ impl Bindings {
         self.tools.declined = None;
         self.typed = Sequence::default();
         self.menu = None;
+        self.selected = None;
         self.paused_at = None;
     }
 
@@ -305,6 +308,7 @@ impl Bindings {
         let Input::Key(key) = input else {
             return Some(input);
         };
+        let key = self.meant_key(key);
         match self.step_in_menu(ws, key, to, true) {
             Some(menu::Step::Chosen(inputs)) => inputs.into_iter().next(),
             Some(menu::Step::Submenu(_) | menu::Step::Nothing) => None,
@@ -323,6 +327,7 @@ impl Bindings {
         let press = self.interpret(ws, input, to, is_mapped);
         if !self.is_in_sequence() {
             self.tools.declined = None;
+            self.selected = None;
         }
         press
     }
@@ -377,10 +382,23 @@ impl Bindings {
             ));
             return Press::Used(Vec::new());
         }
-        match self.step_in_menu(ws, key, to, is_mapped) {
+        let key = self.meant_key(key);
+        let step = self.step_in_menu(ws, key, to, is_mapped);
+        self.selected = match step {
+            Some(menu::Step::Nothing) => menu::selection_after(&self.next_keys(ws, to), key),
+            _ => None,
+        };
+        match step {
+            _ if self.selected.is_some() => Press::Prefix(Some(self.next_keys(ws, to))),
             Some(step) => self.follow_menu(ws, key, to, step),
             None => self.follow_keymap(ws, key, to, is_mapped),
         }
+    }
+
+    /// Returns the key of the menu's selected row in place of Enter.
+    fn meant_key(&self, key: Key) -> Key {
+        let selected = self.selected.filter(|_| key == Key::new(Code::Enter));
+        selected.unwrap_or(key)
     }
 
     /// Returns the key of the row in the popup that an input clicks on.
@@ -388,7 +406,7 @@ impl Bindings {
         let Input::Mouse(mouse) = input else {
             return None;
         };
-        if !self.is_in_sequence() || !mouse.is_press() {
+        if !self.is_in_sequence() || !mouse.is_press() || ws.geometry.is_browser {
             return None;
         }
         let size = ws.geometry.inner_size();
@@ -580,7 +598,12 @@ impl Bindings {
             };
             return KeyHints::new(title, own);
         };
-        menu::popup(ws, self.table(ws), path, own)
+        let mut popup = menu::popup(ws, self.table(ws), path, own);
+        popup.selected = popup
+            .hints
+            .iter()
+            .position(|hint| hint.key == self.selected);
+        popup
     }
 
     /// Lists the keys that the keymaps have after the typed ones.

@@ -1,4 +1,11 @@
-//! The controls that only a browser has.
+//! What only a browser has: the controls around the text, context menus and file transfers.
 
+pub(super) mod bars;
+mod buttons;
+mod lists;
 pub(super) mod menu;
+pub(super) mod panes;
+pub(super) mod presses;
 pub(super) mod transfer;
+
+pub(super) use self::buttons::Offers;

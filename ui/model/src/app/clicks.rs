@@ -2,11 +2,10 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::{Millis, ViewId};
-use apex_core::model::buffer::Buffer;
+use apex_core::ids::ViewId;
 
 use super::bindings::Bindings;
-use super::browser::menu::{ContextMenu, Subject};
+use super::browser::menu::{self, Opener, Subject};
 use super::comparison;
 use super::contents::Contents;
 use super::editor::mouse::Pointer;
@@ -15,7 +14,6 @@ use super::intent::{Intent, Outcome};
 use super::screen::file_row;
 use super::screen::hotspots::{Hotspot, Hotspots};
 use super::tools::rows;
-use super::windows::DOUBLE_CLICK_MS;
 use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
 use crate::input::{Button, Input, Mouse, MouseKind};
@@ -27,11 +25,8 @@ const HIT_COUNT_MAX: usize = 64;
 #[derive(Debug, Default)]
 pub(super) struct Clicks {
     pub(super) hotspots: Hotspots,
-    pub(super) menu: ContextMenu,
     /// The presses that have yet to be routed. The screen can change meanwhile.
     arrived: VecDeque<(Mouse, Hit)>,
-    /// A second press there would hit whatever has taken the place of the closed window.
-    last_close: Option<(Mouse, Millis)>,
 }
 
 #[derive(Debug)]
@@ -65,7 +60,11 @@ impl Clicks {
             && self.arrived.len() < HIT_COUNT_MAX
         {
             let hit = match self.hotspots.at(mouse) {
-                Some(Hotspot::Window(_)) | None if let Some(row) = rows::Click::at(ws, mouse) => {
+                // A page draws the rows elsewhere, and reports them as controls.
+                Some(Hotspot::Window(_)) | None
+                    if !ws.geometry.is_browser
+                        && let Some(row) = rows::Click::at(ws, mouse) =>
+                {
                     Hit::Row(row)
                 }
                 spot => spot.cloned().map_or(Hit::Layout, Hit::Spot),
@@ -89,89 +88,51 @@ impl Clicks {
 
     /// Gives a press to its target. What is left is the start of one of the pointer's gestures.
     pub(super) fn press(
-        &mut self,
         ws: &mut Workspace,
         contents: &mut Contents,
         bindings: &Bindings,
         hit: Hit,
         mouse: Mouse,
     ) -> Result<Outcome<()>> {
-        let is_repeat =
-            |(last, time): (Mouse, Millis)| last == mouse && ws.now < time.after(DOUBLE_CLICK_MS);
-        if self.last_close.is_some_and(is_repeat) {
-            return Ok(Outcome::Used(None));
-        }
         let opens_menu = ws.geometry.is_browser
             && !ws.session.is_acme()
             && !mouse.is_marked
             && mouse.kind == MouseKind::Down(Button::Third);
-        let subject = match hit {
+        match hit {
             Hit::Spot(Hotspot::Window(_)) | Hit::Layout => {
                 comparison::actions::aim(ws, mouse);
                 match ws.geometry.target(mouse.x, mouse.y) {
                     Target::Text(view @ ViewId::Body(_)) if opens_menu => {
                         place_cursor(ws, view, mouse)?;
+                        menu::open(ws, bindings, Subject::Contents, Opener::Pointer)?;
+                        Ok(Outcome::Used(None))
                     }
-                    Target::Text(view) => return Ok(Contents::click(ws, view, mouse)),
-                    _ => return Ok(Outcome::Left(())),
+                    Target::Text(view) => Ok(Contents::click(ws, view, mouse)),
+                    _ => Ok(Outcome::Left(())),
                 }
-                Subject::Contents
             }
-            Hit::Row(click) => {
-                let intent = contents.rows.click(ws, click, mouse);
-                if !opens_menu {
-                    return Ok(Outcome::Used(intent));
-                }
-                Subject::Contents
-            }
-            Hit::Spot(Hotspot::Tab(window)) if opens_menu => {
-                file_row::show(ws, window);
-                Subject::Window
-            }
-            // With `Del`, a second click would discard the changes.
-            Hit::Spot(Hotspot::CloseWindow(window))
-                if ws
-                    .buffer(ViewId::Body(window))
-                    .is_some_and(Buffer::is_unsaved)
-                    && !ws.state().is_side(window) =>
-            {
-                ws.set_focus(ViewId::Body(window));
-                Subject::Unsaved
-            }
-            Hit::Spot(spot) => return Ok(Outcome::Used(self.activate(ws, spot, mouse))),
-        };
-        self.menu
-            .open(ws, bindings, subject, Some((mouse.x, mouse.y)))?;
-        Ok(Outcome::Used(None))
-    }
-
-    fn activate(&mut self, ws: &mut Workspace, spot: Hotspot, mouse: Mouse) -> Option<Intent> {
-        let is_second_button = mouse.kind == MouseKind::Down(Button::Second);
-        match spot {
-            Hotspot::Input(input) => Some(Intent::Input(input)),
-            Hotspot::Tool { view, tool, line } => Some(Intent::tool(ws, view, &tool, &line)),
-            Hotspot::Running(name) if is_second_button && !ws.session.is_offline() => {
-                Some(Intent::command(ViewId::Top, format!("Kill {name}")))
-            }
-            Hotspot::Tab(window) if is_second_button => {
-                Some(Intent::command(ViewId::Body(window), "Del"))
-            }
-            Hotspot::Tab(window) => {
-                file_row::show(ws, window);
-                None
-            }
-            Hotspot::CloseWindow(window) => {
-                self.last_close = Some((mouse, ws.now));
-                Some(Intent::command(ViewId::Body(window), "Del"))
-            }
-            Hotspot::ClosePane(window) => {
-                self.last_close = Some((mouse, ws.now));
-                ws.text(ViewId::Body(window))?;
-                ws.set_focus(ViewId::Body(window));
-                Some(Intent::Input(Input::action("close-pane")))
-            }
-            Hotspot::Blank | Hotspot::Window(_) | Hotspot::Running(_) => None,
+            Hit::Row(click) => Ok(Outcome::Used(contents.rows.click(ws, click, mouse))),
+            Hit::Spot(spot) => Ok(Outcome::Used(activate(ws, spot, mouse))),
         }
+    }
+}
+
+fn activate(ws: &mut Workspace, spot: Hotspot, mouse: Mouse) -> Option<Intent> {
+    let is_second_button = mouse.kind == MouseKind::Down(Button::Second);
+    match spot {
+        Hotspot::Input(input) => Some(Intent::Input(input)),
+        Hotspot::Tool { view, tool, line } => Some(Intent::tool(ws, view, &tool, &line)),
+        Hotspot::Running(name) if is_second_button && !ws.session.is_offline() => {
+            Some(Intent::command(ViewId::Top, format!("Kill {name}")))
+        }
+        Hotspot::Tab(window) if is_second_button => {
+            Some(Intent::command(ViewId::Body(window), "Del"))
+        }
+        Hotspot::Tab(window) => {
+            file_row::show(ws, window);
+            None
+        }
+        Hotspot::Blank | Hotspot::Window(_) | Hotspot::Running(_) => None,
     }
 }
 

@@ -243,6 +243,9 @@ pub struct Opening {
     pub server: Option<Server>,
     /// Whether the front end shows [`Effect::Media`].
     pub shows_media: bool,
+    /// Internal: whether it shows [`crate::Model::controls`], in place of the cells of overlays.
+    #[doc(hidden)]
+    pub has_controls: bool,
     /// Whether the files become private buffers.
     pub is_private: bool,
     /// Whether the UI exits when the windows of the files are closed.

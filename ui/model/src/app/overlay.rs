@@ -1,6 +1,7 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
 pub(super) mod assist;
+pub(super) mod canvas;
 mod copy_mode;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
@@ -16,6 +17,7 @@ use std::fmt::Debug;
 
 use apex_core::ids::Millis;
 
+use self::canvas::Canvas;
 use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
 use super::failure::Failure;
@@ -24,7 +26,6 @@ use super::workspace::Workspace;
 use crate::input::Input;
 use crate::input::key::Key;
 use crate::view::floating::keys::KeyHints;
-use crate::view::grid::Grid;
 
 /// What an overlay can act on.
 #[derive(Debug)]
@@ -75,7 +76,7 @@ pub(super) trait Overlay: Debug {
     /// Offers an input. `bound` is what the keymap has made of `raw`, or `None` for an unbound key.
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response;
 
-    fn paint(&self, ws: &Workspace, grid: &mut Grid);
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>);
 
     /// Returns when it has work to do without any input.
     fn deadline(&self, _now: Millis) -> Option<Millis> {
@@ -114,7 +115,7 @@ impl Overlay for KeyHints<Key> {
         Response::Dismiss
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        Self::paint(self, grid);
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        canvas.keys(self);
     }
 }

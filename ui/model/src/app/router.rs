@@ -17,6 +17,7 @@ use apex_core::sort::Gather;
 use apex_core::text::name::last_word;
 
 use super::bindings::{Bindings, Keyboard, Press};
+use super::browser::presses;
 use super::clicks::Clicks;
 use super::commands::Commands;
 use super::commands::calls::Calls;
@@ -68,6 +69,7 @@ use super::windows::scroll::AutoScroll;
 use super::workspace::Workspace;
 use super::workspace::task::Task;
 use super::{comparison, terminal, tools, windows};
+use crate::input::control::{self, Control, Gesture};
 use crate::input::key::{Code, Key};
 use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
@@ -234,7 +236,7 @@ impl Router {
             return Ok(());
         }
 
-        if !self.awaits_edit() || matches!(input, Input::Mouse(_)) {
+        if !self.awaits_edit() || input.is_pointer() {
             self.running.move_on(self.overlays.dialogs.is_open());
         }
         if !self.overlays.has_keyboard() {
@@ -243,7 +245,7 @@ impl Router {
         let to = self.keyboard(ws, input);
         if let (Input::Key(key), Keyboard::Vim(_) | Keyboard::Literal) = (input, to) {
             self.vim.on_key(*key, !self.bindings.is_in_sequence());
-        } else if matches!(input, Input::Key(_) | Input::Mouse(_)) {
+        } else if matches!(input, Input::Key(_)) || input.is_pointer() {
             self.vim.on_other_input();
         }
         let press = self.bindings.press(ws, input, to, is_mapped);
@@ -280,7 +282,7 @@ impl Router {
             (Some(Used::Browsed), _) | (_, None) => {}
             // This paste is pressed again when the clipboard has been read.
             _ if self.clipboard.is_awaited() => {}
-            (_, Some(Input::Mouse(_))) => self.macros.skip(ws, Some("the mouse")),
+            (_, Some(input)) if input.is_pointer() => self.macros.skip(ws, Some("the mouse")),
             (_, Some(input)) if result == Err(Failure::NeedsLead) => {
                 self.gate.queue.cause(vec![input]);
                 return Ok(());
@@ -441,6 +443,9 @@ impl Router {
                 self.perform(ws, action)
             }
             Input::Mouse(mouse) => self.route_mouse(ws, mouse),
+            Input::Control(control::Press(token, gesture)) => {
+                self.route_control(ws, &token.0, gesture)
+            }
             Input::Command(line) => self.route(ws, Some(Intent::command(view, line))),
             Input::Tool { tool, line } => {
                 self.route(ws, Some(Intent::tool(ws, view, &tool, &line)))
@@ -523,8 +528,7 @@ impl Router {
         if self.pointer.is_idle()
             && let Some(hit) = hit
             && let Outcome::Used(intent) =
-                self.clicks
-                    .press(ws, &mut self.contents, &self.bindings, hit, mouse)?
+                Clicks::press(ws, &mut self.contents, &self.bindings, hit, mouse)?
         {
             self.editor.reset();
             return self.route(ws, intent);
@@ -539,6 +543,14 @@ impl Router {
         {
             self.vim.adopt_selection(ws);
         }
+        self.route(ws, intent)
+    }
+
+    fn route_control(&mut self, ws: &mut Workspace, control: &Control, gesture: Gesture) -> Result {
+        self.editor.reset();
+        self.must_settle = true;
+        let queue = &mut self.gate.queue;
+        let intent = presses::handle(ws, &self.bindings, queue, (control, gesture))?;
         self.route(ws, intent)
     }
 

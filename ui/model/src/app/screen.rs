@@ -6,6 +6,7 @@ pub(super) mod hotspots;
 pub(super) mod notices;
 pub(super) mod regions;
 pub(super) mod render;
+pub(super) mod sheet;
 pub(super) mod status;
 pub(super) mod status_row;
 pub(super) mod themes;

@@ -2,6 +2,7 @@
 //! any number of UIs, a disk in memory; no terminal.
 
 mod blocks;
+mod browser;
 mod causes;
 mod clipboard;
 mod coding;

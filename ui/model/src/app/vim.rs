@@ -341,7 +341,7 @@ impl Vim {
             });
         }
         // A key that is not a motion cancels the operator, and does nothing else.
-        let is_key = !matches!(input, Input::Mouse(_) | Input::Edit(Edit::Insert(_)));
+        let is_key = !input.is_pointer() && !matches!(input, Input::Edit(Edit::Insert(_)));
         if self.grammar.has_operator() && is_key {
             return Some(self.feed(Word::Unknown));
         }
@@ -378,7 +378,7 @@ impl Vim {
         match step {
             _ if !matches!(view, ViewId::Body(_)) || is_for_program(parts.ws, view) => {}
             _ if step.changes_text() => insertion.steps.push(step.clone()),
-            Step::Input(Input::Edit(_) | Input::Mouse(_)) => {
+            Step::Input(Input::Edit(_) | Input::Mouse(_) | Input::Control(_)) => {
                 let is_replacing = insertion.overwritten.is_some();
                 let mut done = std::mem::take(insertion);
                 let afterwards = std::mem::take(&mut done.afterwards);

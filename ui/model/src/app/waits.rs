@@ -214,7 +214,9 @@ fn lacks_text(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     match ui.peek(ws, input.clone()) {
         Some(Input::Action(action)) => searches(action),
         Some(Input::Edit(_) | Input::Vim(_) | Input::Tool { .. }) => true,
-        Some(Input::Key(_) | Input::Mouse(_) | Input::Command(_)) | None => false,
+        Some(Input::Key(_) | Input::Mouse(_) | Input::Control(_) | Input::Command(_)) | None => {
+            false
+        }
     }
 }
 

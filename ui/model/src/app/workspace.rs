@@ -7,6 +7,7 @@ pub(super) mod binary;
 pub(super) mod comparisons;
 pub(super) mod delivery;
 pub(super) mod geometry;
+pub(super) mod hierarchy;
 pub(super) mod kind;
 pub(super) mod moved_lines;
 pub(super) mod outlines;
@@ -50,6 +51,7 @@ use self::binary::Permits;
 use self::comparisons::Comparisons;
 use self::geometry::Geometry;
 use self::geometry::recent::RecentWindows;
+use self::hierarchy::{Hierarchies, Hierarchy};
 use self::kind::WindowKind;
 use self::outlines::Outlines;
 use self::peers::Peers;
@@ -103,6 +105,7 @@ pub(super) struct Workspace {
     pub(super) home: Option<Home>,
     pub(super) peers: Peers,
     scanned: ScannedCode,
+    hierarchies: Hierarchies,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -168,6 +171,7 @@ impl Workspace {
             home: None,
             peers: Peers::default(),
             scanned: ScannedCode::default(),
+            hierarchies: Hierarchies::default(),
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,
@@ -450,6 +454,14 @@ impl Workspace {
         Some(Anchor::new(revision, place, gravity))
     }
 
+    pub(super) fn hierarchy(&self, view: ViewId) -> Option<Rc<Hierarchy>> {
+        let (id, buffer, _) = self.text(view)?;
+        Some(
+            self.hierarchies
+                .get(self.node().revision(id), buffer.text()),
+        )
+    }
+
     /// Scrolls a view to a screen row, which may be a virtual line.
     pub(super) fn set_top(&mut self, view: ViewId, top: Top) {
         self.set_origin(view, top.start);
@@ -713,8 +725,7 @@ impl Workspace {
             return self.geometry.follow_focus(None);
         };
         let mut options = Options::of(state);
-        options.has_buttons =
-            self.geometry.is_browser && options.has_trim && !self.session.is_viewer();
+        options.has_controls = self.geometry.is_browser && options.has_trim;
         options.project = self.own_project().cloned();
         options.compared = self.comparisons.views();
         if options.compared.is_some() {

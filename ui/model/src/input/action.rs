@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use apex_config::actions::Place;
 use apex_core::exec::{Kind, kind_of};
 
+use super::control::{Control, Gesture, Press};
 use super::edit::Edit;
 use super::key::Key;
 use super::mouse::{Mouse, MouseKind};
@@ -34,6 +35,9 @@ pub enum Input {
     },
     /// A part of a command of vim keys, or a whole one.
     Vim(VimInput),
+    /// Internal: a press on one of a browser's controls.
+    #[doc(hidden)]
+    Control(Press),
 }
 
 impl Input {
@@ -111,8 +115,29 @@ impl Input {
         matches!(self, Self::Edit(Edit::Escape | Edit::Copy))
     }
 
-    pub(crate) const fn is_click(&self) -> bool {
-        matches!(self, Self::Mouse(mouse) if mouse.is_press())
+    /// Returns whether it comes from a mouse or a finger.
+    pub(crate) const fn is_pointer(&self) -> bool {
+        matches!(self, Self::Mouse(_) | Self::Control(_))
+    }
+
+    pub(crate) fn is_click(&self) -> bool {
+        match self {
+            Self::Mouse(mouse) => mouse.is_press(),
+            Self::Control(press) => press.is_click(),
+            _ => false,
+        }
+    }
+
+    /// Returns whether it is a drag, a release or a turn of the wheel.
+    pub(crate) fn is_pointer_motion(&self) -> bool {
+        self.is_pointer() && !self.is_click()
+    }
+
+    pub(crate) fn control(&self) -> Option<(&Control, Gesture)> {
+        match self {
+            Self::Control(Press(token, gesture)) => Some((&token.0, *gesture)),
+            _ => None,
+        }
     }
 
     /// Returns whether the input types a character, a line break or a tab.
@@ -185,6 +210,7 @@ pub(crate) struct Listing {
     pub(crate) heading: &'static str,
     pub(crate) when: &'static str,
     pub(crate) hint: &'static str,
+    pub(crate) icon: &'static str,
     pub(crate) places: &'static [Place],
     /// The key that it has only in a comparison, and the same in vim's notation.
     pub(crate) comparison_keys: Option<[&'static str; 2]>,

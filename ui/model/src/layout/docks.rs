@@ -10,7 +10,7 @@ const CENTRE_WIDTH_MIN: u16 = 20;
 /// A side that would be narrower is hidden. Its panel fills the screen while it has the focus.
 const WIDTH_MIN: u16 = 12;
 /// On a narrower screen, such as that of a phone, both sides are hidden in that way.
-const SCREEN_WIDTH_MIN: u16 = 56;
+pub(crate) const SCREEN_WIDTH_MIN: u16 = 56;
 /// The tag and the rows of a panel at the bottom that has no size of its own.
 const HEIGHT_DEFAULT: u16 = 11;
 

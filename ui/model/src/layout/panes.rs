@@ -73,10 +73,12 @@ impl Arrangement {
     }
 
     /// Divides an area as if nothing were zoomed. `needed` gives the height that shows all of a
-    /// window at a width, and need not count beyond the limit that it is passed.
+    /// window at a width, and need not count beyond the limit that it is passed. The windows below
+    /// the panes get at least `rows_min`, unless the user has resized them.
     pub(crate) fn areas(
         &self,
         area: Rect,
+        rows_min: u16,
         needed: impl FnOnce(WindowId, u16, u16) -> u16,
     ) -> Vec<(WindowId, Rect)> {
         let (centre, strip) = (self.docks.centre(area), self.strip());
@@ -88,7 +90,7 @@ impl Arrangement {
                 let rows = self.panel_rows.unwrap_or_else(|| {
                     let width = centre.width / u16::try_from(strip.len()).unwrap_or(1);
                     let output = self.panel.map_or(0, |panel| needed(panel, width, limit));
-                    output.max(self.docks.height()).min(limit)
+                    output.max(self.docks.height()).max(rows_min).min(limit)
                 });
                 let room = area.height.saturating_sub(PANES_ROWS_MIN);
                 area.height - rows.max(PANEL_ROWS_MIN).min(room)
@@ -130,7 +132,7 @@ mod tests {
             width: 100,
             height: 24,
         };
-        let areas = arrangement.areas(area, |_, _, _| 4).into_iter();
+        let areas = arrangement.areas(area, 0, |_, _, _| 4).into_iter();
         let found: Vec<_> = areas
             .map(|(id, at)| (id.raw(), [at.x, at.y, at.width, at.height]))
             .collect();

@@ -13,7 +13,7 @@ use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::grid::{Content, Grid};
+use super::grid::{Content, Grid, Looks};
 use crate::layout::Rect;
 use crate::layout::wrap::spelled;
 use crate::theme::Role;
@@ -47,6 +47,13 @@ impl<'a> Styles<'a> {
         self.position += cluster.chars().count() as u64;
         let (at, style) = spans.get(spans.partition_point(|(at, _)| at.q1 <= q))?;
         (at.q0 <= q).then_some(style.as_str())
+    }
+
+    /// Returns the role of the next grapheme cluster, and moves past it.
+    fn role(&mut self, looks: &Looks, cluster: &str, below: Role, is_match: bool) -> Role {
+        let emphasis = is_match.then_some("ui.popup.match");
+        let names = self.take(cluster).into_iter().chain(emphasis);
+        names.fold(below, |below, name| looks.over(below, name))
     }
 }
 
@@ -98,9 +105,7 @@ fn write_styled(
     }
     let mut last = None;
     for (index, cluster) in (0..).zip(text.graphemes(true)) {
-        let emphasis = matches.contains(&index).then_some("ui.popup.match");
-        let names = styles.take(cluster).into_iter().chain(emphasis);
-        let role = names.fold(role, |below, name| grid.looks.over(below, name));
+        let role = styles.role(&grid.looks, cluster, role, matches.contains(&index));
         for shown in spelled(if cluster == "\t" { TAB } else { cluster }).graphemes(true) {
             let width = cells(shown.width().min(2));
             if width > area.width {
@@ -122,6 +127,40 @@ fn write_styled(
         }
     }
     area
+}
+
+/// Divides a text into runs of one role, for a front end that lays it out by itself. Line breaks
+/// stay, and other control characters are spelled out.
+pub(crate) fn runs(
+    looks: &Looks,
+    text: &str,
+    role: Role,
+    matches: &[u32],
+    spans: &[StyledSpan],
+) -> Vec<(String, Role)> {
+    let mut styles = Styles { spans, position: 0 };
+    let mut runs: Vec<(String, Role)> = Vec::new();
+    for (index, cluster) in (0..).zip(text.graphemes(true)) {
+        let role = styles.role(looks, cluster, role, matches.contains(&index));
+        let shown = match cluster {
+            "\t" => TAB.into(),
+            "\n" | "\r\n" => "\n".into(),
+            _ => spelled(cluster),
+        };
+        match runs.last_mut() {
+            Some((run, same)) if *same == role => run.push_str(&shown),
+            _ => runs.push((shown, role)),
+        }
+    }
+    runs
+}
+
+/// Names keys and their meanings, for the bottom edge of a frame.
+pub(crate) fn key_footer(answers: &[(&str, &str)], separator: &str) -> String {
+    let named = answers
+        .iter()
+        .map(|(key, meaning)| [*key, separator, meaning].concat());
+    Vec::from_iter(named).join("  ")
 }
 
 /// Returns the longest end of a text that fits in a width.

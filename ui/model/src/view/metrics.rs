@@ -35,14 +35,6 @@ const NAME_WIDTH_MIN: usize = 16;
 /// Narrower bodies have no line numbers.
 const NUMBERED_WIDTH_MIN: u16 = 24;
 
-pub(crate) const CLOSE_BUTTON: &str = "× ";
-
-/// Returns the cells of the close button, at the end of a tag.
-pub(crate) fn close_button(tag: Rect) -> Rect {
-    tag.lowered(tag.height.saturating_sub(1))
-        .indented(tag.width.saturating_sub(2))
-}
-
 /// The value of the setting `layout`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Layout {
@@ -69,8 +61,8 @@ impl Layout {
 pub(crate) struct Options {
     /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
     pub(crate) has_trim: bool,
-    /// Whether tags and the row of files have close buttons.
-    pub(crate) has_buttons: bool,
+    /// Whether a page draws the titles, hints and scroll bars, which need more room than cells do.
+    pub(crate) has_controls: bool,
     pub(crate) layout: Layout,
     pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
@@ -112,7 +104,7 @@ impl Options {
             has_trim,
             layout: Layout::of(state),
             preferences: Preferences::of(state, None),
-            has_buttons: false,
+            has_controls: false,
             expanded: None,
             unabridged: None,
             project: None,
@@ -126,6 +118,11 @@ impl Options {
     /// Returns the size of a screen without its status row.
     pub(crate) fn inner_size(&self, size: Size) -> Size {
         size.without_last_row(self.has_status_row)
+    }
+
+    /// Returns the height of a title, or of a row of hints.
+    pub(crate) const fn bar_rows(&self) -> u16 {
+        if self.has_controls { 2 } else { 1 }
     }
 
     pub(crate) fn title(&self, view: ViewId) -> Option<&Title> {
@@ -265,7 +262,7 @@ impl Options {
     /// Returns the height of a window's tag, given the cells beside its box.
     pub(super) fn tag_rows(&self, state: &State, view: ViewId, width: u16) -> Option<u16> {
         if self.title(view).is_some() {
-            return Some(1);
+            return Some(self.bar_rows());
         }
         let width = width - self.gutter(state, view, width);
         let flow = self.flow(state, view, Rect::row(0, 0, width))?;

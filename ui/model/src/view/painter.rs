@@ -8,7 +8,7 @@ use apex_core::replica::node::decorations::Store;
 
 use super::expected::Expected;
 use super::grid::Grid;
-use super::metrics::{CLOSE_BUTTON, close_button, shape, text_of};
+use super::metrics::{shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::strips::{self, Strips};
 use super::text::{Key, Painted, TextView};
@@ -107,19 +107,16 @@ impl Painter<'_> {
             self.grid.fill(row, role);
             let free = floating::write(&mut self.grid, row, &status, role, &[]);
             indicators::window(&mut self.grid, scene, self.extras, window.id, free, role);
-        } else if let Some(mut free) = self.tag(window, role) {
-            if self.extras.options.has_buttons {
-                let button = close_button(window.tag);
-                self.grid.words(button, CLOSE_BUTTON, role);
-                free.x = free.x.min(button.x);
-                free.width = button.x - free.x;
-            }
+        } else if let Some(free) = self.tag(window, role) {
             indicators::window(&mut self.grid, scene, self.extras, window.id, free, role);
         }
         let bar = window.body.first_column();
         let Some((body, buffer)) = self.text(view, window.body, Surface::Body).zip(buffer) else {
             return self.grid.fill(bar, Role::default());
         };
+        if self.extras.options.has_controls {
+            return;
+        }
         let len = buffer.text().len();
         let has_thumb = body.shown.len() < len || !self.extras.options.has_trim;
         indicators::scroll_bar(&mut self.grid, bar, has_thumb.then_some(body.shown), len);

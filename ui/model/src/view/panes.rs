@@ -9,6 +9,8 @@ use crate::layout::panes::Arrangement;
 use crate::layout::{ColumnArea, Rect, Screen, Size, WindowArea, arrange};
 
 const FIELD_ROWS_MIN: u16 = 2;
+/// The least height of the panels below a page's panes, whose titles, hints and rows exceed a cell.
+const PAGE_STRIP_ROWS: u16 = 11;
 
 pub(crate) fn below_top_row(size: Size) -> Rect {
     size.rows(0, size.height).lowered(1)
@@ -36,7 +38,11 @@ pub(crate) fn lay_out_panes(
     };
     let column = |(window, area): (WindowId, Rect)| {
         // A long tag leaves at least half of its pane to the body, and all of a tool's panel.
-        let most = shown.docks.side_of(window).map_or(area.height / 2, |_| 1);
+        let most = match shown.docks.side_of(window) {
+            _ if options.title(ViewId::Tag(window)).is_some() => options.bar_rows(),
+            Some(_) => 1,
+            None => area.height / 2,
+        };
         let mut tag_rows = |view, width| {
             let rows = options.tag_rows(state, view, width).unwrap_or(1);
             rows.min(most)
@@ -66,7 +72,8 @@ pub(crate) fn pane_areas(
     shown: &Arrangement,
 ) -> Vec<(WindowId, Rect)> {
     let area = below_top_row(size);
-    let areas = shown.areas(area, |window, width, limit| {
+    let rows_min = u16::from(options.has_controls) * PAGE_STRIP_ROWS;
+    let areas = shown.areas(area, rows_min, |window, width, limit| {
         let area = Rect { width, ..area }.after_first_column();
         needed_rows(state, options, window, area, limit).unwrap_or(limit)
     });

@@ -1,6 +1,8 @@
 import type { Page } from "playwright-core";
 import { until } from "./wait.ts";
 
+const TEXTS = "#screen > .row, #floating > .box, #status-message, .start, .hints, .hints-bar";
+
 /** One tab that shows apex. Use `page` for the keyboard and the mouse. */
 export class Tab {
   readonly page: Page;
@@ -9,9 +11,9 @@ export class Tab {
     this.page = page;
   }
 
-  /** Returns the rows of the screen. */
+  /** Returns the rows of the grid, and the words that only elements have. */
   async text(): Promise<string> {
-    return (await this.page.locator("#screen > .row").allTextContents()).join("\n");
+    return (await this.page.locator(TEXTS).allTextContents()).join("\n");
   }
 
   async waitFor(text: string): Promise<void> {

@@ -36,6 +36,7 @@ impl Row {
                 heading: "",
                 when: "",
                 hint: "",
+                icon: "",
                 places: &[Place::Palette],
                 comparison_keys: None,
             },
@@ -67,6 +68,11 @@ impl Row {
 
     pub(super) const fn hint(mut self, hint: Str) -> Self {
         self.definition.listing.hint = hint;
+        self
+    }
+
+    pub(super) const fn icon(mut self, icon: Str) -> Self {
+        self.definition.listing.icon = icon;
         self
     }
 

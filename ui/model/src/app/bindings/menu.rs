@@ -72,13 +72,25 @@ pub(super) fn popup(
     }));
     let title = table.at(path).map_or("Menu", |row| row.label());
     KeyHints {
-        footer: if path.is_empty() {
-            "Esc closes"
-        } else {
-            "Backspace goes back  Esc closes"
-        },
+        has_parent: !path.is_empty(),
         ..KeyHints::new(title.into(), hints)
     }
+}
+
+/// Returns the key of the row that Up, Down, Home or End selects in a popup.
+pub(super) fn selection_after(popup: &KeyHints<Key>, pressed: Key) -> Option<Key> {
+    let order = popup.headings().into_iter().flat_map(|(_, rows)| rows);
+    let mut order = Vec::from_iter(order);
+    if matches!(pressed.code, Code::Up | Code::End) {
+        order.reverse();
+    }
+    let current = order.iter().position(|row| Some(*row) == popup.selected);
+    let next = match pressed.code {
+        Code::Up | Code::Down => current.map_or(0, |index| (index + 1) % order.len()),
+        Code::Home | Code::End => 0,
+        _ => return None,
+    };
+    popup.hints[*order.get(next)?].key
 }
 
 /// Names the keys that lead to a row. `root` opens the menu.

@@ -1,19 +1,24 @@
-//! The context menu. The page draws it, and a choice is routed like the inputs of a key binding.
+//! The context menu. The page draws it, and each item names the window or row that it is for.
 
-use apex_config::actions::Place;
+use apex_config::actions::Place as Listed;
 use apex_core::exec::Kind;
 use apex_core::ids::ViewId;
+use apex_core::model::panel;
 
 use super::transfer;
 use crate::app::bindings::Bindings;
 use crate::app::events::Effect;
-use crate::app::failure::{Result, fail};
+use crate::app::failure::Result;
+use crate::app::screen::hints;
 use crate::app::workspace::Workspace;
-use crate::browser::{BrowserEffect, MenuItem};
+use crate::app::workspace::kind::WindowKind;
+use crate::browser::BrowserEffect;
+use crate::browser::parts::Button;
+use crate::input::control::{Command, Control, Place};
 use crate::input::{Action, Input};
 
-/// A label and what it does.
-type Entry = (String, Vec<Input>);
+/// A label, its key and what it does.
+type Entry = (String, String, Vec<Input>);
 type Groups = Vec<Vec<Entry>>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,76 +31,70 @@ pub(crate) enum Subject {
     Unsaved,
 }
 
-#[derive(Debug, Default)]
-pub(crate) struct ContextMenu {
-    view: Option<ViewId>,
-    choices: Vec<Vec<Input>>,
-    /// The id of the first choice. Those of earlier menus are smaller.
-    first_id: usize,
+/// What has asked for the menu, which decides where it appears.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Opener {
+    Pointer,
+    Key,
 }
 
-impl ContextMenu {
-    pub(crate) fn open(
-        &mut self,
-        ws: &mut Workspace,
-        bindings: &Bindings,
-        subject: Subject,
-        cell: Option<(u16, u16)>,
-    ) -> Result {
-        ws.require_browser()?;
-        let view = ws.require_focus()?;
-        self.view = Some(view);
-        self.first_id += std::mem::take(&mut self.choices).len();
-        let active = bindings.in_editor(ws);
-        let mut item = |(label, inputs): Entry| {
-            let row = match &inputs[..] {
-                [input] => bindings.table(ws).row_for(ws, input),
-                _ => None,
-            };
-            let keys = row.map(|row| bindings.keys_of(ws, &active, row));
-            let id = self.first_id + self.choices.len();
-            self.choices.push(inputs);
-            MenuItem {
-                id,
-                label,
-                key: keys.into_iter().flatten().next(),
-            }
-        };
-        let groups = entries(ws, bindings, view, subject)
-            .into_iter()
-            .filter(|it| !it.is_empty());
-        let items = groups
-            .map(|it| it.into_iter().map(&mut item).collect())
-            .collect();
-        ws.effects
-            .push(Effect::Browser(BrowserEffect::Menu(items, cell)));
-        Ok(())
-    }
-
-    pub(crate) fn choice(&self, ws: &Workspace, id: usize) -> Result<Vec<Input>> {
-        let index = id.checked_sub(self.first_id);
-        match index.and_then(|index| self.choices.get(index)) {
-            Some(inputs) if ws.focus == self.view => Ok(inputs.clone()),
-            _ => fail("nothing was done: the focus has moved; open the menu again"),
-        }
-    }
+pub(crate) fn open(
+    ws: &mut Workspace,
+    bindings: &Bindings,
+    subject: Subject,
+    opener: Opener,
+) -> Result {
+    ws.require_browser()?;
+    let view = ws.require_focus()?;
+    let place = place_of(ws, view);
+    let item = |(label, key, inputs): Entry| {
+        let commands = inputs.iter().map(|it| Command::of(&bindings.keymap, it));
+        let control = Control::Run(place, commands.collect::<Option<_>>()?);
+        Some(Button::new(&label, control).with_key(key))
+    };
+    let groups = entries(ws, bindings, view, subject).into_iter();
+    let groups = groups.filter(|group| !group.is_empty());
+    let items = groups.map(|group| group.into_iter().filter_map(item).collect());
+    let menu = BrowserEffect::Menu(items.collect(), opener == Opener::Pointer);
+    ws.effects.push(Effect::Browser(menu));
+    Ok(())
 }
 
-/// Returns the rows that apply: apex's own for editing, those of tools, then the rest.
+/// Returns the place that has the focus. A tag keeps it, so its menu names none.
+fn place_of(ws: &Workspace, view: ViewId) -> Option<Place> {
+    let ViewId::Body(window) = view else {
+        return None;
+    };
+    let (_, buffer, shown) = ws.text(view)?;
+    let text = buffer.text();
+    let row = panel::row_at(text, shown.dot.q0).filter(|_| ws.kind(view) == WindowKind::List);
+    Some(row.map_or(Place::Window(window), |row| {
+        Place::Row(window, buffer.version(), text.line_start(row))
+    }))
+}
+
+/// Returns the rows that apply: the window's own, apex's for editing, those of tools, the rest.
 fn entries(ws: &Workspace, bindings: &Bindings, view: ViewId, subject: Subject) -> Groups {
     let can_edit = !ws.session.is_viewer();
     let place = match subject {
         Subject::Unsaved => {
             return closing_entries(can_edit && transfer::file_of(ws, view).is_some());
         }
-        Subject::Window => Place::TabMenu,
-        Subject::Contents => Place::ContextMenu,
+        Subject::Window => Listed::TabMenu,
+        Subject::Contents => Listed::ContextMenu,
     };
     let has_tools = can_edit && !ws.state().is_private_view(view);
+    let has_own = matches!(ws.kind(view), WindowKind::List | WindowKind::Side);
+    let mut own = Vec::new();
+    if has_own && can_edit && subject == Subject::Contents {
+        own = own_entries(ws, bindings);
+    }
+    let active = bindings.in_editor(ws);
     let mut groups = vec![Vec::new(); 4];
     for row in bindings.table(ws).listed_in(place) {
+        let is_listed = own.iter().flatten().any(|entry| row.is_for(&entry.2[0]));
         let group = match &row.input {
-            _ if !row.applies(ws) => continue,
+            _ if is_listed || !row.applies(ws) => continue,
             _ if !row.tool.is_empty() && has_tools => 1,
             _ if !row.tool.is_empty() => continue,
             input if input.kind() == Kind::Palette => 3,
@@ -104,26 +103,41 @@ fn entries(ws: &Workspace, bindings: &Bindings, view: ViewId, subject: Subject) 
             _ if can_edit => 2,
             _ => continue,
         };
-        groups[group].push((row.label().into(), vec![row.input.clone()]));
+        let key = bindings.keys_of(ws, &active, row).into_iter().next();
+        groups[group].push((
+            row.label().into(),
+            key.unwrap_or_default(),
+            vec![row.input.clone()],
+        ));
     }
-    groups
+    [own, groups].concat()
+}
+
+/// Returns what the keys of a list or a comparison do, by their headings.
+fn own_entries(ws: &Workspace, bindings: &Bindings) -> Groups {
+    let mut groups: Vec<(String, Vec<Entry>)> = Vec::new();
+    for offer in hints::offers(ws, bindings) {
+        let entry = (offer.label, offer.key, vec![offer.input]);
+        match groups
+            .iter_mut()
+            .find(|(heading, _)| *heading == offer.heading)
+        {
+            Some((_, entries)) => entries.push(entry),
+            None => groups.push((offer.heading, vec![entry])),
+        }
+    }
+    groups.into_iter().map(|(_, entries)| entries).collect()
 }
 
 fn closing_entries(can_save: bool) -> Groups {
-    let save = (
-        "Save and close".into(),
-        vec![Input::command("Put"), Input::command("Del")],
-    );
-    let discard = (
-        "Discard changes and close".into(),
-        vec![Input::command("Delete")],
-    );
+    let entry = |label: &str, lines: &[&'static str]| {
+        let inputs = lines.iter().map(|line| Input::command(*line));
+        (label.to_owned(), String::new(), inputs.collect())
+    };
+    let save = can_save.then(|| entry("Save and close", &["Put", "Del"]));
+    let discard = entry("Discard changes and close", &["Delete"]);
     vec![
-        vec![("Keep open".into(), Vec::new())],
-        can_save
-            .then_some(save)
-            .into_iter()
-            .chain([discard])
-            .collect(),
+        vec![entry("Keep open", &[])],
+        save.into_iter().chain([discard]).collect(),
     ]
 }

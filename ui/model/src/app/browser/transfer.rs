@@ -6,12 +6,13 @@ use apex_core::exec::path::directory_of;
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::panel;
-use apex_core::text::Span;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
+use crate::app::tools::rows;
 use crate::app::workspace::Workspace;
 use crate::browser::{BrowserEffect, FilePlace};
+use crate::input::control::{Control, Place};
 
 /// Asks for files to put beside the focused one.
 pub(crate) fn upload(ws: &mut Workspace) -> Result {
@@ -23,25 +24,33 @@ pub(crate) fn upload(ws: &mut Workspace) -> Result {
     Ok(())
 }
 
-/// Sends dropped files to the directory of the row or the window at a cell.
-pub(crate) fn drop_at(ws: &mut Workspace, x: u16, y: u16, serial: u32) -> Result {
+/// Sends dropped files to the directory of a row or a tab, or else of the window at a cell.
+pub(crate) fn drop_at(
+    ws: &mut Workspace,
+    (x, y): (u16, u16),
+    control: Option<&Control>,
+    serial: u32,
+) -> Result {
     require_access(ws)?;
-    let window = ws
+    let at_cell = ws
         .geometry
         .visible
         .windows()
         .find(|it| it.area.contains(x, y));
-    let view = window.map_or(ws.command_view(), |it| ViewId::Body(it.id));
-    let pointed = || {
-        let (_, buffer, shown) = ws.text(view)?;
-        let offset = y.checked_sub(window?.body.y)?;
-        in_row(
-            ws,
-            view,
-            buffer.text().line_of(shown.origin) + u64::from(offset),
-        )
+    let window = match control {
+        Some(Control::Tab(window)) => Some(*window),
+        Some(Control::Place(place) | Control::Run(Some(place), _)) => Some(place.window()),
+        _ => at_cell.map(|it| it.id),
     };
-    let place = pointed().unwrap_or_else(|| at_path(ws.directory(view)));
+    let view = window.map_or(ws.command_view(), ViewId::Body);
+    let pointed = match control {
+        Some(
+            Control::Place(Place::Row(_, version, start))
+            | Control::Run(Some(Place::Row(_, version, start)), _),
+        ) => in_row(ws, view, rows::find(ws, view, *version, *start)?),
+        _ => None,
+    };
+    let place = pointed.unwrap_or_else(|| at_path(ws.directory(view)));
     ws.effects
         .push(Effect::Browser(BrowserEffect::Upload(place, Some(serial))));
     Ok(())
@@ -94,17 +103,11 @@ fn current_row(ws: &Workspace, view: ViewId) -> Option<FilePlace> {
 }
 
 /// Returns the file in a panel's row. A panel lists files if its root is named like its directory.
-fn in_row(ws: &Workspace, view: ViewId, row: u64) -> Option<FilePlace> {
+pub(super) fn in_row(ws: &Workspace, view: ViewId, row: u64) -> Option<FilePlace> {
     ws.state().dock_of(view)?;
     let buffer = ws.buffer(view)?;
     let text = buffer.text();
-    let label = |row| {
-        let line = text.line_content(text.line_start(row));
-        let start = (line.q0 + panel::outline(text, row).1).min(line.q1);
-        text.slice(Span::new(start, line.q1))
-            .trim_start_matches('\u{a0}')
-            .to_owned()
-    };
+    let label = |row| text.slice(rows::own_text(text, row));
     let first = (row < panel::row_count(text)).then_some(row);
     let mut rows: Vec<_> = successors(first, |it| panel::parent(text, *it))
         .map(label)

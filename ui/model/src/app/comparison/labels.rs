@@ -66,7 +66,7 @@ fn paint_labels(ws: &Workspace, sides: Sides<'_>, grid: &mut Grid, mut area: Rec
     }
 }
 
-fn summary(sides: Sides<'_>) -> String {
+pub(crate) fn summary(sides: Sides<'_>) -> String {
     let current = sides
         .differences
         .change_at(sides.side, sides.line(sides.side));

@@ -77,9 +77,7 @@ impl Gate {
 
     /// Returns whether more is held than the end of a click.
     pub(crate) fn has_presses(&self) -> bool {
-        self.queue
-            .typed()
-            .any(|input| input.is_click() || input.mouse_kind().is_none())
+        self.queue.typed().any(|input| !input.is_pointer_motion())
     }
 
     /// Returns whether an input is an Esc that belongs to the held keys. With vim keys, one ends
@@ -116,11 +114,11 @@ impl Gate {
             Some(bound) if bound.kind() == Kind::Exit && is_urgent => Verdict::Exit,
             Some(bound) if bound.is_cancel() && is_stoppable => Verdict::Stop,
             // It is not held: by the time of the replay, something else would be under the pointer.
-            Some(Input::Mouse(mouse)) if is_announced => match manner {
-                Manner::Detachable | Manner::Computing if mouse.is_press() && self.is_empty() => {
+            Some(bound) if bound.is_pointer() && is_announced => match manner {
+                Manner::Detachable | Manner::Computing if bound.is_click() && self.is_empty() => {
                     Verdict::Pass(input)
                 }
-                _ if mouse.is_press() && mouse.y == 0 => Verdict::Cancel,
+                _ if bound.is_click() && is_on_message(ws, &bound) => Verdict::Cancel,
                 _ => Verdict::Held,
             },
             _ => {
@@ -264,12 +262,11 @@ impl Gate {
     ) -> Verdict {
         match keymap.resolve(input.clone()) {
             _ if is_cancel_key(keymap, &input) => self.acknowledge(ws, keymap),
-            Some(Input::Mouse(mouse)) => {
-                if mouse.is_press() {
+            Some(bound) if bound.is_pointer() => {
+                if bound.is_click() {
                     self.acknowledge(ws, keymap);
                 }
-                // The message has covered the top row.
-                if mouse.y > 0 {
+                if !is_on_message(ws, &bound) {
                     return Verdict::Pass(input);
                 }
             }
@@ -335,6 +332,16 @@ impl Part for Gate {
             None => Some(self.since?.after(self.quiet_ms)).filter(|at| now < *at),
         }
     }
+}
+
+/// Returns whether the mouse is in the row of messages, where it has hidden whatever else is there.
+fn is_on_message(ws: &Workspace, input: &Input) -> bool {
+    let geometry = &ws.geometry;
+    let row = match geometry.options.has_status_row {
+        true => geometry.size.height.saturating_sub(1),
+        false => 0,
+    };
+    matches!(input, Input::Mouse(mouse) if mouse.y == row)
 }
 
 /// The default key always works, because the messages name it.

@@ -21,18 +21,21 @@ use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
 use apex_core::text::edit::Splice;
 
 use self::library::Library;
-use self::menu::{Candidate, Caret, Menu, Origin};
+use self::menu::{Candidate, Caret, Menu, Origin, shown};
 use self::popup::Popup;
 use self::stops::Stops;
+use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::editor::Editor;
 use crate::app::failure::{Result, fail};
 use crate::app::input::choice::{Choice, Insertion};
 use crate::app::intent::Intent;
+use crate::app::screen::sheet::Sheet;
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
+use crate::input::control::Control;
 use crate::input::{Action, Edit, Erase, Input, Motion, MouseKind};
 use crate::theme::Mark;
 use crate::view::floating::cursor::Space;
@@ -119,6 +122,13 @@ impl Assist {
         let Some(menu) = &mut self.menu else {
             return false;
         };
+        if let Some((Control::Item(row, label), _)) = input.control() {
+            let is_selected = menu.select(*row, label);
+            if is_selected {
+                self.accept_row(ws, editor);
+            }
+            return true;
+        }
         match (list_motion(input), bound) {
             // Ctrl-N must not jump to a search match just because the rows are late.
             (Some(1), _) if !menu.is_visible() => return menu.activate(ws),
@@ -495,6 +505,40 @@ impl Assist {
     fn is_visible(&self) -> bool {
         self.popup.is_some() || self.menu.as_ref().is_some_and(Menu::is_visible)
     }
+
+    fn paint_cells(&self, ws: &Workspace, grid: &mut Grid) {
+        let Some((x, y)) = anchor_cell(ws, grid) else {
+            return;
+        };
+        let mut space = Space::around(grid.inner_size(), x, y);
+        let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
+        let painted = menu.map(|menu| {
+            (
+                menu,
+                shown::paint(menu, ws, grid, &mut space, self.is_tab_free(ws)),
+            )
+        });
+        if let Some(popup) = &self.popup {
+            popup.paint(ws, grid, &mut space, self.colours.of(popup.text()));
+        }
+        if let Some((menu, area)) = painted {
+            shown::paint_documentation(menu, ws, grid, &mut space, area, &self.colours);
+        }
+    }
+
+    fn describe(&self, ws: &Workspace, sheet: &mut Sheet<'_>) {
+        let Some(cell) = anchor_cell(ws, sheet.grid) else {
+            return;
+        };
+        let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
+        if let Some(menu) = menu {
+            shown::describe(menu, ws, sheet, cell, &self.colours, self.is_tab_free(ws));
+        }
+        if let Some(popup) = &self.popup {
+            let styles = self.colours.of(popup.text());
+            popup.describe(ws, sheet, cell, styles, menu.is_some());
+        }
+    }
 }
 
 impl Overlay for Assist {
@@ -510,20 +554,10 @@ impl Overlay for Assist {
         }
     }
 
-    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
-        let cell = grid.cursor.or_else(|| selection_cell(ws, grid));
-        let Some((x, y)) = cell.or_else(|| panel_corner(ws)) else {
-            return;
-        };
-        let mut space = Space::around(grid.inner_size(), x, y);
-        let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
-        let painted =
-            menu.map(|menu| (menu, menu.paint(ws, grid, &mut space, self.is_tab_free(ws))));
-        if let Some(popup) = &self.popup {
-            popup.paint(ws, grid, &mut space, self.colours.of(popup.text()));
-        }
-        if let Some((menu, area)) = painted {
-            menu.paint_documentation(ws, grid, &mut space, area, &self.colours);
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        match canvas {
+            Canvas::Cells(grid) => self.paint_cells(ws, grid),
+            Canvas::Page(sheet) => self.describe(ws, sheet),
         }
     }
 
@@ -536,6 +570,12 @@ impl Overlay for Assist {
 fn file(ws: &Workspace, view: ViewId) -> Option<&Buffer> {
     let buffer = ws.buffer(view)?;
     (buffer.kind() == BufferKind::File).then_some(buffer)
+}
+
+/// Returns the cell that menus and popups are next to.
+fn anchor_cell(ws: &Workspace, grid: &Grid) -> Option<(u16, u16)> {
+    let cell = grid.cursor.or_else(|| selection_cell(ws, grid));
+    cell.or_else(|| panel_corner(ws))
 }
 
 /// Returns the first visible cell of the selection, which is drawn in place of the cursor.

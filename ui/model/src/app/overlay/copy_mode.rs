@@ -5,12 +5,12 @@ use apex_core::text::Span;
 
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::failure::{Result, miss};
+use crate::app::overlay::canvas::Canvas;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::terminal::copy::{is_active, leave};
 use crate::app::workspace::Workspace;
 use crate::input::vim::table;
 use crate::input::{Action, Edit, Input, Motion, ViFunction};
-use crate::view::grid::Grid;
 
 #[derive(Debug, Default)]
 pub(crate) struct CopyMode {
@@ -104,5 +104,5 @@ impl Overlay for CopyMode {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, _grid: &mut Grid) {}
+    fn paint(&self, _ws: &Workspace, _canvas: &mut Canvas<'_, '_>) {}
 }

@@ -4,6 +4,7 @@
 //! not depend on how fast the tool or the connection is.
 
 mod list;
+mod page;
 mod palette;
 mod picker;
 mod preview;
@@ -25,6 +26,7 @@ use apex_core::replica::windows::tags;
 use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};
 use self::sources::{Entries, Target};
+use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::bindings::Bindings;
 use crate::app::failure::{Failure, Result, fail, miss};
@@ -41,11 +43,11 @@ use crate::app::windows;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::task::Task;
+use crate::input::control::Control;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
 use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
-use crate::view::grid::Grid;
 
 /// Where a dialog's items come from and where its result goes.
 #[derive(Debug)]
@@ -339,7 +341,7 @@ impl Dialogs {
             Owner::SaveAs(_) => Some(queue::Step::Gap),
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
-            _ if picker.is_prompt || matches!(input, Input::Mouse(_)) => Some(queue::Step::Gap),
+            _ if picker.is_prompt || input.is_pointer() => Some(queue::Step::Gap),
             _ => Some(queue::Step::Input(input.clone())),
         }
     }
@@ -396,11 +398,18 @@ impl Dialogs {
             return self.next_session.is_some();
         };
         let areas = dialog.picker.areas(cx.ws);
-        let is_outside = |it: Mouse| !it.is_in(areas.main) && !it.is_in(areas.preview);
+        let is_outside = |it: Mouse| {
+            cx.ws.geometry.is_browser || !it.is_in(areas.main) && !it.is_in(areas.preview)
+        };
+        let is_own = matches!(
+            input.control(),
+            Some((Control::Item(..) | Control::Field, _))
+        );
         let is_used = match bound {
             Some(Input::Edit(Edit::Escape | Edit::Copy)) => true,
             Some(&Input::Mouse(mouse)) if mouse.is_press() && is_outside(mouse) => true,
-            Some(Input::Mouse(_)) if is_waiting => return true,
+            Some(Input::Control(press)) if press.is_click() && !is_own => true,
+            Some(input) if input.is_pointer() && is_waiting => return true,
             Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
             Some(Input::Command(name))
                 if matches!(
@@ -723,9 +732,12 @@ impl Overlay for Dialogs {
         }
     }
 
-    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         if let Some(dialog) = &self.open {
-            dialog.picker.paint(ws, grid);
+            match canvas {
+                Canvas::Cells(grid) => dialog.picker.paint(ws, grid),
+                Canvas::Page(sheet) => dialog.picker.describe(ws, sheet),
+            }
         }
     }
 

@@ -6,9 +6,10 @@ use apex_core::text::{Span, Text, cluster};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::app::workspace::Workspace;
+use crate::input::control::{Control, Gesture};
 use crate::input::{Edit, Erase, Input, Motion};
-use crate::view::grid::Grid;
-use crate::view::{Entry, overlays};
+use crate::layout::wrap::spelled;
+use crate::view::Entry;
 
 /// The longest line, in bytes.
 const LINE_LEN_MAX: usize = 4096;
@@ -36,13 +37,6 @@ pub(crate) fn admit<'a>(ws: &Workspace, bound: Option<&'a Input>) -> Option<&'a 
     bound.filter(|input| input.kind() != Kind::Cut || ws.session.is_acme())
 }
 
-/// Paints a line in the row of messages. The `selected` text ends at the cursor.
-pub(crate) fn paint(entry: &Entry, selected: &str, grid: &mut Grid) {
-    grid.cursor = overlays::prompt(grid, entry);
-    grid.cursor_shape = 0;
-    overlays::select_before_cursor(grid, selected, 1);
-}
-
 /// Applies an input, and returns whether it is one that edits a line or moves within it.
 pub(crate) fn edit(
     entry: &mut Entry,
@@ -50,6 +44,11 @@ pub(crate) fn edit(
     input: &Input,
     clipboard: &str,
 ) -> bool {
+    if let Some((Control::Field, Gesture::To(count))) = input.control() {
+        *selected = Selected::Nothing;
+        entry.at = offset_after(&entry.text, count.into());
+        return true;
+    }
     let Input::Edit(edit) = input else {
         return false;
     };
@@ -76,6 +75,16 @@ pub(crate) fn edit(
         _ => return false,
     }
     true
+}
+
+/// Returns the offset of the grapheme cluster that is shown after a number of code points.
+fn offset_after(text: &str, count: usize) -> usize {
+    let mut shown = 0;
+    let next = text.grapheme_indices(true).find(|(_, cluster)| {
+        shown += spelled(cluster).chars().count();
+        shown > count
+    });
+    next.map_or(text.len(), |(offset, _)| offset)
 }
 
 fn insert(entry: &mut Entry, text: &str) {

@@ -1,12 +1,11 @@
 //! Read-only lists that any input closes.
 
 use super::{Context, Overlay, Presence, Response};
+use crate::app::overlay::canvas::Canvas;
 use crate::app::workspace::Workspace;
 use crate::input::key::Key;
 use crate::input::{Edit, Input};
 use crate::view::floating::keys::KeyHints;
-use crate::view::grid::Grid;
-use crate::view::overlays;
 
 /// The completions of a line of input.
 #[derive(Debug)]
@@ -23,8 +22,8 @@ impl Overlay for Popup {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        overlays::list(grid, &self.items);
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        canvas.words(&self.items);
     }
 }
 
@@ -48,7 +47,7 @@ impl Overlay for KeyList {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        self.0.paint(grid);
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        canvas.keys(&self.0);
     }
 }

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use apex_core::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::canvas::{Canvas, Line, answers};
 use super::popup::Popup;
 use super::{Context, Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
@@ -13,7 +14,6 @@ use crate::app::workspace::Workspace;
 use crate::input::key::Code;
 use crate::input::{Action, Edit, Erase, Input, Motion};
 use crate::view::Entry;
-use crate::view::grid::Grid;
 
 const HISTORY_COUNT_MAX: usize = 500;
 
@@ -203,13 +203,15 @@ impl Overlay for Prompt {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        let mut entry = self.entry.clone();
-        if self.is_vim {
-            entry.text.insert(0, ':');
-            entry.at += 1;
-        }
-        line::paint(&entry, self.selected(), grid);
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        canvas.line(&Line {
+            label: if self.is_vim { ":" } else { "" },
+            entry: Some(&self.entry),
+            selected: self.selected(),
+            hint: &self.entry.hint,
+            keys: "",
+            buttons: &|| answers(&[("Enter", "run"), ("Esc", "cancel")]),
+        });
     }
 
     fn suggest(

@@ -21,10 +21,10 @@ use crate::app::failure::Result;
 use crate::app::input::gate::Gate;
 use crate::app::input::queue::Paste;
 use crate::app::intent::{Intent, Outcome};
+use crate::app::overlay::canvas::Canvas;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
 use crate::input::{Edit, Input};
-use crate::view::grid::Grid;
 
 /// It is read before the keymap, so it works in every mode and window.
 const OPEN_QUESTION: &str = "Alt-Shift-Z";
@@ -163,12 +163,12 @@ impl Overlay for Protected {
         Response::Pass
     }
 
-    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         if self.presence() == Presence::Passive {
-            self.trust.paint(grid);
+            self.trust.paint(ws, canvas);
         }
-        self.choice.paint(ws, grid);
-        self.secret.paint(ws, grid);
+        self.choice.paint(ws, canvas);
+        self.secret.paint(ws, canvas);
     }
 
     fn deadline(&self, now: Millis) -> Option<Millis> {

@@ -1,5 +1,6 @@
 //! The search bar: incremental search, next and previous match, and replace with confirmation.
 
+mod bar;
 mod jump;
 mod matcher;
 mod motion;
@@ -26,6 +27,7 @@ pub(crate) use self::replace::MATCH_COUNT_MAX;
 use self::replace::{Replace, ReplaceError};
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::intent::Intent;
+use crate::app::overlay::canvas::Canvas;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Context, Overlay, Presence, Response, line};
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
@@ -33,8 +35,6 @@ use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::vim::command::Way;
 use crate::input::{Action, Edit, Input};
-use crate::view::Entry;
-use crate::view::grid::Grid;
 
 /// The longest selection, in characters, that is offered as a query.
 const QUERY_COUNT_MAX: u64 = 1000;
@@ -514,52 +514,6 @@ impl Search {
         let range = Span::new(shown.origin, below.min(shown.origin + 4 * cells as u64));
         Some((view, pattern.all(text, range, cells)))
     }
-
-    /// Returns the contents of the bar, if it is open.
-    fn entry(&self) -> Option<Entry> {
-        let bar = self.bar.as_ref()?;
-        let (mode, other) = if self.is_regex {
-            (" regex", "text")
-        } else {
-            ("", "regex")
-        };
-        let line = bar.line.entry();
-        let warning = bar.warning.as_ref();
-        let warning = warning.map_or(String::new(), |text| format!("   {text}"));
-        let hint = if line.text.is_empty() && !bar.suggestion.is_empty() {
-            format!(
-                "[{}]   {}{warning}   (Tab: {other})",
-                bar.suggestion, bar.note
-            )
-        } else {
-            format!("   {}{warning}   (Tab: {other})", bar.note)
-        };
-        let (label, hint) = match &bar.stage {
-            Stage::Find => (format!("Find{mode}: "), hint),
-            Stage::Motion { way, .. } => {
-                let label = if *way == Way::Forward { "/" } else { "?" };
-                (label.into(), format!("   {}", bar.note))
-            }
-            Stage::ReplaceWhat if bar.scope.is_some() => {
-                (format!("Replace{mode} in selection: "), hint)
-            }
-            Stage::ReplaceWhat => (format!("Replace{mode}: "), hint),
-            Stage::ReplaceWith => ("Replace with: ".into(), warning),
-            Stage::Confirm(replace) => {
-                let text = replace.question();
-                return Some(Entry {
-                    at: text.len(),
-                    text,
-                    hint: warning,
-                });
-            }
-        };
-        Some(Entry {
-            at: label.len() + line.at,
-            text: label + line.text.as_str(),
-            hint,
-        })
-    }
 }
 
 impl Overlay for Search {
@@ -581,10 +535,9 @@ impl Overlay for Search {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        if let Some(entry) = self.entry() {
-            let selected = self.bar.as_ref().map_or("", |bar| bar.line.selected());
-            line::paint(&entry, selected, grid);
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        if let Some(bar) = &self.bar {
+            bar::paint(bar, self.is_regex, canvas);
         }
     }
 }

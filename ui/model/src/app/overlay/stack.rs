@@ -5,6 +5,7 @@ use std::rc::Rc;
 use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
+use super::canvas::Canvas;
 use super::copy_mode::CopyMode;
 use super::dialog::Dialogs;
 use super::prompt::{History, Prompt};
@@ -15,6 +16,7 @@ use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::Result;
 use crate::app::intent::{Intent, Outcome};
 use crate::app::part::{Part, Reply};
+use crate::app::screen::sheet::Sheet;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;
@@ -130,15 +132,29 @@ impl Overlays {
         self.pushed.extend(opened);
     }
 
+    fn shown(&self) -> impl Iterator<Item = &dyn Overlay> {
+        let has_keyboard = self.has_keyboard();
+        self.layers().filter(move |layer| match layer.presence() {
+            Presence::Hidden => false,
+            Presence::Passive => !has_keyboard,
+            Presence::Focused => true,
+        })
+    }
+
+    pub(crate) fn is_any_shown(&self) -> bool {
+        self.shown().next().is_some()
+    }
+
     /// Paints on a frame, which is copied only if an overlay is shown.
     pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
-        let has_keyboard = self.has_keyboard();
-        for layer in self.layers() {
-            match layer.presence() {
-                Presence::Hidden => {}
-                Presence::Passive if has_keyboard => {}
-                Presence::Passive | Presence::Focused => layer.paint(ws, Rc::make_mut(grid)),
-            }
+        for layer in self.shown() {
+            layer.paint(ws, &mut Canvas::Cells(Rc::make_mut(grid)));
+        }
+    }
+
+    pub(crate) fn describe(&self, ws: &Workspace, sheet: &mut Sheet<'_>) {
+        for layer in self.shown() {
+            layer.paint(ws, &mut Canvas::Page(sheet));
         }
     }
 }

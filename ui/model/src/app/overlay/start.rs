@@ -13,13 +13,18 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
 
+use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::bindings::Bindings;
 use crate::app::intent::Intent;
 use crate::app::part::Reply;
+use crate::app::screen::sheet::Sheet;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
+use crate::browser::parts::{Button, Group, Part};
 use crate::input::Input;
+use crate::input::control::{Command, Control};
+use crate::input::keymap::Keymap;
 use crate::layout::Rect;
 use crate::view::below_top_row;
 use crate::view::floating::start::{Entry, Page, Section};
@@ -153,6 +158,36 @@ impl Start {
         }
     }
 
+    pub(crate) fn describe(&self, ws: &Workspace, keymap: &Keymap, sheet: &mut Sheet<'_>) {
+        let Some(area) = self.area(ws) else { return };
+        let button = |place, entry: &Entry<Target>| {
+            let (control, icon) = match &entry.target {
+                Target::Input(input) => (Control::run(Command::of(keymap, input)?), ""),
+                Target::File(path) => (Control::File(path.clone()), "file"),
+            };
+            let button = Button::new(&entry.label, control).with_icon(icon);
+            Some(Button {
+                is_current: self.page.selected == Some(place),
+                ..button.with_key(&entry.key)
+            })
+        };
+        let groups = self
+            .page
+            .sections
+            .iter()
+            .enumerate()
+            .map(|(number, section)| {
+                let entries = section.entries.iter().enumerate();
+                let buttons = entries.filter_map(|(index, entry)| button((number, index), entry));
+                Group {
+                    heading: section.heading.clone(),
+                    buttons: buttons.collect(),
+                }
+            });
+        let (area, groups) = (area.into(), groups.collect());
+        sheet.add("start", Part::Start { area, groups });
+    }
+
     fn area(&self, ws: &Workspace) -> Option<Rect> {
         self.shown.as_ref().and_then(|_| area(ws))
     }
@@ -173,7 +208,9 @@ impl Overlay for Start {
             None => true,
         };
         let chosen = match raw {
-            Input::Mouse(mouse) if mouse.is_press() && mouse.is_in(area) => {
+            Input::Mouse(mouse)
+                if mouse.is_press() && mouse.is_in(area) && !cx.ws.geometry.is_browser =>
+            {
                 self.page.entry_at(area, mouse.y)
             }
             _ if !has_keyboard => return Response::Pass,
@@ -196,7 +233,7 @@ impl Overlay for Start {
         }))
     }
 
-    fn paint(&self, _ws: &Workspace, _grid: &mut Grid) {}
+    fn paint(&self, _ws: &Workspace, _canvas: &mut Canvas<'_, '_>) {}
 }
 
 /// Returns the only document of this UI's project, if it lists a directory and is unedited.

@@ -4,17 +4,21 @@ use apex_core::ids::{Shard, ViewId};
 use apex_core::protocol::v2::ServerMessage;
 
 use super::Router;
-use crate::app::browser::transfer;
+use crate::app::browser::{presses, transfer};
 use crate::app::events::Event;
-use crate::app::failure::{Result, fail};
+use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::pending::Turn;
 use crate::app::screen::hints::Hints;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};
 use crate::browser::BrowserEvent;
+use crate::input::control::{Control, Press};
 use crate::input::{Edit, Input, MouseReport};
 use crate::remote::LoginEvent;
+
+/// The most rows of a list that a page can show at once.
+const SHOWN_ROW_COUNT_MAX: usize = 1000;
 
 impl Router {
     pub(crate) const fn use_workers(&mut self) {
@@ -67,11 +71,17 @@ impl Router {
             }
             Event::SpoolFailed(error) => ws.report(recovery::spool_error(&error).into()),
             Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
-            Event::Browser(event) => {
-                let result = match event {
-                    BrowserEvent::Dropped(x, y, serial) => transfer::drop_at(ws, x, y, serial),
-                    BrowserEvent::Chose(id) => self.choose_from_menu(ws, id),
-                };
+            Event::Browser(BrowserEvent::Pressed(press)) => match self.input_of(press) {
+                Some(input) => self.handle(ws, Event::Input(input)),
+                None => ws.info(presses::CLOSED),
+            },
+            Event::Browser(BrowserEvent::Scrolled(list, first, count)) => {
+                let rows = first..first.saturating_add(count.min(SHOWN_ROW_COUNT_MAX));
+                ws.geometry.shown_rows.insert(list, rows);
+            }
+            Event::Browser(BrowserEvent::Dropped(x, y, token, serial)) => {
+                let control = token.as_ref().map(|token| &*token.0);
+                let result = transfer::drop_at(ws, (x, y), control, serial);
                 self.gate.conclude(ws, result, false);
             }
             Event::Login(LoginEvent::Question { text, is_echoed }) => {
@@ -145,16 +155,16 @@ impl Router {
         }
     }
 
-    /// A choice never waits: it would overtake held keys, and the focus could move meanwhile.
-    fn choose_from_menu(&mut self, ws: &mut Workspace, id: usize) -> Result {
-        if self.has_earlier_input() || self.gate.is_refusing() || self.wait(ws, None).is_some() {
-            return fail("nothing was done: an earlier command has not finished; try again");
-        }
-        let inputs = self.clicks.menu.choice(ws, id)?;
-        self.lead.note_input();
-        ws.unseen = None;
-        self.gate.queue.cause(inputs);
-        Ok(())
+    /// Returns the input for a press. An answer becomes its key or its action at once, unless it
+    /// could then reach something other than the overlay that offered it.
+    fn input_of(&self, press: Press) -> Option<Input> {
+        let Control::Answer(command) = &*press.0.0 else {
+            return Some(Input::Control(press));
+        };
+        let input = command.input(&self.bindings.keymap)?;
+        let is_first = self.gate.is_empty() || self.overlays.protected.secret.is_open();
+        let is_meant = self.overlays.is_any_shown() && (is_first || input.is_key("Esc"));
+        (is_meant || input.is_key(CANCEL_KEY)).then_some(input)
     }
 
     fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {

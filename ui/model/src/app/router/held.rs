@@ -208,7 +208,7 @@ impl Router {
             self.gate.queue.retype(keys);
             return None;
         }
-        if !matches!(input, Input::Mouse(mouse) if !mouse.is_press()) {
+        if !input.is_pointer_motion() {
             let has_program =
                 |view| ws.kind(view) == WindowKind::Terminal || win::has_program(ws, view);
             let is_enter = matches!(input, Input::Key(key) if key.code == Code::Enter);

@@ -7,6 +7,7 @@ use apex_core::editing::clip::Shape;
 use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
+use crate::app::browser::{Offers, bars, panes};
 use crate::app::comparison::labels;
 use crate::app::events::Opening;
 use crate::app::input::gate::CANCEL_KEY;
@@ -14,6 +15,7 @@ use crate::app::input::wait::Manner;
 use crate::app::presence;
 use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::render::Layers;
+use crate::app::screen::sheet::Sheet;
 use crate::app::screen::status;
 use crate::app::sync::awaited;
 use crate::app::sync::exit::Unconfirmed;
@@ -23,6 +25,8 @@ use crate::app::windows::placeholders;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::binary;
 use crate::app::{terminal, tools};
+use crate::browser::parts::Button;
+use crate::input::control::{Command, Control};
 use crate::theme::scheme::Scheme;
 use crate::view::floating::message;
 use crate::view::grid::Grid;
@@ -150,20 +154,75 @@ impl Router {
         })
     }
 
-    /// Paints what covers the windows' text.
+    /// Paints what covers the windows' text, apart from that which a page draws as elements.
     pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         self.media.paint(ws, grid);
         labels::paint(ws, grid);
-        self.hints.paint(ws, grid);
-        self.overlays.start.paint_page(ws, grid);
         placeholders::paint(ws, grid);
-        let has_message = !ws.message.text.is_empty() || self.gate.is_refusing();
-        if has_message && !ws.session.is_acme() && !self.overlays.has_keyboard() {
+        if !ws.geometry.is_browser {
+            self.hints.paint(ws, grid);
+            self.overlays.start.paint_page(ws, grid);
+        }
+        let has_message_bar = ws.geometry.is_browser && ws.geometry.options.has_status_row;
+        if self.has_whole_message(ws) && !has_message_bar {
             let mode = self.vim.modal(ws, self.bindings.typed());
             let taken = mode.map_or(0, |mode| hotspots::width(mode.name) + 2);
             message::paint(Rc::make_mut(grid), &self.status(ws, None), taken);
         }
-        self.overlays.paint(ws, grid);
+        if !ws.geometry.is_browser {
+            self.overlays.paint(ws, grid);
+        }
+    }
+
+    /// Returns whether the status has a message that may cover the windows to be shown in full.
+    fn has_whole_message(&self, ws: &Workspace) -> bool {
+        let has_message = !ws.message.text.is_empty() || self.gate.is_refusing();
+        has_message && !ws.session.is_acme() && !self.overlays.has_keyboard()
+    }
+
+    /// Describes a page's elements for a frame of `shown`, which is `ws` or else an excerpt.
+    pub(crate) fn describe(
+        &self,
+        [ws, shown]: [&Workspace; 2],
+        sheet: &mut Sheet<'_>,
+        frame: &Frame,
+        status: &Status,
+    ) {
+        let is_attached = ws.session.is_attached();
+        let offers = Offers {
+            ws: shown,
+            bindings: &self.bindings,
+            hints: &self.hints,
+            can_act: is_attached && !ws.session.is_viewer(),
+        };
+        let mut buttons = Vec::new();
+        if status.text.contains(CANCEL_KEY) {
+            let label = if self.gate.is_refusing() {
+                "Resume typing"
+            } else {
+                "Cancel"
+            };
+            buttons.push(Button::new(label, Control::key(CANCEL_KEY)).with_key(CANCEL_KEY));
+        }
+        if offers.can_act && self.overlays.protected.announcement(ws).is_some() {
+            buttons.push(Button::new(
+                "Answer",
+                Control::run(Command::action("answer-question")),
+            ));
+        }
+        let message = bars::Message {
+            status,
+            is_whole: is_attached && self.has_whole_message(ws),
+            buttons,
+        };
+        bars::describe(offers, sheet, frame, message);
+        panes::describe(offers, sheet, frame);
+        if is_attached {
+            self.overlays
+                .start
+                .describe(ws, &self.bindings.keymap, sheet);
+        }
+        self.overlays.describe(ws, sheet);
     }
 
     /// Notes the regions of the frame that is about to be shown.

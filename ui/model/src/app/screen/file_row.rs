@@ -11,11 +11,13 @@ use crate::app::workspace::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
 use crate::view::file_row::{Part, Segment, fit, shortened};
-use crate::view::metrics::CLOSE_BUTTON;
 use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
 const PROJECT_WIDTH_MAX: usize = 20;
+/// The room for tabs in a page, where they scroll.
+const SCROLLED_WIDTH: usize = 400;
+pub(crate) const UNSAVED: &str = "•";
 const DEFAULT_SESSION: &str = "main";
 
 /// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
@@ -28,6 +30,9 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let widths = compared.iter().chain([&project]).map(|it| it.text.width());
     let mut room = usize::from(ws.geometry.size.width).saturating_sub(widths.sum());
     let mut start = vec![project];
+    if ws.geometry.options.has_controls {
+        room = room.max(SCROLLED_WIDTH);
+    }
     if !ws.geometry.options.has_status_row {
         room = room.saturating_sub(view::status_width(status));
         for (tool, text) in tools::segments::shown(ws) {
@@ -63,10 +68,7 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
             is_focused: own == current,
             is_visible: visible.contains(&own),
         };
-        let mut text = format!(" {}{} ", label(ws, tab(index)), mark(ws, window));
-        if ws.geometry.options.has_buttons {
-            text += CLOSE_BUTTON;
-        }
+        let text = format!(" {}{} ", label(ws, tab(index)), mark(ws, window));
         Segment::new(part, text)
     };
     let mut row = fit(split + outputs.len(), anchor, room, &segment);
@@ -86,11 +88,6 @@ fn listed_buffer(ws: &Workspace, window: WindowId) -> Option<BufferId> {
 }
 
 fn comparisons(ws: &Workspace) -> Vec<Segment> {
-    let button = if ws.geometry.options.has_buttons {
-        CLOSE_BUTTON
-    } else {
-        ""
-    };
     let segments = ws.comparisons.all().iter().map(|open| {
         let window = open.window();
         let part = Part::Window {
@@ -101,7 +98,7 @@ fn comparisons(ws: &Workspace) -> Vec<Segment> {
         let name = last_component(&open.record.description.name);
         let title = names::of_name(name).filter(|_title| ws.geometry.options.has_status_row);
         let name = shortened(title.as_deref().unwrap_or(name), LABEL_WIDTH_MAX);
-        Segment::new(part, format!(" {name} {button}"))
+        Segment::new(part, format!(" {name} "))
     });
     segments.collect()
 }
@@ -173,7 +170,7 @@ fn label(ws: &Workspace, tab: &Tab) -> String {
 
 fn mark(ws: &Workspace, window: WindowId) -> &'static str {
     match ws.text(ViewId::Body(window)) {
-        Some((_, buffer, _)) if buffer.is_unsaved() => "•",
+        Some((_, buffer, _)) if buffer.is_unsaved() => UNSAVED,
         _ => attention::mark(ws, window).unwrap_or_default(),
     }
 }

@@ -47,12 +47,12 @@ struct Inputs {
 
 /// Something that the user can do in the window.
 #[derive(Debug)]
-struct Offer {
-    key: String,
-    label: String,
-    heading: String,
-    hint: String,
-    input: Input,
+pub(crate) struct Offer {
+    pub(crate) key: String,
+    pub(crate) label: String,
+    pub(crate) heading: String,
+    pub(crate) hint: String,
+    pub(crate) input: Input,
     /// The position of its row in the table.
     rank: usize,
 }
@@ -71,7 +71,7 @@ impl Hints {
             record: ws.comparisons.shown().map(|open| open.record.clone()),
             meta: ws.state().applied(Shard::Meta),
             has_vim_keys: ws.has_vim_keys(),
-            section: table::section(ws, ws.command_view()),
+            section: table::section(ws, ws.command_view(), None),
             statuses,
         });
         if self.inputs == inputs {
@@ -85,6 +85,11 @@ impl Hints {
             self.offers.retain(|offer| !offer.hint.is_empty());
             self.offers.push(more(ws, bindings));
         }
+    }
+
+    /// Returns the offers that have a hint, without the one that lists all keys.
+    pub(crate) fn hinted(&self) -> &[Offer] {
+        self.offers.split_last().map_or(&[], |(_, hinted)| hinted)
     }
 
     pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
@@ -164,13 +169,17 @@ pub(crate) fn list(ws: &Workspace, bindings: &Bindings) -> KeyHints<Key> {
 }
 
 /// Returns the row below the body of the list, or below both sides of the comparison.
-fn area(ws: &Workspace) -> Option<Rect> {
+pub(crate) fn area(ws: &Workspace) -> Option<Rect> {
     let windows = ws.geometry.visible.windows();
     let mut hinted = windows.filter(|window| ws.geometry.options.hinted.contains(&window.id));
     let first = hinted.next()?;
     let right = hinted.next().unwrap_or(first).area.right();
     let y = first.body.bottom();
-    (y < first.area.bottom()).then(|| Rect::row(first.area.x, y, right - first.area.x))
+    let below = Rect {
+        width: right - first.area.x,
+        ..first.area.lowered(y - first.area.y)
+    };
+    (below.height > 0).then_some(below)
 }
 
 fn more(ws: &Workspace, bindings: &Bindings) -> Offer {
@@ -190,7 +199,7 @@ fn more(ws: &Workspace, bindings: &Bindings) -> Offer {
 }
 
 /// Lists what a comparison's owner offers, then what the window's keys do, in the table's order.
-fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
+pub(crate) fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
     let view = ws.command_view();
     let table = bindings.table(ws);
     let general = bindings.in_editor(ws);
@@ -241,12 +250,9 @@ fn local_bindings(ws: &Workspace, bindings: &Bindings) -> Vec<Binding> {
             all.extend(keymap.keys_in(ws, view).iter().cloned());
         }
     }
-    all.extend(
-        bindings
-            .window
-            .layers(ws, None)
-            .flat_map(|layer| layer.iter().cloned()),
-    );
+    // The focus may have moved since the last update.
+    let own = WindowKeys::new(ws, &bindings.keymap);
+    all.extend(own.layers(ws, None).flat_map(|layer| layer.iter().cloned()));
     if let Some(dock) = ws
         .state()
         .dock_of(view)

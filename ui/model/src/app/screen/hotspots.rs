@@ -10,7 +10,6 @@ use crate::input::{Button, Input, Mouse, MouseKind};
 use crate::layout::Rect;
 use crate::view::Frame;
 use crate::view::file_row::{Part, Segment, fit_tabs};
-use crate::view::metrics::close_button;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Hotspot {
@@ -19,8 +18,6 @@ pub(crate) enum Hotspot {
     Window(WindowId),
     /// The label of a window in the row of files, or in a title.
     Tab(WindowId),
-    CloseWindow(WindowId),
-    ClosePane(WindowId),
     Input(Input),
     Tool {
         view: ViewId,
@@ -39,9 +36,6 @@ impl Hotspots {
     pub(crate) fn at(&self, mouse: Mouse) -> Option<&Hotspot> {
         let is_hit = |(area, spot): &&(Rect, Hotspot)| {
             let takes_button = match spot {
-                Hotspot::CloseWindow(_) | Hotspot::ClosePane(_) => {
-                    mouse.kind == MouseKind::Down(Button::First) && !mouse.is_marked
-                }
                 Hotspot::Running(_) => mouse.kind == MouseKind::Down(Button::Second),
                 _ => true,
             };
@@ -57,7 +51,6 @@ impl Hotspots {
     /// Starts a new frame with its windows and its row of files.
     pub(crate) fn begin(&mut self, ws: &Workspace, frame: &Frame) {
         self.0.clear();
-        let has_buttons = ws.geometry.options.has_buttons;
         for window in ws.geometry.visible.windows() {
             self.push(window.area, Hotspot::Window(window.id));
             let tag = ViewId::Tag(window.id);
@@ -66,36 +59,19 @@ impl Hotspots {
                 let width = ws.geometry.options.gutter(ws.state(), tag, row.width);
                 let area = Rect { width, ..row };
                 self.push(area, Hotspot::Tab(window.id));
-                self.add_row(ws, area, &fit_tabs(&title.tabs, width), false);
-            }
-            if has_buttons && ws.has_panes() && ws.geometry.panes.shown.panes() != [window.id] {
-                self.push(close_button(window.tag), Hotspot::ClosePane(window.id));
-            } else if has_buttons {
-                self.push(close_button(window.tag), Hotspot::CloseWindow(window.id));
+                self.add_row(ws, area, &fit_tabs(&title.tabs, width));
             }
         }
-        self.add_row(ws, ws.geometry.visible.top, &frame.file_row, has_buttons);
+        self.add_row(ws, ws.geometry.visible.top, &frame.file_row);
         if ws.geometry.options.has_status_row {
-            self.add_row(ws, frame.grid.message_row(0), &frame.status_row, false);
+            self.add_row(ws, frame.grid.message_row(0), &frame.status_row);
         }
     }
 
-    fn add_row(&mut self, ws: &Workspace, mut rest: Rect, row: &[Segment], has_buttons: bool) {
+    fn add_row(&mut self, ws: &Workspace, mut rest: Rect, row: &[Segment]) {
         for segment in row {
             let area = take(&mut rest, &segment.text);
-            let spot = match segment.part {
-                Part::Project => Hotspot::Input(Input::action("focus-top-row")),
-                Part::More => Hotspot::Input(Input::command("Windows")),
-                Part::Tool(tool) => of_tool(ws, tool),
-                Part::Window { window, .. } => Hotspot::Tab(window),
-                Part::MenuKey => Hotspot::Input(Input::action("menu")),
-                Part::Count(_) => Hotspot::Input(Input::command("NextError diagnostics")),
-                Part::Mode | Part::Message { .. } | Part::Plain => Hotspot::Blank,
-            };
-            self.push(area, spot);
-            if has_buttons && let Part::Window { window, .. } = segment.part {
-                self.push(close_button(area), Hotspot::CloseWindow(window));
-            }
+            self.push(area, of_part(ws, segment.part));
         }
     }
 
@@ -137,6 +113,19 @@ impl Hotspots {
                 self.push(area, Hotspot::Running(name.into()));
             }
         }
+    }
+}
+
+/// Returns what a click on a part of a row does.
+pub(crate) fn of_part(ws: &Workspace, part: Part) -> Hotspot {
+    match part {
+        Part::Project => Hotspot::Input(Input::action("focus-top-row")),
+        Part::More => Hotspot::Input(Input::command("Windows")),
+        Part::Tool(tool) => of_tool(ws, tool),
+        Part::Window { window, .. } => Hotspot::Tab(window),
+        Part::MenuKey => Hotspot::Input(Input::action("menu")),
+        Part::Count(_) => Hotspot::Input(Input::command("NextError diagnostics")),
+        Part::Mode | Part::Message { .. } | Part::Plain => Hotspot::Blank,
     }
 }
 

@@ -3,6 +3,7 @@
 use apex_core::ids::{ViewId, WindowId};
 
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
 use crate::layout::Rect;
 
@@ -25,6 +26,9 @@ pub struct Region {
     /// Internal: whether it is a tool's panel.
     #[doc(hidden)]
     pub is_panel: bool,
+    /// Internal: the words by which the user knows it.
+    #[doc(hidden)]
+    pub label: String,
 }
 
 pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
@@ -36,6 +40,7 @@ pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
             Some(Region {
                 window: window.id,
                 name: ws.buffer(view)?.name().to_owned(),
+                label: label(ws, window.id),
                 body: window.body,
                 text: ws.geometry.text_area(view)?,
                 is_focused: ws.focus == Some(view),
@@ -44,4 +49,28 @@ pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
             })
         })
         .collect()
+}
+
+/// Returns a window's title, or its name within the project. A side of a comparison adds its label.
+pub(crate) fn label(ws: &Workspace, window: WindowId) -> String {
+    let view = ViewId::Body(window);
+    let name = || {
+        ws.relative(
+            ws.state()
+                .buffer_of(view)
+                .map_or("", |id| ws.state().shown_name(id)),
+        )
+    };
+    let title = names::title(ws.state(), window).unwrap_or_else(name);
+    let open = ws.comparisons.shown();
+    match open.zip(ws.comparisons.side_of(view)) {
+        Some((open, side)) => {
+            format!(
+                "{title}, {}",
+                ws.relative(&open.record.description.labels[side])
+            )
+        }
+        None if title.is_empty() => "(unnamed)".into(),
+        None => title,
+    }
 }

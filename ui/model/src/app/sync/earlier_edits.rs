@@ -8,11 +8,11 @@ use apex_core::model::records::UNSAVED_BEFORE_WAIT;
 
 use super::awaited;
 use crate::app::intent::Intent;
+use crate::app::overlay::canvas::Canvas;
 use crate::app::overlay::{Context, Overlay, Response};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::view::floating::question::{self, Contents};
-use crate::view::grid::Grid;
+use crate::view::floating::question::Contents;
 
 const KEEP: &str = "Enter";
 const RELOAD: &str = "Ctrl-R";
@@ -63,7 +63,7 @@ impl Overlay for Question {
         }
     }
 
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let contents = Contents {
             title: "Keep the unsaved edits?",
             answers: &[(KEEP, "keep"), (RELOAD, "reload from disk")],
@@ -71,6 +71,6 @@ impl Overlay for Question {
             detail: "was edited before this program asked for it",
             detail_width_min: 0,
         };
-        question::paint(grid, &contents);
+        canvas.question(&contents);
     }
 }

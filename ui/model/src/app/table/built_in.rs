@@ -30,6 +30,9 @@ const IN_LISTS: [[&str; 3]; 15] = [
     ["Compare", "Compare", "compare"],
 ];
 
+/// Those that are also buttons on the rows, each with its icon.
+const ROW_BUTTONS: [[&str; 2]; 2] = [["History restore", "history"], ["History undo", "discard"]];
+
 pub(super) fn rows(state: &State, actions: &[Definition]) -> Vec<Row> {
     let mut rows: Vec<_> = actions.iter().map(of_action).collect();
     for command in exec::commands() {
@@ -47,10 +50,13 @@ pub(super) fn rows(state: &State, actions: &[Definition]) -> Vec<Row> {
         }
     }
     let in_list = |[line, label, hint]: [&str; 3]| {
+        let button = ROW_BUTTONS.iter().find(|[own, _]| *own == line);
         let listing = Listing {
             run: line.into(),
             label: label.into(),
             hint: hint.into(),
+            icon: button.map_or("", |[_, icon]| icon).into(),
+            places: Vec::from_iter(button.map(|_| Place::RowButtons)),
             when: when("panel|comparison"),
             ..Listing::default()
         };
@@ -80,6 +86,7 @@ fn of_action(action: &Definition) -> Row {
         menu: actions::parse_menu(own.menu).expect("a test reads every row"),
         when: when(own.when),
         hint: own.hint.into(),
+        icon: own.icon.into(),
         places: own.places.into(),
     };
     Row {

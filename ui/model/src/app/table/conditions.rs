@@ -1,4 +1,4 @@
-//! Decides whether a row applies to the focused window.
+//! Decides whether a row applies to a window.
 
 use apex_config::actions::{Condition, When};
 use apex_core::ids::ViewId;
@@ -15,14 +15,25 @@ use crate::app::workspace::kind::WindowKind;
 /// The most characters of a row that are compared with a word.
 const WORD_COUNT_MAX: u64 = 64;
 
-/// `tool` has supplied the row, and is empty for one of apex's own.
-pub(super) fn hold(ws: &Workspace, when: &When, tool: &str) -> bool {
-    let view = ws.focused_body().unwrap_or_else(|| ws.command_view());
-    let is_met = |any: &Vec<Condition>| any.iter().any(|one| holds(ws, view, one, tool));
+/// `tool` has supplied the row, and is empty for one of apex's own. `row` is a row of the view's
+/// panel, in place of the current one.
+pub(super) fn hold(
+    ws: &Workspace,
+    (view, row): (ViewId, Option<u64>),
+    when: &When,
+    tool: &str,
+) -> bool {
+    let is_met = |any: &Vec<Condition>| any.iter().any(|one| holds(ws, view, row, one, tool));
     when.0.iter().all(is_met)
 }
 
-fn holds(ws: &Workspace, view: ViewId, condition: &Condition, tool: &str) -> bool {
+fn holds(
+    ws: &Workspace,
+    view: ViewId,
+    row: Option<u64>,
+    condition: &Condition,
+    tool: &str,
+) -> bool {
     let state = ws.state();
     let kind = ws.kind(view);
     let buffer = ws.buffer(view);
@@ -48,6 +59,7 @@ fn holds(ws: &Workspace, view: ViewId, condition: &Condition, tool: &str) -> boo
                 .into_iter()
                 .flatten();
             (is_side || list() == Some(view))
+                && !ws.session.is_viewer()
                 && sides.filter(|side| !state.is_fixed(*side)).count() >= *count
         }
         Condition::Split => {
@@ -62,7 +74,7 @@ fn holds(ws: &Workspace, view: ViewId, condition: &Condition, tool: &str) -> boo
             own.replace(|c: char| c.is_ascii_digit(), "")
                 .ends_with(name)
         }
-        Condition::Row(word) => section(ws, view).is_some_and(|text| text.starts_with(word)),
+        Condition::Row(word) => section(ws, view, row).is_some_and(|text| text.starts_with(word)),
         Condition::Status(part) => ws.segments.keys().any(|id| {
             tools::name(ws, *id) == tool
                 && segments::nearest(ws, *id).is_some_and(|status| status.text.contains(part))
@@ -75,12 +87,12 @@ fn holds(ws: &Workspace, view: ViewId, condition: &Condition, tool: &str) -> boo
     }
 }
 
-/// Returns the start of the outermost row that contains a panel's current one.
-pub(crate) fn section(ws: &Workspace, view: ViewId) -> Option<String> {
+/// Returns the start of the outermost row that contains a panel's row, or its current one.
+pub(crate) fn section(ws: &Workspace, view: ViewId, row: Option<u64>) -> Option<String> {
     ws.state().dock_of(view)?;
     let text = ws.buffer(view)?.text();
-    let current = panel::row_at(text, ws.dot(view).q0)?;
-    let row = std::iter::successors(Some(current), |row| panel::parent(text, *row)).last()?;
+    let row = row.or_else(|| panel::row_at(text, ws.dot(view).q0))?;
+    let row = ws.hierarchy(view)?.row(row)?.root;
     let start = text.line_start(row) + panel::outline(text, row).1;
     let end = text.line_end(start).min(start + WORD_COUNT_MAX);
     Some(text.slice(Span::new(start, end)))

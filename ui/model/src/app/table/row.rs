@@ -1,6 +1,7 @@
 //! One thing that a user can do.
 
 use apex_config::actions::Row as Listing;
+use apex_core::ids::ViewId;
 use apex_core::model::state::State;
 
 use super::conditions;
@@ -53,7 +54,14 @@ impl Row {
     }
 
     pub(crate) fn applies(&self, ws: &Workspace) -> bool {
-        self.is_offered(ws.state()) && conditions::hold(ws, &self.listing.when, &self.tool)
+        let view = ws.focused_body().unwrap_or_else(|| ws.command_view());
+        self.applies_in(ws, view, None)
+    }
+
+    /// Returns whether it applies to a window, and to a row of its panel or else the current one.
+    pub(crate) fn applies_in(&self, ws: &Workspace, view: ViewId, row: Option<u64>) -> bool {
+        self.is_offered(ws.state())
+            && conditions::hold(ws, (view, row), &self.listing.when, &self.tool)
     }
 
     /// Returns whether it stands for an input. A tool's command is the same wherever it is bound.

@@ -85,7 +85,7 @@ impl World {
     }
 }
 
-fn equipped(width: u16) -> World {
+pub(super) fn equipped(width: u16) -> World {
     let mut world = project(width, 24, &["b.rs", "a.rs"]);
     world.add_bundled_tools();
     world

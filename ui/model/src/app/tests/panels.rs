@@ -10,7 +10,7 @@ use super::company::take_turn;
 use super::panes::{project, screen, visible};
 use super::*;
 
-const TREE: &str = " ▾ src\n   ▸ deep\n     lib.rs\n   README\n";
+pub(super) const TREE: &str = " ▾ src\n   ▸ deep\n     lib.rs\n   README\n";
 const CONNECTION: ConnectionId = ConnectionId::new(99);
 
 /// The tool `tree`, with the commands `Open` and `Toggle`.
@@ -60,7 +60,7 @@ impl Tool {
         world.pass(1000);
     }
 
-    fn edit(&mut self, world: &mut World, at: Span, text: &str) {
+    pub(super) fn edit(&mut self, world: &mut World, at: Span, text: &str) {
         let state = world.authority.node().state();
         let buffer = state.buffer_named("+tree").unwrap();
         let edit = Change::Edit {
@@ -109,7 +109,7 @@ fn current(world: &World, ui: usize) -> String {
 }
 
 /// Returns the commands that tools were sent, each with the line that it points at now.
-fn commands(world: &World) -> Vec<String> {
+pub(super) fn commands(world: &World) -> Vec<String> {
     let state = world.authority.node().state();
     let described = state.meta().execs.iter().map(|exec| {
         let text = state.buffer(exec.buffer).unwrap().text();
@@ -119,7 +119,7 @@ fn commands(world: &World) -> Vec<String> {
     described.collect()
 }
 
-fn numbered(count: u32) -> String {
+pub(super) fn numbered(count: u32) -> String {
     let rows: Vec<_> = (0..count).map(|n| format!(" row {n}\n")).collect();
     rows.concat()
 }

@@ -256,7 +256,7 @@ fn a_cursor_disappears_when_its_ui_leaves_or_this_one_is_offline() {
 }
 
 /// Returns a session whose second UI has been welcomed as a viewer, and is not served any further.
-fn viewed(source: &str) -> (World, ViewId) {
+pub(super) fn viewed(source: &str) -> (World, ViewId) {
     let mut world = World::new(90, 12);
     let hidden = world.open("/t/hidden", "secret");
     world.input(0, Input::command("Private"));

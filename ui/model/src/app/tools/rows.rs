@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{Millis, Version, ViewId};
+use apex_core::ids::{Millis, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
 use apex_core::replica::anchor::{Anchor, Gravity};
@@ -19,6 +19,8 @@ use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::{Button, Edit, Motion, Mouse, MouseKind};
 use crate::layout::Target;
+
+const GONE: &str = "the row that you clicked is gone";
 
 #[derive(Debug, Default)]
 pub(crate) struct Rows {
@@ -96,7 +98,7 @@ impl Rows {
         let view = click.view;
         let at = click.row.exact(ws.node());
         let Some(at) = at.filter(|at| !at.is_empty()) else {
-            ws.info("the row that you clicked is gone");
+            ws.info(GONE);
             return None;
         };
         // The second half of a double click would undo the first, or hit a row that has moved
@@ -114,8 +116,7 @@ impl Rows {
             return None;
         }
         let row = panel::row_at(text(ws, view)?, at.q0)?;
-        ws.set_focus(view);
-        go_to(ws, view, row, Reveal::Near);
+        select(ws, view, row);
         if mouse.kind != MouseKind::Down(Button::First) {
             return None;
         }
@@ -165,6 +166,36 @@ impl Click {
     }
 }
 
+/// Returns the name under which a page reports the rows that it shows of a panel.
+pub(crate) fn list_name(window: WindowId) -> String {
+    format!("rows-{window}")
+}
+
+/// Returns the part of a row after its indentation and its expander.
+pub(crate) fn own_text(text: &Text, row: u64) -> Span {
+    let line = text.line_content(text.line_start(row));
+    let start = (line.q0 + panel::outline(text, row).1).min(line.q1);
+    let is_padded = text.char_at(start) == Some('\u{a0}');
+    Span::new(start + u64::from(is_padded), line.q1)
+}
+
+/// Returns the index of the row that started at a position in an earlier version, if it remains.
+pub(crate) fn find(ws: &Workspace, view: ViewId, version: Version, start: u64) -> Result<u64> {
+    let found = ws.text(view).and_then(|(id, buffer, _)| {
+        let revision = ws.node().revision(id).with_version(version);
+        let first = Anchor::new(revision, Span::new(start, start + 1), Gravity::Inward);
+        let at = first.exact(ws.node()).filter(|at| !at.is_empty())?;
+        panel::row_at(buffer.text(), at.q0)
+    });
+    found.map_or_else(|| miss(GONE), Ok)
+}
+
+/// Gives a panel the focus, and makes a row the current one.
+pub(crate) fn select(ws: &mut Workspace, view: ViewId, row: u64) {
+    ws.set_focus(view);
+    go_to(ws, view, row, Reveal::Near);
+}
+
 /// Handles an edit in a panel.
 pub(crate) fn on_edit(
     ws: &mut Workspace,
@@ -203,7 +234,9 @@ pub(crate) fn on_edit(
 fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
     let (text, row) = current(ws, view)?;
     let last = panel::row_count(text) - 1;
-    let page = u64::from(ws.geometry.text_area(view)?.height.saturating_sub(1).max(1));
+    let shown = ws.geometry.shown_row_count(&list_name(view.window()?));
+    let height = shown.unwrap_or(ws.geometry.text_area(view)?.height);
+    let page = u64::from(height.saturating_sub(1).max(1));
     let target = match motion {
         Motion::Up => row.saturating_sub(1),
         Motion::Down => row + 1,
@@ -258,7 +291,7 @@ fn go_to(ws: &mut Workspace, view: ViewId, row: u64, how: Reveal) {
 }
 
 /// Returns the panel's command for the current row. Each of the two stands in for the other.
-fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
+pub(crate) fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
     let (dock, (text, row)) = ws.state().dock_of(view).zip(current(ws, view))?;
     let is_branch = panel::outline(text, row).0 != Expander::Leaf;
     let toggles = is_branch && !dock.toggle.is_empty() && (is_toggle || dock.activate.is_empty());

@@ -196,12 +196,16 @@ pub(crate) fn resize(ws: &mut Workspace, window: WindowId, axis: Axis, is_larger
 
 /// Moves the top left corner of a pane or the panel to where its box was dropped.
 pub(crate) fn drop_corner(ws: &mut Workspace, window: WindowId, x: u16, y: u16) {
-    for (axis, at) in [(Axis::Right, x), (Axis::Down, y)] {
-        let edge = area_of(ws, window).map(|area| axis.extent(area).0);
-        move_border(ws, window, axis, &|border| {
-            (Some(border.at) == edge).then_some(at)
-        });
-    }
+    move_edge(ws, window, Axis::Right, x);
+    move_edge(ws, window, Axis::Down, y);
+}
+
+/// Moves the left or the top edge of a pane or a panel.
+pub(crate) fn move_edge(ws: &mut Workspace, window: WindowId, axis: Axis, at: u16) {
+    let edge = area_of(ws, window).map(|area| axis.extent(area).0);
+    move_border(ws, window, axis, &|border| {
+        (Some(border.at) == edge).then_some(at)
+    });
 }
 
 /// Moves the nearest border for which `to` returns a place. The panels' are the outermost ones.

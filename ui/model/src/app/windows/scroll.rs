@@ -196,7 +196,7 @@ fn follows_output(ws: &Workspace, view: ViewId) -> bool {
 }
 
 /// Scrolls back, if there are empty rows below the text and hidden ones above.
-pub(super) fn fill_last_page(ws: &mut Workspace, view: ViewId) {
+pub(crate) fn fill_last_page(ws: &mut Workspace, view: ViewId) {
     if let Some(((flow, height), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) {
         let text = buffer.text();
         let rows = 1 - i64::from(height.max(1));

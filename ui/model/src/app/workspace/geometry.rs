@@ -10,21 +10,28 @@ mod scope;
 mod sets;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
 use apex_core::model::state::State;
 
 use self::panes::Panes;
+use crate::layout::docks::SCREEN_WIDTH_MIN;
 use crate::layout::panes::Arrangement;
 use crate::layout::{Rect, Screen, Size, Target};
 use crate::view;
 use crate::view::metrics::{Layout, Options};
 
+/// A phone on its side has fewer rows than this.
+const PHONE_HEIGHT_MAX: u16 = 14;
+
 #[derive(Debug, Default)]
 pub(crate) struct Geometry {
     pub(crate) size: Size,
-    /// Whether the screen is a page, which has menus and close buttons.
+    /// Whether the screen is a page, which draws lists and overlays by itself.
     pub(crate) is_browser: bool,
+    /// The rows that the page shows of each list, by the list's name.
+    pub(crate) shown_rows: BTreeMap<String, Range<usize>>,
     /// The layout of all windows that have a place. Those behind panes have none.
     pub(crate) screen: Screen,
     /// The same without hidden windows.
@@ -77,6 +84,17 @@ impl Geometry {
         self.options.inner_size(self.size)
     }
 
+    /// Returns whether the page is so small that it shows one window at a time.
+    pub(crate) const fn is_phone(&self) -> bool {
+        self.options.has_controls
+            && (self.size.width < SCREEN_WIDTH_MIN || self.size.height < PHONE_HEIGHT_MAX)
+    }
+
+    /// Returns how many rows of a list the page shows, if it draws that list.
+    pub(crate) fn shown_row_count(&self, list: &str) -> Option<u16> {
+        u16::try_from(self.shown_rows.get(list)?.len()).ok()
+    }
+
     fn lay_out(&mut self, state: &State) {
         let is_current = self.screen.size == self.size
             && !self.sources.is_empty()
@@ -90,7 +108,8 @@ impl Geometry {
         self.gutters.clear();
         self.screen = self.screen_with(state, None);
         let required = self.required.and_then(|window| self.screen.window(window));
-        let is_alone = self.panes.is_isolated && self.options.layout == Layout::Columns;
+        let is_alone =
+            self.panes.is_isolated && self.options.layout == Layout::Columns || self.is_phone();
         if is_alone
             || required
                 .is_some_and(|(_, _, window)| window.body.height == 0 || window.body.width < 2)
@@ -134,8 +153,13 @@ impl Geometry {
             .iter_mut()
             .flat_map(|column| &mut column.windows)
         {
-            if self.options.hinted.contains(&window.id) && window.body.height > 1 {
-                window.body.height -= 1;
+            let hint_rows = self.options.bar_rows();
+            if self.options.hinted.contains(&window.id) && window.body.height > hint_rows {
+                window.body.height -= hint_rows;
+            }
+            // The page's scroll bar is at the right.
+            if self.options.has_controls && window.body.width > 2 {
+                window.body.width -= 1;
             }
         }
         screen
@@ -164,6 +188,9 @@ impl Geometry {
                 if self.arranged.docks.fields().any(|field| field == window) =>
             {
                 Target::Nothing
+            }
+            Target::Scroll(window) if self.options.has_controls => {
+                Target::Text(ViewId::Body(window))
             }
             target => target,
         }

@@ -37,6 +37,14 @@ pub(crate) struct Note<'a> {
     pub(crate) prefers_above: bool,
 }
 
+impl Note<'_> {
+    /// Returns the number of pages that it has where room does not limit its size.
+    pub(crate) fn page_count(&self) -> usize {
+        let line_count = wrap(self, TEXT_WIDTH_MAX).len();
+        line_count.div_ceil(self.row_count_max.max(1).into())
+    }
+}
+
 impl Space {
     pub(crate) const fn around(size: Size, x: u16, y: u16) -> Self {
         let above = size.rows(1, y.saturating_sub(1));

@@ -1,7 +1,7 @@
 //! A list of keys under headings, in columns at the bottom of the screen: the menu, the keys that
 //! can continue a sequence, and the keys of a panel.
 
-use super::{GAP, cells, frame, inside, line, width_of, write};
+use super::{GAP, cells, frame, inside, line, row_role, width_of, write};
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 
@@ -21,7 +21,10 @@ pub(crate) struct Hint<K> {
 #[derive(Debug)]
 pub(crate) struct KeyHints<K> {
     pub(crate) title: String,
-    pub(crate) footer: &'static str,
+    /// Whether Backspace leads to the list before this one.
+    pub(crate) has_parent: bool,
+    /// The index of the hint that Up and Down have selected.
+    pub(crate) selected: Option<usize>,
     pub(crate) hints: Vec<Hint<K>>,
 }
 
@@ -54,7 +57,8 @@ impl<K: Copy> KeyHints<K> {
     pub(crate) const fn new(title: String, hints: Vec<Hint<K>>) -> Self {
         Self {
             title,
-            footer: "Esc closes",
+            has_parent: false,
+            selected: None,
             hints,
         }
     }
@@ -63,21 +67,28 @@ impl<K: Copy> KeyHints<K> {
         let (area, columns) = self.lay_out(grid.inner_size());
         let lines = columns.iter().flat_map(|(_, column)| &column.lines);
         let shown_count = lines.filter(|line| matches!(line, Line::Key(..))).count();
+        let keys = if self.has_parent {
+            "Backspace goes back  Esc closes"
+        } else {
+            "Esc closes"
+        };
         let footer = match self.hints.len() - shown_count {
-            0 => self.footer.into(),
-            hidden => format!("{hidden} more in the palette  {}", self.footer),
+            0 => keys.into(),
+            hidden => format!("{hidden} more in the palette  {keys}"),
         };
         grid.cursor.take_if(|(_, y)| *y >= area.y);
         frame(grid, area, &self.title, &footer);
         let plain = grid.looks.role("ui.popup");
-        let [key, heading] =
-            ["ui.popup.match", "ui.popup.dim"].map(|name| grid.looks.over(plain, name));
+        let heading = grid.looks.over(plain, "ui.popup.dim");
         for (area, column) in columns {
             for (y, content) in (0..).zip(column.lines) {
                 let row = line(area, y);
                 match content {
                     Line::Heading(text) => write(grid, row, text, heading, &[]),
-                    Line::Key(name, label, _) => {
+                    Line::Key(name, label, index) => {
+                        let plain = row_role(grid, self.selected == Some(index));
+                        let key = grid.looks.over(plain, "ui.popup.match");
+                        grid.fill(row, plain);
                         let rest = write(grid, row, name, key, &[]);
                         let indent = column.key_width.max(rest.x - row.x) + 1;
                         write(grid, row.indented(indent), label, plain, &[])
@@ -138,25 +149,32 @@ impl<K: Copy> KeyHints<K> {
         (area, placed)
     }
 
-    /// Returns the lines of each heading, in the order of their first keys.
-    fn groups(&self) -> Vec<Vec<Line<'_>>> {
-        let mut groups: Vec<(&str, Vec<Line<'_>>)> = Vec::new();
+    /// Returns each heading with the indices of its hints, in the order of their first keys.
+    pub(crate) fn headings(&self) -> Vec<(&str, Vec<usize>)> {
+        let mut groups: Vec<(&str, Vec<usize>)> = Vec::new();
         for (index, hint) in self.hints.iter().enumerate() {
-            let line = Line::Key(&hint.name, &hint.label, index);
             match groups
                 .iter_mut()
                 .find(|(heading, _)| *heading == hint.heading)
             {
-                Some((_, lines)) => lines.push(line),
-                None => groups.push((&hint.heading, vec![line])),
+                Some((_, indices)) => indices.push(index),
+                None => groups.push((&hint.heading, vec![index])),
             }
         }
-        if groups.len() > 1 {
-            for (heading, lines) in &mut groups {
-                lines.insert(0, Line::Heading(heading));
-            }
-        }
-        groups.into_iter().map(|(_, lines)| lines).collect()
+        groups
+    }
+
+    /// Returns the lines of each heading. A single heading is left out.
+    fn groups(&self) -> Vec<Vec<Line<'_>>> {
+        let groups = self.headings();
+        let has_headings = groups.len() > 1;
+        let key =
+            |index: usize| Line::Key(&self.hints[index].name, &self.hints[index].label, index);
+        let lines = groups.into_iter().map(|(heading, indices)| {
+            let heading = has_headings.then_some(Line::Heading(heading));
+            Vec::from_iter(heading.into_iter().chain(indices.into_iter().map(key)))
+        });
+        lines.collect()
     }
 }
 

@@ -1,7 +1,7 @@
 //! A question of a tool or its program, which can have several lines, above the user's answer.
 
 use super::cursor::wrap_plain;
-use super::{frame, line, sign, tail, write};
+use super::{frame, key_footer, line, sign, tail, write};
 use crate::layout::Rect;
 use crate::view::grid::Grid;
 
@@ -15,7 +15,8 @@ pub(crate) struct Contents<'a> {
     pub(crate) origin: &'a str,
     pub(crate) text: &'a str,
     pub(crate) answer: &'a str,
-    pub(crate) keys: &'a str,
+    /// Keys and their meanings.
+    pub(crate) answers: &'a [(&'a str, &'a str)],
 }
 
 /// Paints the box below the top row, which may show the program's progress.
@@ -30,7 +31,8 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
         width,
         height: height.min(size.height.saturating_sub(1)),
     };
-    let inside = frame(grid, area, contents.title, contents.keys);
+    let footer = key_footer(contents.answers, ": ");
+    let inside = frame(grid, area, contents.title, &footer);
     sign(grid, area, contents.origin);
     grid.cursor = None;
     let Some(last) = inside.height.checked_sub(1) else {

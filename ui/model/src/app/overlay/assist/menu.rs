@@ -4,6 +4,8 @@
 //! therefore valid up to the requested position, and shifted by the typed text after it. If
 //! someone else's edit moves the word, the menu moves with it.
 
+pub(super) mod shown;
+
 use std::cmp::Reverse;
 use std::rc::Rc;
 
@@ -23,12 +25,7 @@ use super::words;
 use crate::app::input::choice::Insertion;
 use crate::app::overlay::fuzzy::Query;
 use crate::app::tools;
-use crate::app::tools::highlighting::{self, TextColours};
 use crate::app::workspace::Workspace;
-use crate::layout::Rect;
-use crate::view::floating::Row;
-use crate::view::floating::cursor::Space;
-use crate::view::grid::Grid;
 
 /// Buffers are searched for words after this pause, unless a tool has offered something.
 const WORDS_DELAY_MS: u64 = 250;
@@ -525,6 +522,16 @@ impl Menu {
         self.announce_selection(ws);
     }
 
+    /// Selects a row if it still has a label, and returns whether it does.
+    pub(super) fn select(&mut self, row: usize, label: &str) -> bool {
+        let has_label = |index: &usize| self.candidates[*index].item.label == label;
+        let is_there = self.rows.get(row).is_some_and(has_label);
+        if is_there {
+            self.focus = Focus::Row(row);
+        }
+        is_there
+    }
+
     /// Returns the selected row, or else the first.
     pub(super) fn into_chosen(mut self, ws: &mut Workspace) -> Option<Candidate> {
         self.focus = Focus::Row(self.row().unwrap_or(0));
@@ -532,70 +539,5 @@ impl Menu {
         self.announce_selection(ws);
         self.selected()
             .map(|index| self.candidates.swap_remove(index))
-    }
-
-    fn origin(&self, ws: &Workspace) -> String {
-        let index = self.rows.get(self.row().unwrap_or(0));
-        match index.map(|index| &self.candidates[*index]) {
-            Some(it) if let Some(origin) = it.origin => {
-                tools::badge(ws, tools::name(ws, origin.tool))
-            }
-            Some(candidate) if candidate.is_user_snippet() => "snippets".into(),
-            _ => "words".into(),
-        }
-    }
-
-    /// Paints the menu and returns its area.
-    pub(super) fn paint(
-        &self,
-        ws: &Workspace,
-        grid: &mut Grid,
-        space: &mut Space,
-        is_tab_free: bool,
-    ) -> Rect {
-        let typed = self.caret.word(ws);
-        let query = Query::new(&typed);
-        let height = space.menu_row_count();
-        let first = (self.row().unwrap_or(0) + 1).saturating_sub(height);
-        let row = |index: &usize| {
-            let Completion { label, kind, .. } = &self.candidates[*index].item;
-            Row {
-                label,
-                detail: kind,
-                matches: query.indices(label),
-                is_selected: self.selected() == Some(*index),
-            }
-        };
-        let rows: Vec<_> = self.rows.iter().skip(first).take(height).map(row).collect();
-        let footer = match self.row() {
-            Some(row) => format!("{}/{} Enter accepts", row + 1, self.rows.len()),
-            None if is_tab_free => "Tab accepts, Ctrl-N selects".into(),
-            None => "Ctrl-N selects".into(),
-        };
-        space.menu(grid, &self.origin(ws), &footer, &typed, &rows)
-    }
-
-    pub(super) fn paint_documentation(
-        &self,
-        ws: &Workspace,
-        grid: &mut Grid,
-        space: &mut Space,
-        menu: Rect,
-        colours: &TextColours,
-    ) {
-        let Some(index) = self.selected() else { return };
-        let Completion {
-            detail,
-            documentation,
-            ..
-        } = &self.candidates[index].item;
-        let text = format!("{detail}\n\n{documentation}");
-        if !text.trim().is_empty() {
-            let start = detail.chars().count() as u64 + 2;
-            let trimmed = text.chars().take_while(|c| c.is_whitespace()).count() as u64;
-            let shown = |q: u64| (start + q).saturating_sub(trimmed);
-            let styles = highlighting::moved(colours.of(documentation), shown);
-            space.documentation(grid, menu, &self.origin(ws), text.trim(), &styles);
-        }
     }
 }

@@ -6,9 +6,14 @@ use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay;
 use apex_core::replica::anchor::{Anchor, Gravity};
+use unicode_segmentation::UnicodeSegmentation as _;
 
+use crate::app::overlay::canvas::add_dialog;
+use crate::app::screen::sheet::Sheet;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
+use crate::browser::parts::{Dialog, Seat};
+use crate::layout::wrap::spelled;
 use crate::view::floating::cursor::{Note, Space};
 use crate::view::grid::Grid;
 
@@ -96,8 +101,57 @@ impl Popup {
         space: &mut Space,
         styles: &[StyledSpan],
     ) {
-        let note = Note {
-            origin: &tools::badge(ws, tools::name(ws, self.tool)),
+        let origin = tools::badge(ws, tools::name(ws, self.tool));
+        self.page_count
+            .set(space.note(grid, &self.note(&origin, styles)));
+    }
+
+    /// With `has_menu`, the room below the cell is taken.
+    pub(super) fn describe(
+        &self,
+        ws: &Workspace,
+        sheet: &mut Sheet<'_>,
+        cell: (u16, u16),
+        styles: &[StyledSpan],
+        has_menu: bool,
+    ) {
+        let origin = tools::badge(ws, tools::name(ws, self.tool));
+        let note = self.note(&origin, styles);
+        self.page_count.set(note.page_count());
+        let mut position = 0;
+        let emphasis = (0..)
+            .zip(note.text.graphemes(true))
+            .filter_map(|(index, cluster)| {
+                let start = position;
+                position += cluster.chars().count() as u64;
+                (note.emphasis.q0..note.emphasis.q1)
+                    .contains(&start)
+                    .then_some(index)
+            });
+        let emphasis = Vec::from_iter(emphasis);
+        let dialog = Dialog {
+            seat: if note.prefers_above || has_menu {
+                Seat::Above
+            } else {
+                Seat::Below
+            },
+            cell: Some(cell),
+            origin: spelled(&origin),
+            text: sheet.spans(
+                note.text.trim_end(),
+                sheet.role(&["ui.popup"]),
+                &emphasis,
+                styles,
+            ),
+            scroll: [self.page, self.page_count.get() - 1],
+            ..Dialog::default()
+        };
+        add_dialog(sheet, "note", dialog);
+    }
+
+    fn note<'a>(&'a self, origin: &'a str, styles: &'a [StyledSpan]) -> Note<'a> {
+        Note {
+            origin,
             text: &self.contents.text,
             emphasis: self.contents.emphasis,
             styles,
@@ -108,7 +162,6 @@ impl Popup {
                 ROW_COUNT_MAX
             },
             prefers_above: self.is_sticky(),
-        };
-        self.page_count.set(space.note(grid, &note));
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! A picker's items, ranked a slice at a time so that a long list never delays a key.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
@@ -246,7 +247,7 @@ impl List {
         self.chosen.as_ref().or(self.matches.first())
     }
 
-    fn position(&self) -> usize {
+    pub(super) fn position(&self) -> usize {
         self.chosen
             .map_or(0, |chosen| self.matches.range(..chosen).count())
     }
@@ -276,17 +277,36 @@ impl List {
         rank.is_some()
     }
 
+    /// Selects an item if it still has a label and matches, and returns whether it does.
+    pub(super) fn select_item(&mut self, index: usize, label: &str) -> bool {
+        let is_meant = |rank: &&Rank| rank.index == index && self.items[index].label == label;
+        let rank = self.matches.iter().find(is_meant).copied();
+        self.chosen = rank.or(self.chosen);
+        rank.is_some()
+    }
+
     pub(super) fn rows(&self, height: u16) -> Vec<Row<'_>> {
-        let row = |rank: &Rank| {
-            let Item { label, detail, .. } = &self.items[rank.index];
-            Row {
-                label,
-                detail,
-                matches: self.query.indices(label, rank.score),
-                is_selected: self.selected() == Some(rank.index),
-            }
-        };
-        self.page(height).map(row).collect()
+        self.page(height).map(|rank| self.row(rank)).collect()
+    }
+
+    /// Returns the matches at some positions, each with the index of its item.
+    pub(super) fn rows_in(&self, positions: Range<usize>) -> Vec<(usize, Row<'_>)> {
+        let ranks = self
+            .matches
+            .iter()
+            .skip(positions.start)
+            .take(positions.len());
+        ranks.map(|rank| (rank.index, self.row(rank))).collect()
+    }
+
+    fn row(&self, rank: &Rank) -> Row<'_> {
+        let Item { label, detail, .. } = &self.items[rank.index];
+        Row {
+            label,
+            detail,
+            matches: self.query.indices(label, rank.score),
+            is_selected: self.selected() == Some(rank.index),
+        }
     }
 }
 

@@ -6,14 +6,18 @@ use apex_core::protocol::v2::extension::overlay::{self, Choice, Item, Location};
 use apex_core::protocol::v2::{Answer, ErrorMessage};
 
 use super::list::List;
+use super::page;
 use super::preview::Preview;
 use super::unlisted::{self, Lookup};
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::overlay::line;
+use crate::app::screen::sheet::Sheet;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
+use crate::input::control::Control;
 use crate::input::{Button, Edit, Input, Motion, MouseKind};
 use crate::view::floating::dialog::{self, Areas, Contents, Shape};
+use crate::view::floating::key_footer;
 use crate::view::grid::Grid;
 use crate::view::{Entry, overlays};
 
@@ -149,7 +153,11 @@ impl Picker {
 
     pub(super) fn handle(&mut self, ws: &Workspace, input: &Input, clipboard: &str) {
         let rows = self.areas(ws).rows;
-        let page = isize::try_from(rows.height).unwrap_or(1);
+        let page = ws
+            .geometry
+            .shown_row_count(page::LIST)
+            .unwrap_or(rows.height);
+        let page = isize::try_from(page).unwrap_or(1);
         let step = match input {
             Input::Edit(Edit::Newline) => Step::Accept,
             Input::Edit(Edit::Move(Motion::Down) | Edit::Tab) => Step::Move(1),
@@ -164,6 +172,14 @@ impl Picker {
             {
                 let is_current = self.listed_generation == self.generation;
                 let is_selected = is_current && self.list.select_row(mouse.y - rows.y, rows.height);
+                if !is_selected {
+                    return;
+                }
+                Step::Accept
+            }
+            _ if let Some((Control::Item(index, label), _)) = input.control() => {
+                let is_current = self.listed_generation == self.generation;
+                let is_selected = is_current && self.list.select_item(*index, label);
                 if !is_selected {
                     return;
                 }
@@ -274,35 +290,63 @@ impl Picker {
         )
     }
 
+    /// Counts the matches and the items. A prompt has none.
+    fn count(&self) -> String {
+        let (matches, items) = (self.list.match_count(), self.list.items.len());
+        match self.shape {
+            Shape::Line => String::new(),
+            _ if self.is_complete && self.list.is_ranked() => format!("{matches}/{items}"),
+            _ => format!("{matches}/{items}…"),
+        }
+    }
+
+    /// Says what it waits for, or why it has no items.
+    fn note(&self) -> Option<String> {
+        match self.cancel_key {
+            Some(key) => Some(format!("{}; {key} cancels", self.status)),
+            None if !self.status.is_empty() => Some(self.status.clone()),
+            None => {
+                (self.is_waiting()).then(|| format!("waiting for the list; {CANCEL_KEY} cancels"))
+            }
+        }
+    }
+
+    fn answers(&self) -> Vec<(&str, &str)> {
+        let mut answers = vec![
+            ("Enter", "accept"),
+            ("Ctrl-E", &self.options.alternate),
+            ("Esc", "cancel"),
+        ];
+        answers.retain(|(_, meaning)| !meaning.is_empty());
+        answers
+    }
+
+    pub(super) fn describe(&self, ws: &Workspace, sheet: &mut Sheet<'_>) {
+        let waiting = self.cancel_key.or(self.is_waiting().then_some(CANCEL_KEY));
+        let contents = page::Contents {
+            title: &self.options.title,
+            origin: &self.origin,
+            shape: self.shape,
+            entry: &self.entry,
+            selected: self.selected.of(&self.entry),
+            count: self.count(),
+            note: self.note().unwrap_or_default(),
+            answers: waiting.map_or_else(|| self.answers(), |key| vec![(key, "cancel")]),
+        };
+        page::describe(ws, sheet, &contents, &self.list, &self.preview);
+    }
+
     pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         let areas = Areas::new(grid.inner_size(), self.shape, self.list.match_count());
-        let more = if self.is_complete && self.list.is_ranked() {
-            ""
-        } else {
-            "…"
-        };
-        let count = format!(
-            "{}/{}{more}",
-            self.list.match_count(),
-            self.list.items.len()
-        );
-        let footer = match self.options.alternate.as_str() {
-            _ if let Some(key) = self.cancel_key => format!("{}; {key} cancels", self.status),
-            _ if !self.status.is_empty() => self.status.clone(),
-            _ if self.is_waiting() => format!("waiting for the list; {CANCEL_KEY} cancels"),
-            "" => "Enter accept  Esc cancel".into(),
-            alternate => format!("Enter accept  Ctrl-E {alternate}  Esc cancel"),
-        };
+        let footer = self
+            .note()
+            .unwrap_or_else(|| key_footer(&self.answers(), " "));
         let contents = Contents {
             title: &self.options.title,
             origin: &self.origin,
             footer: &footer,
             entry: &self.entry,
-            count: if self.shape == Shape::Line {
-                ""
-            } else {
-                &count
-            },
+            count: &self.count(),
             rows: &self.list.rows(areas.rows.height),
         };
         dialog::paint(grid, areas, &contents);

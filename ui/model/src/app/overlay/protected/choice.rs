@@ -10,13 +10,17 @@ use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, built_in};
+use crate::app::overlay::canvas::{Canvas, add_dialog, answers};
+use crate::app::screen::sheet::Sheet;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
+use crate::browser::parts::{self, Dialog};
+use crate::input::control::{Control, Gesture};
 use crate::input::key::Code;
 use crate::input::{Button, Input, MouseKind};
+use crate::layout::wrap::spelled;
 use crate::view::file_row::shortened;
 use crate::view::floating::choice::Page;
-use crate::view::grid::Grid;
 
 #[derive(Debug, Default)]
 pub(crate) struct ChoicePrompt {
@@ -129,6 +133,17 @@ impl ChoicePrompt {
         Ok(None)
     }
 
+    fn click(&mut self, ws: &mut Workspace, choice: usize) -> Result<Option<Intent>> {
+        let before = self
+            .open
+            .as_mut()
+            .and_then(|it| it.selected.replace(choice));
+        if before == Some(choice) {
+            return self.answer(ws);
+        }
+        Ok(None)
+    }
+
     fn has_ended(&self, open: &Open) -> bool {
         open.commands.is_none() && !self.waiting.contains(&open.asked)
     }
@@ -154,16 +169,17 @@ impl ChoicePrompt {
                     return miss("typing does not answer a question; use Down and Enter, or Esc");
                 }
             },
+            Input::Mouse(_) if ws.geometry.is_browser => {}
             Input::Mouse(mouse) => match (mouse.kind, page.choice_at(open.top, mouse.x, mouse.y)) {
                 (MouseKind::Wheel(rows), _) => open.scroll(&page, rows.into()),
-                (MouseKind::Down(Button::First), choice @ Some(_)) => {
-                    let before = std::mem::replace(&mut open.selected, choice);
-                    if before == choice {
-                        return self.answer(ws);
-                    }
-                }
+                (MouseKind::Down(Button::First), Some(choice)) => return self.click(ws, choice),
                 _ => {}
             },
+            _ if let Some((Control::Item(choice, label), Gesture::Click)) = input.control()
+                && open.asked.1.choices.get(*choice) == Some(label) =>
+            {
+                return self.click(ws, *choice);
+            }
             _ => open.selected = None,
         }
         Ok(None)
@@ -197,9 +213,9 @@ impl ChoicePrompt {
         self.open.is_some()
     }
 
-    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+    pub(super) fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let Some(open) = &self.open else { return };
-        let page = Page::new(&open.asked.1, grid.size);
+        let page = Page::new(&open.asked.1, ws.geometry.size);
         let keys = match open.selected {
             _ if self.has_ended(open) => "Answered or withdrawn  Enter: close",
             None if open.top < page.last_top() => "PageDown: read on  End: choices  Esc: later",
@@ -210,6 +226,33 @@ impl ChoicePrompt {
             Some(_) => "apex".into(),
             None => format!("{} asks", tools::name(ws, open.asked.0)),
         };
-        page.paint(grid, [&title, keys], open.top, open.selected);
+        match canvas {
+            Canvas::Cells(grid) => page.paint(grid, [&title, keys], open.top, open.selected),
+            Canvas::Page(sheet) => self.describe(sheet, open, &title, &page),
+        }
+    }
+
+    fn describe(&self, sheet: &mut Sheet<'_>, open: &Open, title: &str, page: &Page) {
+        let question = &open.asked.1;
+        let choice = |(index, label): (usize, &String)| parts::Button {
+            is_current: open.selected == Some(index),
+            ..parts::Button::new(label, Control::Item(index, label.clone()))
+        };
+        let (note, keys): (_, &[_]) = match open.selected {
+            _ if self.has_ended(open) => ("Answered or withdrawn", &[("Enter", "close")]),
+            None => ("", &[("Esc", "later")]),
+            Some(_) => ("", &[("Enter", "answer"), ("Esc", "later")]),
+        };
+        let text = format!("{}\n\n{}", question.title, question.detail);
+        let dialog = Dialog {
+            title: spelled(title),
+            text: sheet.spans(text.trim_end(), sheet.role(&["ui.popup"]), &[], &[]),
+            scroll: [open.top, page.last_top()],
+            choices: question.choices.iter().enumerate().map(choice).collect(),
+            note: note.into(),
+            buttons: answers(keys),
+            ..Dialog::default()
+        };
+        add_dialog(sheet, "choice", dialog);
     }
 }

@@ -17,13 +17,15 @@ use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use super::hidden::{Ending, HiddenLine};
 use crate::app::events::Effect;
 use crate::app::intent::Intent;
+use crate::app::overlay::canvas::Canvas;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::remote::{LoginEffect, UNKNOWN_HOST};
 use crate::view::floating::question;
-use crate::view::floating::secret::{self, Contents};
-use crate::view::grid::Grid;
+use crate::view::floating::secret::Contents;
+
+const ANSWERS: &[(&str, &str)] = &[("Enter", "answer"), ("Esc", "cancel")];
 
 #[derive(Debug, Default)]
 pub(crate) struct SecretPrompt {
@@ -283,12 +285,12 @@ impl SecretPrompt {
         }
     }
 
-    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+    pub(super) fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let Some(open) = &self.open else { return };
         match &open.requester {
-            Requester::Tool(tool, question) => open.paint_for_tool(ws, grid, *tool, question),
-            Requester::Sudo(save, result) => open.paint_for_sudo(ws, grid, save, result),
-            Requester::Login(login) => open.paint_for_login(grid, login),
+            Requester::Tool(tool, question) => open.paint_for_tool(ws, canvas, *tool, question),
+            Requester::Sudo(save, result) => open.paint_for_sudo(ws, canvas, save, result),
+            Requester::Login(login) => open.paint_for_login(canvas, login),
         }
     }
 }
@@ -297,18 +299,18 @@ impl Prompt {
     fn paint_for_tool(
         &self,
         ws: &Workspace,
-        grid: &mut Grid,
+        canvas: &mut Canvas<'_, '_>,
         tool: AttachmentId,
         question: &SecretQuestion,
     ) {
-        let (text, keys) = match self.stage {
-            Stage::Asking => (&*question.text, "Enter: answer  Esc: cancel"),
+        let (text, answers): (_, &[_]) = match self.stage {
+            Stage::Asking => (&*question.text, ANSWERS),
             Stage::Answered | Stage::AnsweredAhead => {
-                ("Working…", "Esc: continue in the background")
+                ("Working…", &[("Esc", "continue in the background")])
             }
             Stage::Withdrawn => (
                 "No answer is expected any more. Keys typed here are discarded.",
-                "Enter: close",
+                &[("Enter", "close")],
             ),
         };
         let contents = Contents {
@@ -318,23 +320,23 @@ impl Prompt {
             answer: self
                 .line
                 .shown(question.is_echoed && self.stage == Stage::Asking),
-            keys,
+            answers,
         };
-        secret::paint(grid, &contents);
+        canvas.secret(&contents);
     }
 
-    fn paint_for_login(&self, grid: &mut Grid, login: &Login) {
+    fn paint_for_login(&self, canvas: &mut Canvas<'_, '_>, login: &Login) {
         let asked = &login.text;
-        let (text, keys) = match self.stage {
+        let (text, answers): (_, &[_]) = match self.stage {
             Stage::Asking if login.is_repeated => (
                 format!("The last answer was wrong, or this is for the next host.\n{asked}"),
-                "Enter: answer  Esc: cancel",
+                ANSWERS,
             ),
-            Stage::Asking => (asked.clone(), "Enter: answer  Esc: cancel"),
-            Stage::Answered | Stage::AnsweredAhead => ("Connecting…".into(), "Esc: cancel"),
+            Stage::Asking => (asked.clone(), ANSWERS),
+            Stage::Answered | Stage::AnsweredAhead => ("Connecting…".into(), &[("Esc", "cancel")]),
             Stage::Withdrawn => (
                 format!("{asked}\nKeys typed here are discarded."),
-                "Enter: close",
+                &[("Enter", "close")],
             ),
         };
         let text = format!("{}\n{text}", login.printed);
@@ -343,13 +345,19 @@ impl Prompt {
             origin: "",
             text: text.trim_start(),
             answer: (self.line).shown(login.is_echoed && self.stage == Stage::Asking),
-            keys,
+            answers,
         };
-        secret::paint(grid, &contents);
+        canvas.secret(&contents);
     }
 
     /// Paints in the top row, where no tool can imitate it.
-    fn paint_for_sudo(&self, ws: &Workspace, grid: &mut Grid, save: &SudoSave, result: &str) {
+    fn paint_for_sudo(
+        &self,
+        ws: &Workspace,
+        canvas: &mut Canvas<'_, '_>,
+        save: &SudoSave,
+        result: &str,
+    ) {
         let (title, answers): (_, &[_]) = match self.stage {
             Stage::Answered | Stage::AnsweredAhead => {
                 ("Saving with sudo", &[("Esc", "stop waiting")])
@@ -366,10 +374,12 @@ impl Prompt {
             answers,
             subject: &ws.relative(&save.path),
             detail: &ws.relative(result),
-            detail_width_min: grid.size.width / 2,
+            detail_width_min: ws.geometry.size.width / 2,
         };
-        question::paint(grid, &contents);
-        grid.cursor = None;
+        canvas.question(&contents);
+        if let Canvas::Cells(grid) = canvas {
+            grid.cursor = None;
+        }
     }
 }
 

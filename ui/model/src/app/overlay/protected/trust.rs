@@ -19,6 +19,7 @@ use apex_core::text::name::{one_line, quote};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
+use crate::app::overlay::canvas::Canvas;
 use crate::app::part::Reply;
 use crate::app::terminal;
 use crate::app::tools::questions;
@@ -26,7 +27,6 @@ use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::input::key::{Code, Key};
 use crate::view::floating::question::{self, Contents};
-use crate::view::grid::Grid;
 
 const YES: &str = "Alt-Shift-Y";
 const NO: &str = "Alt-Shift-N";
@@ -311,6 +311,7 @@ impl TrustPrompt {
             Input::Mouse(mouse) => {
                 let has_status_row = ws.geometry.options.has_status_row;
                 is_visible
+                    && !ws.geometry.is_browser
                     && mouse.is_press()
                     && question::covers(ws.geometry.size, has_status_row, mouse.y)
             }
@@ -370,7 +371,7 @@ impl TrustPrompt {
 
     /// Closes the question, and drops the waiting command, because the user has moved on.
     pub(super) fn dismiss(&mut self, ws: &Workspace, input: &Input) {
-        if matches!(*input, Input::Mouse(mouse) if !mouse.is_press()) {
+        if input.is_pointer_motion() {
             return;
         }
         self.question = None;
@@ -411,12 +412,15 @@ impl TrustPrompt {
         self.stage != Stage::Hidden
     }
 
-    pub(super) fn paint(&self, grid: &mut Grid) {
+    pub(super) fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let Some(asked) = &self.question else {
             return;
         };
         let (title, short_title, detail) = asked.wording();
-        let yes = if grid.has_status_row && grid.size.width >= MENU_SCREEN_WIDTH_MIN {
+        // A page wraps the words, and has buttons.
+        let (is_page, width) = (ws.geometry.is_browser, ws.geometry.size.width);
+        let has_menu = ws.geometry.options.has_status_row && width >= MENU_SCREEN_WIDTH_MIN;
+        let yes = if has_menu && !is_page {
             EITHER_YES
         } else {
             "yes"
@@ -428,9 +432,10 @@ impl TrustPrompt {
             Need::Code(_) | Need::Files { .. } => &[(YES, yes), (NO, "no"), ("Esc", "later")],
         };
         let contents = Contents {
-            title: match grid.size.width {
-                TITLE_SCREEN_WIDTH_MIN.. => title,
-                _ => short_title,
+            title: if is_page || width >= TITLE_SCREEN_WIDTH_MIN {
+                title
+            } else {
+                short_title
             },
             answers: match self.stage {
                 Stage::Answerable => answers,
@@ -444,10 +449,10 @@ impl TrustPrompt {
                 | Need::Consent(_)
                 | Need::Sudo
                 | Need::Forget
-                | Need::Binary(_) => DETAIL_WIDTH.min(grid.size.width / 2),
+                | Need::Binary(_) => DETAIL_WIDTH.min(width / 2),
             },
         };
-        question::paint(grid, &contents);
+        canvas.question(&contents);
     }
 
     pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {

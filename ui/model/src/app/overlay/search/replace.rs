@@ -82,10 +82,7 @@ impl Replace {
 
     pub(super) fn question(&self) -> String {
         let number = self.total + 1 - self.queue.len();
-        format!(
-            "Replace {number} of {}? y: yes  n: no  a: all  q: quit ",
-            self.total
-        )
+        format!("Replace {number} of {}? ", self.total)
     }
 
     pub(super) fn summary(&self) -> String {

@@ -1,0 +1,197 @@
+//! Where overlays are shown: in the cells of a terminal, or as the elements of a page.
+
+use crate::app::screen::sheet::Sheet;
+use crate::app::table::capitalized;
+use crate::browser::parts::{Button, Dialog, Field, Group, Part, Row, Seat};
+use crate::input::control::{Command, Control};
+use crate::input::key::Key;
+use crate::layout::wrap::spelled;
+use crate::view::floating::keys::KeyHints;
+use crate::view::floating::{self, question, secret};
+use crate::view::grid::Grid;
+use crate::view::{Entry, overlays};
+
+pub(crate) enum Canvas<'a, 'b> {
+    Cells(&'a mut Grid),
+    Page(&'a mut Sheet<'b>),
+}
+
+/// A line of input in the row of messages.
+pub(crate) struct Line<'a> {
+    /// The words before the entry, if any.
+    pub(crate) label: &'a str,
+    /// `None` if keys only answer.
+    pub(crate) entry: Option<&'a Entry>,
+    /// The selected text, which ends at the cursor.
+    pub(crate) selected: &'a str,
+    pub(crate) hint: &'a str,
+    /// The keys, as a terminal names them after the hint, and as a page offers them.
+    pub(crate) keys: &'a str,
+    pub(crate) buttons: &'a dyn Fn() -> Vec<Button>,
+}
+
+impl Canvas<'_, '_> {
+    pub(crate) fn line(&mut self, line: &Line<'_>) {
+        match self {
+            Self::Cells(grid) => {
+                let (text, hint) = match line.entry {
+                    Some(entry) => (&*entry.text, [line.hint, line.keys].concat()),
+                    None => (line.keys, line.hint.into()),
+                };
+                let entry = Entry {
+                    text: [line.label, text].concat(),
+                    at: line.label.len() + line.entry.map_or(text.len(), |entry| entry.at),
+                    hint,
+                };
+                grid.cursor = overlays::prompt(grid, &entry);
+                grid.cursor_shape = 0;
+                overlays::select_before_cursor(grid, line.selected, 1);
+            }
+            Self::Page(sheet) => {
+                let dialog = Dialog {
+                    seat: Seat::Line,
+                    title: line.label.trim_end().into(),
+                    field: line.entry.map(|entry| field(entry, line.selected)),
+                    note: spelled(line.hint.trim()),
+                    buttons: (line.buttons)(),
+                    ..Dialog::default()
+                };
+                add_dialog(sheet, "line", dialog);
+            }
+        }
+    }
+
+    /// Shows the completions of a line.
+    pub(super) fn words(&mut self, words: &[String]) {
+        match self {
+            Self::Cells(grid) => overlays::list(grid, words),
+            Self::Page(sheet) => {
+                let dialog = Dialog {
+                    seat: Seat::Corner,
+                    title: "Completions".into(),
+                    text: sheet.spans(&words.join("\n"), sheet.role(&["ui.popup"]), &[], &[]),
+                    dismiss: Some(Control::key("Esc").into()),
+                    ..Dialog::default()
+                };
+                add_dialog(sheet, "words", dialog);
+            }
+        }
+    }
+
+    pub(crate) fn question(&mut self, contents: &question::Contents<'_>) {
+        match self {
+            Self::Cells(grid) => question::paint(grid, contents),
+            Self::Page(sheet) => {
+                let [plain, strong] = [&["ui.question"][..], &["ui.question", "markup.bold"]]
+                    .map(|names| sheet.role(names));
+                let mut text = sheet.spans(&spelled(contents.subject), strong, &[], &[]);
+                let detail = spelled(&format!(" {}", contents.detail));
+                text.extend(sheet.spans(&detail, plain, &[], &[]));
+                let dialog = Dialog {
+                    seat: Seat::Question,
+                    title: contents.title.into(),
+                    text,
+                    buttons: answers(contents.answers),
+                    ..Dialog::default()
+                };
+                add_dialog(sheet, "question", dialog);
+            }
+        }
+    }
+
+    pub(super) fn secret(&mut self, contents: &secret::Contents<'_>) {
+        match self {
+            Self::Cells(grid) => secret::paint(grid, contents),
+            Self::Page(sheet) => {
+                let dialog = Dialog {
+                    title: spelled(contents.title),
+                    origin: spelled(contents.origin),
+                    text: sheet.spans(contents.text, sheet.role(&["ui.popup"]), &[], &[]),
+                    field: Some(Field::new(contents.answer, "")),
+                    buttons: answers(contents.answers),
+                    ..Dialog::default()
+                };
+                add_dialog(sheet, "secret", dialog);
+            }
+        }
+    }
+
+    pub(super) fn keys(&mut self, hints: &KeyHints<Key>) {
+        match self {
+            Self::Cells(grid) => hints.paint(grid),
+            Self::Page(sheet) => sheet.add("keys", menu(hints)),
+        }
+    }
+}
+
+fn menu(hints: &KeyHints<Key>) -> Part {
+    let button = |index: usize| {
+        let hint = &hints.hints[index];
+        let control = hint
+            .key
+            .map(|key| Control::Answer(Command::key(key)).into());
+        Button {
+            control,
+            is_current: hints.selected == Some(index),
+            ..Button::plain(&hint.label).with_key(&hint.name)
+        }
+    };
+    let groups = hints.headings().into_iter().map(|(heading, rows)| Group {
+        heading: spelled(heading),
+        buttons: rows.into_iter().map(button).collect(),
+    });
+    let keys = [("Backspace", "back"), ("Esc", "close")];
+    Part::Menu {
+        title: spelled(&hints.title),
+        groups: groups.collect(),
+        buttons: answers(&keys[usize::from(!hints.has_parent)..]),
+    }
+}
+
+pub(super) fn add_dialog(sheet: &mut Sheet<'_>, name: &str, dialog: Dialog) {
+    sheet.add(name, Part::Dialog(Box::new(dialog)));
+}
+
+/// Returns a button for each key and its meaning.
+pub(super) fn answers(keys: &[(&str, &str)]) -> Vec<Button> {
+    let button = |(key, meaning): &(&str, &str)| {
+        Button::new(&capitalized(meaning), Control::key(key)).with_key(*key)
+    };
+    keys.iter().map(button).collect()
+}
+
+/// Returns a button that gives an action to the overlay.
+pub(super) fn action(label: &str, icon: &str, name: &str) -> Button {
+    Button::new(label, Control::Answer(Command::action(name))).only_icon(icon)
+}
+
+pub(super) fn field(entry: &Entry, selected: &str) -> Field {
+    let (before, after) = entry.text.split_at(entry.at);
+    Field {
+        is_selected: !selected.is_empty(),
+        ..Field::new(before, after)
+    }
+}
+
+/// Describes a row of a picker or of the completions. A press names it by `item`.
+pub(super) fn row(
+    sheet: &mut Sheet<'_>,
+    index: usize,
+    item: usize,
+    row: &floating::Row<'_>,
+) -> Row {
+    let names = ["ui.popup", "ui.popup.selected"];
+    let role = sheet.role(&names[..=usize::from(row.is_selected)]);
+    let dim = sheet.grid.looks.over(role, "ui.popup.dim");
+    Row {
+        index,
+        control: Control::Item(item, row.label.into()).into(),
+        style: sheet.style(role),
+        icon: "",
+        text: sheet.spans(row.label, role, &row.matches, &[]),
+        detail: sheet.spans(row.detail, dim, &[], &[]),
+        place: None,
+        is_expanded: None,
+        buttons: Vec::new(),
+    }
+}

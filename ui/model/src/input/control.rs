@@ -1,0 +1,170 @@
+//! Presses on a browser's controls.
+//!
+//! A control names its target, and the page returns that name unchanged. A press can therefore wait
+//! in the queue while the screen changes, and still act on what the user saw.
+
+use apex_core::ids::{Version, WindowId};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
+
+use super::action::Input;
+use super::key::{Code, Key};
+use super::keymap::Keymap;
+
+/// Internal: a gesture on a control.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Press(pub(crate) Token, pub(crate) Gesture);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Gesture {
+    Click,
+    /// A request for the context menu.
+    Menu,
+    Close,
+    /// A click on a row's expander.
+    Toggle,
+    /// A drag to a cell or to a part of a scroll bar, or a click before a character of a field.
+    To(u16),
+    /// A click on a scroll bar, below its thumb or else above it.
+    Page(bool),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Control {
+    /// Commands for a place, which gets the focus first, or else for the focused window.
+    Run(Option<Place>, Vec<Command>),
+    /// An input for the question, dialog or menu that is open.
+    Answer(Command),
+    Place(Place),
+    Tab(WindowId),
+    /// It closes a window, after a question if that would discard changes.
+    Close(WindowId),
+    /// The item with this index in an overlay's list, if it still has this label.
+    Item(usize, String),
+    /// The line that has the keyboard.
+    Field,
+    File(String),
+    ScrollBar(WindowId),
+    LeftEdge(WindowId),
+    TopEdge(WindowId),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Place {
+    Window(WindowId),
+    /// The row of a panel that starts at this position in a version of its text.
+    Row(WindowId, Version, u64),
+}
+
+/// An input, by name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Command {
+    Key(String),
+    /// A key that types this character. Its name would not tell the case.
+    Letter(char),
+    Action(String),
+    Line(String),
+    Tool(String, String),
+}
+
+/// A control as the page has it: a string that it does not read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Token(pub(crate) Box<Control>);
+
+impl Press {
+    /// Returns false for a step of a drag, and for scrolling.
+    pub(crate) fn is_click(&self) -> bool {
+        !matches!(
+            *self.0.0,
+            Control::ScrollBar(_) | Control::LeftEdge(_) | Control::TopEdge(_)
+        )
+    }
+}
+
+impl Control {
+    pub(crate) fn run(command: Command) -> Self {
+        Self::Run(None, vec![command])
+    }
+
+    pub(crate) fn run_in(window: WindowId, command: Command) -> Self {
+        Self::Run(Some(Place::Window(window)), vec![command])
+    }
+
+    pub(crate) fn key(name: &str) -> Self {
+        Self::Answer(match name.parse() {
+            Ok(letter) => Command::Letter(letter),
+            Err(_) => Command::Key(name.into()),
+        })
+    }
+}
+
+impl Place {
+    pub(crate) const fn window(self) -> WindowId {
+        match self {
+            Self::Window(window) | Self::Row(window, ..) => window,
+        }
+    }
+}
+
+impl Command {
+    pub(crate) fn action(name: &str) -> Self {
+        Self::Action(name.into())
+    }
+
+    pub(crate) fn key(key: Key) -> Self {
+        match key.text() {
+            Some(letter) if key.shift => Self::Letter(letter.to_ascii_uppercase()),
+            Some(letter) => Self::Letter(letter),
+            None => Self::Key(key.to_string()),
+        }
+    }
+
+    /// Names an input of the table or of a keymap.
+    pub(crate) fn of(keymap: &Keymap, input: &Input) -> Option<Self> {
+        Some(match input {
+            Input::Key(key) => Self::key(*key),
+            Input::Command(line) => Self::Line(line.to_string()),
+            Input::Tool { tool, line } => Self::Tool(tool.clone(), line.clone()),
+            Input::Action(action) => Self::action(action.0),
+            _ => {
+                let mut actions = keymap.actions().iter();
+                Self::action(actions.find(|action| action.input == *input)?.name)
+            }
+        })
+    }
+
+    pub(crate) fn input(&self, keymap: &Keymap) -> Option<Input> {
+        Some(match self.clone() {
+            Self::Key(name) => Key::parse(&name).ok()?.into(),
+            Self::Letter(letter) => Key::new(Code::Char(letter)).into(),
+            Self::Action(name) => keymap.action(&name)?.input.clone(),
+            Self::Line(line) => Input::command(line),
+            Self::Tool(tool, line) => Input::Tool { tool, line },
+        })
+    }
+}
+
+impl From<Control> for Token {
+    fn from(control: Control) -> Self {
+        Self(Box::new(control))
+    }
+}
+
+impl Serialize for Token {
+    /// Each byte of its encoding becomes one character.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let bytes = postcard::to_allocvec(&self.0).map_err(ser::Error::custom)?;
+        serializer.serialize_str(&String::from_iter(bytes.into_iter().map(char::from)))
+    }
+}
+
+impl<'de> Deserialize<'de> for Token {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        let bytes: Result<Vec<u8>, _> = text.chars().map(u8::try_from).collect();
+        let bytes = bytes.map_err(de::Error::custom)?;
+        postcard::from_bytes(&bytes)
+            .map(Self)
+            .map_err(de::Error::custom)
+    }
+}

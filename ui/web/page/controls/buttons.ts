@@ -1,0 +1,91 @@
+// Rows of buttons, tabs and menu items. Each keeps its element, so that a click survives a frame.
+
+import { create } from "../dom";
+import type { Button } from "./parts";
+import { bind } from "./presses";
+import { icon, isOutdated, keyCap } from "./view";
+
+/** The role of the items, and the state that marks the current one. */
+const KINDS = {
+  button: { role: null, state: "aria-current" },
+  tab: { role: "tab", state: "aria-selected" },
+  item: { role: "menuitem", state: null },
+  choice: { role: "option", state: "aria-selected" },
+} as const;
+
+let serial = 0;
+
+/** Keeps the current tab in view, when it changes and when its row shrinks. */
+const tabWatcher = new ResizeObserver((entries) => {
+  for (const { target } of entries) {
+    target.querySelector(".current")?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  }
+});
+
+export function showButtons(
+  parent: HTMLElement,
+  buttons: Button[],
+  kind: keyof typeof KINDS = "button",
+): void {
+  parent.hidden = buttons.length === 0;
+  while (parent.children.length > buttons.length) parent.lastElementChild?.remove();
+  // The keyboard enters a row at one place, and moves within it by arrows.
+  const usable = buttons.filter((button) => button.control !== null);
+  const entry = usable.find((button) => button.isCurrent) ?? usable[0];
+  buttons.forEach((button, index) => {
+    const tag = button.control !== null && kind === "button" ? "button" : "div";
+    let element = parent.children[index] as HTMLElement | undefined;
+    if (element?.localName !== tag) {
+      const created = create(tag, "", kind);
+      created.id = `control-${String(++serial)}`;
+      if (element) element.replaceWith(created);
+      else parent.append(created);
+      element = created;
+    }
+    if (!isOutdated(element, [button, button === entry])) return;
+    fill(element, button, kind);
+    if (kind === "tab" && button.isCurrent) {
+      // A new observation reports once in any case, after layout.
+      tabWatcher.unobserve(parent);
+      tabWatcher.observe(parent);
+    }
+    if (button.control === null) element.removeAttribute("tabindex");
+    else element.tabIndex = button === entry ? 0 : -1;
+  });
+}
+
+function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): void {
+  const { control, label, text, key, isCurrent, isModified, canClose } = button;
+  const { role, state } = KINDS[kind];
+  const isTab = kind === "tab";
+  bind(element, control === null ? null : { control, hasMenu: isTab, canClose });
+  element.role = role;
+  element.ariaLabel = control !== null || role ? nameOf(button) : null;
+  element.ariaDescription = key || null;
+  if (state) element.setAttribute(state, String(isCurrent));
+  element.classList.toggle("current", isCurrent);
+  element.classList.toggle("modified", isModified);
+  element.title = kind === "item" ? "" : key ? `${label} (${key})` : label;
+  const children = [];
+  if (button.icon) children.push(icon(button.icon));
+  if (text) children.push(create("span", text, "label"));
+  if (key) children.push(keyCap(key));
+  if (isTab && (canClose || isModified)) children.push(closer(button));
+  element.replaceChildren(...children);
+}
+
+/** The name contains the visible words, which is how speech control finds a button. */
+function nameOf({ label, text, isModified }: Button): string {
+  const isNamed = ` ${label} `.toLowerCase().includes(` ${text} `.toLowerCase());
+  return [!isNamed && text, label, isModified && "unsaved"].filter(Boolean).join(", ");
+}
+
+/** A tab cannot contain a button. Delete closes it from the keyboard. */
+function closer({ control, label, canClose }: Button): HTMLElement {
+  const element = icon("close");
+  element.classList.add("closer");
+  if (control === null || !canClose) return element;
+  element.title = `Close ${label}`;
+  bind(element, { control, gesture: "close", canClose, repeats: "never" });
+  return element;
+}

@@ -1,0 +1,147 @@
+// The elements over the windows' cells: titles, panels, scroll bars, dividers and the first screen.
+
+import { create, element } from "../dom";
+import { showButtons } from "./buttons";
+import { showGroups } from "./groups";
+import { ListView } from "./list";
+import { type Gesture, type Parts, WHOLE } from "./parts";
+import { bind, pressed, watchDrags } from "./presses";
+import { add, type Context, isOutdated, place, styled, type View } from "./view";
+
+/** A held press on a scroll bar's track pages on after this delay, at this interval. */
+const REPEAT_DELAY_MS = 400;
+const REPEAT_INTERVAL_MS = 80;
+
+function toolbar(parent: HTMLElement, className: string, label: string): HTMLElement {
+  return Object.assign(add(parent, "div", className), { role: "toolbar", ariaLabel: label });
+}
+
+export function title({ screen }: Context): View<Parts["title"]> {
+  const box = add(element("panes"), "div", "title");
+  const tabs = Object.assign(add(box, "div", "tabs"), { role: "tablist", ariaLabel: "Panels" });
+  const note = add(box, "div", "note");
+  const buttons = toolbar(box, "buttons", "Window");
+  return {
+    show(part) {
+      place(box, part.area, screen);
+      bind(box, { control: part.control, hasMenu: true });
+      box.classList.toggle("focused", part.isFocused);
+      showButtons(tabs, part.tabs, "tab");
+      if (isOutdated(note, part.note)) note.replaceChildren(...styled(part.note));
+      showButtons(buttons, part.buttons);
+    },
+    remove: () => box.remove(),
+  };
+}
+
+export function panel({ screen, report }: Context): View<Parts["panel"]> {
+  const box = add(element("panes"), "div", "panel");
+  const list = new ListView(report);
+  box.append(list.element);
+  const hints = toolbar(box, "hints", "Commands for the current row");
+  let control = "";
+  // The keys of a list are the model's, so the focus goes on to the textarea.
+  list.element.addEventListener("focus", () => {
+    report(pressed(control));
+    element("input").focus({ preventScroll: true });
+  });
+  return {
+    show(part) {
+      ({ control } = part);
+      place(box, part.area, screen);
+      bind(box, { control, hasMenu: true });
+      box.classList.toggle("focused", part.isFocused);
+      box.classList.toggle("stale", part.isStale);
+      showButtons(hints, part.hints);
+      list.show(part.list);
+    },
+    remove() {
+      list.remove();
+      box.remove();
+    },
+  };
+}
+
+/** Screen readers have the keys for scrolling, and are not told of it. */
+export function scrollBar({ screen, report }: Context): View<Parts["scrollBar"]> {
+  const box = Object.assign(add(element("panes"), "div", "scroll-bar"), { ariaHidden: "true" });
+  const thumb = add(box, "div", "thumb");
+  let part: Parts["scrollBar"] | undefined;
+  const send = (gesture: Gesture) => part && report(pressed(part.control, gesture));
+  const page = (y: number, delayMs: number) => {
+    const { top, bottom } = thumb.getBoundingClientRect();
+    if (!box.isConnected || (y >= top && y <= bottom)) return;
+    send({ page: y > bottom });
+    setTimeout(() => box.matches(".dragged") && page(y, REPEAT_INTERVAL_MS), delayMs);
+  };
+  watchDrags(box, (start) => {
+    if (start.target !== thumb) {
+      page(start.clientY, REPEAT_DELAY_MS);
+      return () => undefined;
+    }
+    const [first = 0, last = 0] = part?.thumb ?? [];
+    const room = Math.max(box.clientHeight - thumb.offsetHeight, 1);
+    const from = thumb.offsetTop / room;
+    return ({ clientY }) => {
+      const fraction = Math.max(from + (clientY - start.clientY) / room, 0);
+      send({ to: fraction >= 1 ? WHOLE : Math.round(fraction * (WHOLE - last + first)) });
+    };
+  });
+  return {
+    show(shown) {
+      part = shown;
+      const [first, last] = part.thumb;
+      place(box, part.area, screen);
+      thumb.style.setProperty("--size", String((last - first) / WHOLE));
+      thumb.style.setProperty("--fraction", String(first / Math.max(WHOLE - last + first, 1)));
+    },
+    remove: () => box.remove(),
+  };
+}
+
+export function divider({ screen, report }: Context): View<Parts["divider"]> {
+  const box = add(element("panes"), "div", "divider");
+  const handle = add(box, "div", "handle");
+  let part: Parts["divider"] | undefined;
+  const position = () => (part?.isVertical ? part.area.x : part?.area.y) ?? 0;
+  const moveTo = (cell: number) => {
+    const to = Math.min(Math.max(Math.round(cell), 0), WHOLE);
+    if (part?.control && to !== position()) report(pressed(part.control, { to }));
+  };
+  watchDrags(handle, () => (event) => moveTo(screen.locate(event)[part?.isVertical ? "x" : "y"]));
+  handle.addEventListener("keydown", (event) => {
+    if (!event.key.startsWith("Arrow")) return;
+    event.stopPropagation();
+    moveTo(position() + (/Left|Up/.test(event.key) ? -1 : 1));
+  });
+  return {
+    show(shown) {
+      part = shown;
+      place(box, part.area, screen);
+      box.classList.toggle("vertical", part.isVertical);
+      handle.hidden = part.control === null;
+      Object.assign(handle, {
+        role: "separator",
+        tabIndex: 0,
+        ariaLabel: "Divider",
+        ariaOrientation: part.isVertical ? "vertical" : "horizontal",
+        ariaValueNow: String(position()),
+        ariaValueMax: String(part.isVertical ? screen.contents.width : screen.contents.rows.length),
+      });
+    },
+    remove: () => box.remove(),
+  };
+}
+
+export function start({ screen }: Context): View<Parts["start"]> {
+  const box = add(element("panes"), "div", "start focused");
+  box.append(create("h1", "apex"));
+  const groups = Object.assign(add(box, "div", "groups"), { id: "start", ariaLabel: "Start" });
+  return {
+    show(part) {
+      place(box, part.area, screen);
+      showGroups(groups, part.groups);
+    },
+    remove: () => box.remove(),
+  };
+}

@@ -1,0 +1,132 @@
+// Lists, tabs, dividers and scroll bars, for a mouse, the keyboard and a screen reader.
+
+import assert from "node:assert/strict";
+import type { Locator } from "playwright-core";
+import { checkAccessibility } from "./accessibility.ts";
+import { button, command, rightClick, settle } from "./gestures.ts";
+import { scenario, type Tab, until } from "./harness.ts";
+
+/** Waits until a screen reader is on the row or item with a name, and returns that. */
+async function announced({ page }: Tab, name: string): Promise<Locator> {
+  const id = await until(`the focus on ${name}`, () =>
+    page.evaluate((name) => {
+      const id = document.activeElement?.getAttribute("aria-activedescendant") ?? "";
+      return document.getElementById(id)?.ariaLabel === name && id;
+    }, name),
+  );
+  return page.locator(`#${id}`);
+}
+
+async function drag(tab: Tab, handle: Locator, right: number, down: number): Promise<void> {
+  const { mouse } = tab.page;
+  const box = await until("a handle", () => handle.boundingBox());
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+  await mouse.move(x, y);
+  await mouse.down();
+  await mouse.move(x + right, y + down, { steps: 3 });
+  await mouse.up();
+}
+
+scenario("a screen reader follows the keys in a tree, a menu and a picker", async (user) => {
+  for (const name of ["deep/inner", "deep/second", "notes"]) user.write(name, `in ${name}\n`);
+  await user.addTool("tree");
+  await user.addTool("find");
+  const tab = await user.open("notes");
+  await button(tab.page, "File tree").click();
+  await announced(tab, "notes");
+  await tab.press("ArrowUp");
+  assert.equal(await (await announced(tab, "deep")).getAttribute("aria-expanded"), "false");
+  await tab.press("ArrowRight", "ArrowDown", "ArrowDown");
+  const row = await announced(tab, "second");
+  const place = await row.evaluate((it) => [it.ariaLevel, it.ariaPosInSet, it.ariaSetSize]);
+  assert.deepEqual(place, ["3", "2", "2"]);
+
+  await tab.press("Control+k", "ArrowDown");
+  await announced(tab, "Open file");
+  await tab.press("Enter");
+  await tab.type("inn");
+  await announced(tab, "deep/inner");
+  await checkAccessibility(tab);
+  await tab.press("Enter");
+  await tab.page.getByRole("textbox", { name: "inner" }).waitFor({ state: "attached" });
+  await rightClick(tab, "in deep");
+  await checkAccessibility(tab);
+});
+
+scenario("the keyboard reaches the tabs, and other keys return to the text", async (user) => {
+  for (const name of ["first", "second"]) user.write(name, `in ${name}\n`);
+  const tab = await user.open("first", "second");
+  await tab.waitFor("in second");
+  await tab.press("Control+F6", "Tab", "ArrowLeft", "Enter");
+  await tab.waitFor("in first");
+  await tab.press("Control+F6", "x", "Control+s");
+  await user.waitForFile("first", "xin first\n");
+  await tab.press("Control+F6", "Tab", "Delete");
+  await tab.page.getByRole("tab", { name: "first" }).waitFor({ state: "detached" });
+});
+
+scenario("a long list has few elements, and scrolls to its end", async (user) => {
+  for (let index = 1000; index < 4000; index++) user.write(`f${String(index)}`, "");
+  user.write("last", "the last file\n");
+  await user.addTool("tree");
+  const tab = await user.open("f1000");
+  await button(tab.page, "File tree").click();
+  await tab.page.getByRole("treeitem", { name: "f1001" }).hover();
+  await tab.page.mouse.wheel(0, 1_000_000);
+  await tab.page.getByRole("treeitem", { name: "last" }).click();
+  await tab.waitFor("the last file");
+  assert.ok((await tab.page.getByRole("treeitem").count()) < 100);
+});
+
+scenario("dividers and scroll bars follow the mouse", async (user) => {
+  user.write("long", Array.from({ length: 900 }, (_, it) => `line ${String(it)}.\n`).join(""));
+  await user.addTool("tree");
+  const tab = await user.open("long");
+  const { page } = tab;
+  await page.locator(".scroll-bar").click({ position: { x: 2, y: 400 } });
+  await tab.waitUntilGone("line 0.");
+  await drag(tab, page.locator(".thumb"), 0, 700);
+  await tab.waitFor("line 899.");
+
+  await button(page, "File tree").click();
+  const width = () => page.getByRole("tree").evaluate((it) => it.clientWidth);
+  const before = await width();
+  await drag(tab, page.getByRole("separator"), 200, 0);
+  await until("a wider tree", async () => Math.abs((await width()) - before - 200) < 20);
+});
+
+scenario("clicks and keys keep their order on a slow link, and work offline", async (user) => {
+  for (const name of ["first", "second"]) user.write(name, `in ${name}\n`);
+  await user.addTool("tree");
+  const tab = await user.open("first");
+  const { page } = tab;
+  await button(page, "File tree").click();
+  const second = page.getByRole("treeitem", { name: "second" });
+  await second.waitFor();
+  user.network.delayMs = 300;
+  await second.click();
+  await tab.type("ahead ");
+  await tab.waitFor("ahead in second");
+  await settle(tab);
+
+  user.network.cut();
+  await tab.waitFor("offline");
+  await page.getByRole("tab", { name: "first" }).click();
+  await tab.type("offline ");
+  await button(page, "Save").click();
+  user.network.restore();
+  await user.waitForFile("first", "offline in first\n");
+  assert.equal(await user.apex("cat", "second"), "ahead in second\n");
+});
+
+scenario("a viewer sees no control that it cannot use", async (user) => {
+  user.write("notes", "text\n");
+  await user.addTool("tree");
+  await command(await user.open("notes"), "Tree");
+  const viewer = await user.visit(await user.link("--read-only"), await user.newProfile());
+  await viewer.page.getByRole("treeitem", { name: "notes" }).click();
+  await announced(viewer, "notes");
+  assert.deepEqual(await viewer.page.getByRole("button").allInnerTexts(), []);
+  assert.equal(await viewer.page.locator(".closer.control").count(), 0);
+  await checkAccessibility(viewer);
+});
