@@ -3,5 +3,6 @@
 mod table;
 
 fn main() -> std::io::Result<()> {
-    table::write("../../docs", ".md", "pages.rs")
+    let directories = ["../../docs/guide", "../../docs/tools", "../../docs"];
+    table::write(&directories, ".md", "pages.rs")
 }

@@ -1,112 +1,177 @@
-//! Follows the getting-started page with the built programs.
+//! Performs the examples of the guides, as a new user of an installation with the bundled tools.
 //!
-//! A `console` block has shell commands and their exact output. A `sh` block starts the UI. In
-//! prose, `<kbd>` presses a key, code after "type" is typed, and code after "shows" is awaited.
+//! With `APEX_TRACE=1`, each step is printed with the screen before it.
 
-use std::path::Path;
+mod steps;
 
-use apex_tests::harness::home::program;
+use std::fs;
+use std::io::{Write as _, stderr};
+use std::path::{Path, PathBuf};
+
+use apex_tests::harness::home::{Patience, program, target, text};
+use apex_tests::harness::pty::{HEIGHT, WIDTH};
 use apex_tests::harness::{Ended, Home, Pty};
-use markdown::mdast::{Code, Node};
 
-use super::{nodes, read};
+use self::steps::Step;
+use super::links::markdown_files;
+use super::{read, root};
 
-#[derive(Debug)]
-enum Step {
-    Shell { command: String, output: String },
-    StartUi(String),
-    Keys(String),
-    Await(String),
+const TOOLS: &str = "agent debug find fmt git lsp syntax test tidy tree watch";
+/// Installs the programs, and gives the user an identity in git.
+const SET_UP: &str = r#"mkdir -p ~/.local/bin ~/.local/lib/apex
+ln "$1" "$2" ~/.local/bin || cp "$1" "$2" ~/.local/bin
+mv ~/plugins ~/.local/lib/apex
+printf '[user]\nname = User\nemail = user@example.org\n[init]\ndefaultBranch = main\n' >~/.gitconfig
+mv ~/config ~/.config && ln -s .config ~/config"#;
+
+struct Reader {
+    uis: Vec<Pty>,
+    /// The `cd` and `export` commands so far, which precede each later command.
+    preamble: String,
+    home: Home,
 }
 
-fn steps(markdown: &str) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for pair in nodes(markdown).windows(2) {
-        match pair {
-            [_, Node::Code(block)] => steps.extend(block_steps(block)),
-            [Node::Html(tag), Node::Text(key)] if tag.value == "<kbd>" => {
-                steps.push(Step::Keys(key_sequence(&key.value).into()));
-            }
-            [Node::Text(text), Node::InlineCode(code)] => {
-                match text.value.split_whitespace().next_back() {
-                    Some("type" | "Type") => steps.push(Step::Keys(code.value.clone())),
-                    Some("shows") => steps.push(Step::Await(code.value.clone())),
-                    _ => {}
-                }
-            }
-            _ => {}
+impl Reader {
+    fn new() -> Self {
+        let home = Home::new();
+        TOOLS.split(' ').for_each(|tool| home.install(tool));
+        home.precompile_script_engine();
+        let [apex, apexd] = ["apex", "apexd"].map(program);
+        let arguments = ["-ec", SET_UP, "sh", text(&apex), text(&apexd)];
+        let set_up = home.program(Path::new("sh"), &arguments).output();
+        assert!(set_up.unwrap().status.success());
+        let preamble = format!(
+            "unset APEX_PLUGINS XDG_CONFIG_HOME EDITOR VISUAL GIT_DIR GIT_INDEX_FILE\n\
+             export PATH=~/.local/bin:$PATH SHELL=/bin/sh CHECKOUT='{}' TOOLCHAINS='{}'\n",
+            root().display(),
+            target().join("toolchains").display(),
+        );
+        Self {
+            uis: Vec::new(),
+            preamble,
+            home,
         }
     }
-    steps
-}
 
-fn block_steps(block: &Code) -> Vec<Step> {
-    let text = format!("{}\n", block.value);
-    if block.lang.as_deref() == Some("sh") {
-        return vec![Step::StartUi(text)];
-    }
-    let mut steps = Vec::new();
-    for line in text.split_inclusive('\n') {
-        match (line.strip_prefix("$ "), steps.last_mut()) {
-            (Some(command), _) => steps.push(Step::Shell {
-                command: command.into(),
-                output: String::new(),
-            }),
-            (None, Some(Step::Shell { output, .. })) => output.push_str(line),
-            (None, _) => panic!("output without a command: {line}"),
-        }
-    }
-    steps
-}
-
-fn key_sequence(name: &str) -> &'static str {
-    match name {
-        "Enter" => "\r",
-        "F8" => "\x1b[19~",
-        "Alt-A" => "\x1ba",
-        "Ctrl-F" => "\x06",
-        "Ctrl-O" => "\x0f",
-        "Ctrl-Q" => "\x11",
-        "Ctrl-S" => "\x13",
-        _ => panic!("add the key {name} to this table"),
-    }
-}
-
-fn run_shell(home: &Home, command: &str) -> String {
-    let programs = program("apex").with_file_name("");
-    let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
-    let mut shell = home.program(Path::new("sh"), &["-c", command]);
-    let ended = Ended::new(shell.env("PATH", path).output().unwrap());
-    assert_eq!((ended.code, &*ended.stderr), (Some(0), ""), "{command}");
-    ended.text()
-}
-
-#[test]
-fn the_getting_started_page_works_as_written() {
-    let home = Home::new();
-    let mut ui: Option<Pty> = None;
-    for step in steps(&read("docs/getting-started.md")) {
+    fn perform(&mut self, step: Step) {
         match step {
-            Step::Shell { command, output } => {
-                if let Some(ui) = ui.take() {
-                    assert_eq!(ui.end().0, 0);
+            Step::Shell(command, expected) => {
+                self.check(&command, expected.as_deref());
+                if command.starts_with("cd ") || command.starts_with("export ") {
+                    self.preamble += &format!("{command}\n");
                 }
-                assert_eq!(run_shell(&home, &command), output, "{command}");
+            }
+            Step::Write(name, contents) => {
+                let path = self.run(&format!("realpath -m {name}")).text();
+                let path = PathBuf::from(path.trim_end());
+                fs::create_dir_all(path.parent().unwrap()).unwrap();
+                fs::write(path, contents).unwrap();
             }
             Step::StartUi(command) => {
-                let file = command.trim().strip_prefix("apex ").unwrap();
-                let pty = ui.insert(Pty::apex(&home, &[file]));
-                pty.wait_for(read(home.files().join(file)).lines().next().unwrap());
-                pty.wait_gone("being read");
+                let script = format!("{}exec {command}", self.preamble);
+                let shell = (Path::new("sh"), &["-c", &script][..]);
+                let ui = Pty::program(&self.home, shell, (WIDTH, HEIGHT), |_| {});
+                ui.wait_for(" menu");
+                self.uis.push(ui);
             }
-            Step::Keys(keys) => ui.as_mut().unwrap().keys(&keys),
-            Step::Await(text) => {
-                ui.as_ref().unwrap().wait_for(&text);
+            Step::Keys(keys) => self.ui().keys(&keys),
+            Step::Click(button, words) => {
+                let cell = self.ui().wait_for(&words);
+                self.ui().click(button, cell);
             }
+            Step::Await(words) => drop(self.ui().wait_for(&words)),
+            Step::AwaitGone(words) => self.ui().wait_gone(&words),
         }
     }
-    assert_eq!(
-        read(home.files().join("fruit.txt")),
-        "apple\ncherry\npears\n"
-    );
+
+    fn ui(&mut self) -> &mut Pty {
+        self.uis.last_mut().unwrap()
+    }
+
+    fn run(&self, command: &str) -> Ended {
+        let script = format!("{}exec 2>&1\n{command}", self.preamble);
+        let mut shell = self.home.program(Path::new("sh"), &["-c", &script]);
+        Ended::new(shell.output().unwrap())
+    }
+
+    /// Beside a UI, a command that prints something is repeated until the keys have had their effect.
+    fn check(&self, command: &str, expected: Option<&str>) {
+        let patience = Patience::new();
+        loop {
+            let ended = self.run(command);
+            let output = ended.text();
+            let is_right = match expected {
+                None | Some("") if ended.code != Some(0) => false,
+                None => true,
+                Some(expected) => matches(output.trim_end(), expected),
+            };
+            if is_right {
+                return;
+            }
+            let failure = || format!("`{command}` printed:\n{output}");
+            let may_change = !self.uis.is_empty() && expected.is_some_and(|it| !it.is_empty());
+            assert!(may_change, "{}", failure());
+            patience.check(failure);
+        }
+    }
 }
+
+/// Returns whether an output is the expected one, in which `…` stands for any text.
+fn matches(output: &str, expected: &str) -> bool {
+    let Some((start, rest)) = expected.split_once('…') else {
+        return output == expected;
+    };
+    output.strip_prefix(start).is_some_and(|output| {
+        let starts = (0..=output.len()).filter_map(|index| output.get(index..));
+        starts.into_iter().any(|end| matches(end, rest))
+    })
+}
+
+fn follow(page: &str) {
+    let steps = steps::parse(&read(page));
+    let is_check = |step: &Step| matches!(step, Step::Await(_) | Step::Shell(_, Some(_)));
+    assert!(steps.iter().any(is_check), "{page} has no example");
+    let mut reader = Reader::new();
+    for step in steps {
+        if std::env::var_os("APEX_TRACE").is_some() {
+            let screen = reader.uis.last().map(Pty::text).unwrap_or_default();
+            writeln!(stderr().lock(), "{screen}\n>>> {step:?}").unwrap();
+        }
+        reader.perform(step);
+    }
+}
+
+/// Declares a test for each page of a directory.
+macro_rules! guide {
+    ($directory:ident: $($page:ident)*) => {
+        mod $directory {
+            use super::*;
+
+            const PAGES: &[&str] = &[$(stringify!($page)),*];
+
+            fn path(page: &str) -> String {
+                format!("docs/{}/{}.md", stringify!($directory), page.replace('_', "-"))
+            }
+
+            $(#[test] fn $page() { follow(&path(stringify!($page))); })*
+
+            #[test]
+            fn every_page_has_a_test() {
+                for file in markdown_files(&root().join("docs").join(stringify!($directory))) {
+                    let has_test = PAGES.iter().any(|page| file.ends_with(path(page)));
+                    assert!(has_test, "{}", file.display());
+                }
+            }
+        }
+    };
+}
+
+guide!(guide:
+    installation getting_started concepts moving_around changing_text using_vim_keys searching
+    writing_code testing_code debugging_code committing branching going_back running_programs
+    keeping_work working_remotely using_a_browser using_an_agent customizing automating
+);
+
+guide!(tools:
+    first_tool tool_text tool_keys tool_windows tool_outside tool_tests compiled_tools publishing
+);

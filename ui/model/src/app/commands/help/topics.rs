@@ -34,7 +34,10 @@ impl Destination {
         if let Some(topic) = api::topic_of(link) {
             return Some(Self::Topic(topic));
         }
-        let (name, section) = link.split_once(".md")?;
+        let (path, section) = link.split_once(".md")?;
+        // No two pages have the same name.
+        let directories = ["../", "guide/", "tools/"].into_iter();
+        let name = directories.fold(path, |rest, it| rest.strip_prefix(it).unwrap_or(rest));
         is_page(name).then(|| Self::Topic(format!("{name}{section}")))
     }
 }
