@@ -8,7 +8,7 @@ use std::fs;
 use std::io::{Write as _, stderr};
 use std::path::{Path, PathBuf};
 
-use apex_tests::harness::home::{Patience, program, target, text};
+use apex_tests::harness::home::{Patience, program, target};
 use apex_tests::harness::pty::{HEIGHT, WIDTH};
 use apex_tests::harness::{Ended, Home, Pty};
 
@@ -17,9 +17,10 @@ use super::links::markdown_files;
 use super::{read, root};
 
 const TOOLS: &str = "agent debug find fmt git lsp syntax test tidy tree watch";
-/// Installs the programs, and gives the user an identity in git.
+/// Installs the engine for scripts and the programs, and gives the user an identity in git.
 const SET_UP: &str = r#"mkdir -p ~/.local/bin ~/.local/lib/apex
-ln "$1" "$2" ~/.local/bin || cp "$1" "$2" ~/.local/bin
+cp "$0" ~/plugins
+ln "$@" ~/.local/bin || cp "$@" ~/.local/bin
 mv ~/plugins ~/.local/lib/apex
 printf '[user]\nname = User\nemail = user@example.org\n[init]\ndefaultBranch = main\n' >~/.gitconfig
 mv ~/config ~/.config && ln -s .config ~/config"#;
@@ -36,9 +37,9 @@ impl Reader {
         let home = Home::new();
         TOOLS.split(' ').for_each(|tool| home.install(tool));
         home.precompile_script_engine();
-        let [apex, apexd] = ["apex", "apexd"].map(program);
-        let arguments = ["-ec", SET_UP, "sh", text(&apex), text(&apexd)];
-        let set_up = home.program(Path::new("sh"), &arguments).output();
+        let mut shell = home.program(Path::new("sh"), &["-ec", SET_UP]);
+        shell.arg(root().join("plugins/script.engine"));
+        let set_up = shell.args(["apex", "apexd", "apex-gateway"].map(program)).output();
         assert!(set_up.unwrap().status.success());
         let preamble = format!(
             "unset APEX_PLUGINS XDG_CONFIG_HOME EDITOR VISUAL GIT_DIR GIT_INDEX_FILE\n\
