@@ -164,7 +164,8 @@ impl Bindings {
     }
 
     /// Drops the table after a change to the session, unless that is known not to affect it.
-    pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) {
+    /// Returns whether it did.
+    pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) -> bool {
         let families = [
             &records::TOOL_ACTIONS,
             &records::TOOL_COMMANDS,
@@ -183,6 +184,13 @@ impl Bindings {
         if is_affected {
             self.table.take();
         }
+        is_affected
+    }
+
+    /// Returns the rows of the menu, if it is open.
+    pub(crate) fn shown_menu(&self, ws: &Workspace) -> Option<KeyHints<Key>> {
+        self.menu.as_ref()?;
+        Some(self.next_keys(ws, Keyboard::Window))
     }
 
     /// Opens a part of the menu, and returns its popup.

@@ -124,16 +124,20 @@ impl Router {
                 }
             }
             ClientEvent::Entries(records) => {
-                let mut has_keymaps = false;
+                let (mut has_keymaps, mut has_rows) = (false, false);
                 for record in records {
                     if let Op::Meta(op) = &record.entry.op {
-                        self.bindings.outdate_table(Some(op));
+                        has_rows |= self.bindings.outdate_table(Some(op));
                         self.route_meta(ws, op);
                         has_keymaps |= ToolKeymaps::depend_on(op);
                     }
                 }
                 if has_keymaps {
                     self.bindings.load_tools(ws);
+                }
+                if has_rows && let Some(menu) = self.bindings.shown_menu(ws) {
+                    self.overlays.pop();
+                    self.overlays.push(menu);
                 }
             }
             ClientEvent::Reply { request, answer } => {

@@ -199,6 +199,17 @@ fn the_menu_is_grouped_and_shows_only_what_applies() {
 }
 
 #[test]
+fn an_open_menu_gains_the_rows_of_a_tool_that_starts() {
+    let mut world = project(120, 24, &["a.rs"]);
+    world.keys("Ctrl-K");
+    assert!(!world.screen_has("Search project"));
+    world.add_bundled_tools();
+    assert!(world.screen_has("Search project"));
+    world.keys("Esc");
+    assert!(!world.screen_has("Switch file"));
+}
+
+#[test]
 fn a_tools_menu_command_and_a_click_open_the_same_menu() {
     let mut world = equipped(80);
     world.input(0, Input::command("Git"));
