@@ -140,6 +140,8 @@ pub(super) struct Ui {
     jobs: Vec<exec::Job>,
     spool: Vec<u8>,
     media: Vec<Media>,
+    /// The items of the last context menu.
+    menu: Vec<crate::browser::parts::Button>,
     logins: Vec<LoginEffect>,
     connection: ConnectionId,
     from_daemon: VecDeque<ServerMessage>,
@@ -255,6 +257,7 @@ impl World {
             jobs: Vec::new(),
             spool: Vec::new(),
             media: Vec::new(),
+            menu: Vec::new(),
             logins: Vec::new(),
             connection,
             from_daemon,

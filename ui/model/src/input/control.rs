@@ -21,7 +21,7 @@ pub(crate) enum Gesture {
     /// A request for the context menu.
     Menu,
     Close,
-    /// A click on a row's expander.
+    /// A click on a row's expander, or a sweep over a field.
     Toggle,
     /// A drag to a cell or to a part of a scroll bar, or a click before a character of a field.
     To(u16),
@@ -39,6 +39,8 @@ pub(crate) enum Control {
     Tab(WindowId),
     /// It closes a window, after a question if that would discard changes.
     Close(WindowId),
+    /// It closes a window only if that discards nothing.
+    CloseSaved(WindowId),
     /// The item with this index in an overlay's list, if it still has this label.
     Item(usize, String),
     /// The line that has the keyboard.
@@ -65,6 +67,7 @@ pub(crate) enum Command {
     Action(String),
     Line(String),
     Tool(String, String),
+    Click(Box<Control>),
 }
 
 /// A control as the page has it: a string that it does not read.
@@ -88,6 +91,10 @@ impl Control {
 
     pub(crate) fn run_in(window: WindowId, command: Command) -> Self {
         Self::Run(Some(Place::Window(window)), vec![command])
+    }
+
+    pub(crate) fn click(self) -> Input {
+        Input::Control(Press(self.into(), Gesture::Click))
     }
 
     pub(crate) fn key(name: &str) -> Self {
@@ -126,6 +133,7 @@ impl Command {
             Input::Command(line) => Self::Line(line.to_string()),
             Input::Tool { tool, line } => Self::Tool(tool.clone(), line.clone()),
             Input::Action(action) => Self::action(action.0),
+            Input::Control(Press(token, _)) => Self::Click(token.0.clone()),
             _ => {
                 let mut actions = keymap.actions().iter();
                 Self::action(actions.find(|action| action.input == *input)?.name)
@@ -140,6 +148,7 @@ impl Command {
             Self::Action(name) => keymap.action(&name)?.input.clone(),
             Self::Line(line) => Input::command(line),
             Self::Tool(tool, line) => Input::Tool { tool, line },
+            Self::Click(control) => control.click(),
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use apex_config::actions::Place as Listed;
 use apex_core::exec::Kind;
-use apex_core::ids::ViewId;
+use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::panel;
 
 use super::transfer;
@@ -55,8 +55,11 @@ pub(crate) fn open(
     let groups = entries(ws, bindings, view, subject).into_iter();
     let groups = groups.filter(|group| !group.is_empty());
     let items = groups.map(|group| group.into_iter().filter_map(item).collect());
-    let menu = BrowserEffect::Menu(items.collect(), opener == Opener::Pointer);
-    ws.effects.push(Effect::Browser(menu));
+    let items = Vec::from_iter(items);
+    if !items.is_empty() {
+        let menu = BrowserEffect::Menu(items, opener == Opener::Pointer);
+        ws.effects.push(Effect::Browser(menu));
+    }
     Ok(())
 }
 
@@ -78,7 +81,8 @@ fn entries(ws: &Workspace, bindings: &Bindings, view: ViewId, subject: Subject) 
     let can_edit = !ws.session.is_viewer();
     let place = match subject {
         Subject::Unsaved => {
-            return closing_entries(can_edit && transfer::file_of(ws, view).is_some());
+            let can_save = can_edit && transfer::file_of(ws, view).is_some();
+            return closing_entries(view.window().filter(|_| can_save));
         }
         Subject::Window => Listed::TabMenu,
         Subject::Contents => Listed::ContextMenu,
@@ -129,13 +133,13 @@ fn own_entries(ws: &Workspace, bindings: &Bindings) -> Groups {
     groups.into_iter().map(|(_, entries)| entries).collect()
 }
 
-fn closing_entries(can_save: bool) -> Groups {
-    let entry = |label: &str, lines: &[&'static str]| {
-        let inputs = lines.iter().map(|line| Input::command(*line));
-        (label.to_owned(), String::new(), inputs.collect())
-    };
-    let save = can_save.then(|| entry("Save and close", &["Put", "Del"]));
-    let discard = entry("Discard changes and close", &["Delete"]);
+/// `savable` is the window, if it has a file to save.
+fn closing_entries(savable: Option<WindowId>) -> Groups {
+    let entry = |label: &str, inputs: &[Input]| (label.to_owned(), String::new(), inputs.into());
+    // Without a connection, `Put` only notes the save for later.
+    let close = savable.map(|window| Control::CloseSaved(window).click());
+    let save = close.map(|close| entry("Save and close", &[Input::command("Put"), close]));
+    let discard = entry("Discard changes and close", &[Input::command("Delete")]);
     vec![
         vec![entry("Keep open", &[])],
         save.into_iter().chain([discard]).collect(),

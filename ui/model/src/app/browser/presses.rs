@@ -47,11 +47,16 @@ pub(crate) fn handle(
                 ));
             }
         }
-        (Control::Close(window), _) | (Control::Tab(window), Gesture::Close) => {
+        (Control::Close(window) | Control::CloseSaved(window), _)
+        | (Control::Tab(window), Gesture::Close) => {
             let view = body(ws, *window)?;
             // With `Del`, a second click would discard the changes.
             if !ws.buffer(view).is_some_and(Buffer::is_unsaved) || ws.state().is_side(*window) {
                 return Ok(Some(Intent::command(view, "Del")));
+            }
+            if matches!(control, Control::CloseSaved(_)) {
+                ws.info("the file stays open, because it is not saved yet");
+                return Ok(None);
             }
             ws.set_focus(view);
             open_menu(ws, Subject::Unsaved)?;

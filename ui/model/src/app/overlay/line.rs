@@ -49,8 +49,10 @@ pub(crate) fn edit(
         entry.at = offset_after(&entry.text, count.into());
         return true;
     }
-    let Input::Edit(edit) = input else {
-        return false;
+    let edit = match input {
+        Input::Edit(edit) => edit,
+        _ if matches!(input.control(), Some((Control::Field, _))) => &Edit::SelectAll,
+        _ => return false,
     };
     if std::mem::take(selected) == Selected::All {
         match edit {

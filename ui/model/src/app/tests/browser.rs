@@ -33,7 +33,8 @@ impl World {
             Part::Dialog(dialog) => [dialog.choices, dialog.buttons].concat(),
             _ => Vec::new(),
         };
-        self.parts(ui).into_iter().flat_map(of_part).collect()
+        let shown = self.parts(ui).into_iter().flat_map(of_part);
+        shown.chain(self.uis[ui].menu.clone()).collect()
     }
 
     /// Returns the topmost control with a label.
@@ -217,6 +218,28 @@ fn closing_a_tab_discards_nothing_and_acts_once() {
         texts,
         [None, Some("B.RS\n".into()), Some("mineC.RS\n".into())]
     );
+}
+
+#[test]
+fn save_and_close_closes_only_a_file_that_was_saved() {
+    let mut world = project(80, 24, &["a.rs", "b.rs"]);
+    world.use_page(0);
+    let save_and_close = |world: &mut World| {
+        let tab = world.control("b.rs");
+        world.gesture(&tab, Gesture::Close);
+        world.click_on("Save and close");
+    };
+    world.cut(0);
+    world.act(0, "type one");
+    save_and_close(&mut world);
+    save_and_close(&mut world);
+    world.connect(0);
+    world.pass(1000);
+    assert_eq!(world.disk["/t/b.rs"], "oneB.RS\n");
+    world.act(0, "type two");
+    save_and_close(&mut world);
+    assert_eq!(world.disk["/t/b.rs"], "onetwoB.RS\n");
+    assert_eq!(world.text_of("/t/b.rs"), None);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::ops::{Deref, DerefMut};
 
 use super::*;
+use crate::browser::BrowserEffect;
 use crate::shutdown::Cleanup;
 use crate::spool;
 
@@ -78,6 +79,7 @@ impl World {
                 Effect::Select(text) => ui.offered = text,
                 Effect::AskClipboard { .. } => ui.asked_count += 1,
                 Effect::Media(_, media) => ui.media.push(media),
+                Effect::Browser(BrowserEffect::Menu(groups, _)) => ui.menu = groups.concat(),
                 Effect::Login(effect) => ui.logins.push(effect),
                 Effect::Title(title) => ui.title = title,
                 Effect::TrackMotion(is_wanted) => ui.tracks_motion = is_wanted,

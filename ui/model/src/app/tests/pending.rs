@@ -459,6 +459,19 @@ fn keys_for_an_open_that_fails_are_recovered_until_the_user_acknowledges() {
 }
 
 #[test]
+fn only_a_click_on_the_message_cancels_a_wait() {
+    for (row, is_cancelled) in [(0, false), (39, true)] {
+        let mut world = after_unheard("New g");
+        world.uis[0].is_frozen = true;
+        world.press(0, "a");
+        world.stall(1500);
+        world.act(0, &format!("b1 @60,{row}"));
+        let is_waiting = world.status(0).contains("Shift-F2 cancels");
+        assert_eq!(is_waiting, !is_cancelled, "{}", world.status(0));
+    }
+}
+
+#[test]
 fn a_held_click_does_not_land_in_the_file_that_has_replaced_its_own() {
     for typed in ["", "word"] {
         let mut world = after_unheard("New g");
