@@ -24,7 +24,10 @@ export class Menu {
     addEventListener("keydown", this.onKey, { capture: true });
     for (const type of ["pointerdown", "wheel", "beforeinput", "blur", "resize"]) {
       const onEvent = (event: Event) => {
-        if (!this.element.hidden && !event.composedPath().includes(this.element)) this.close();
+        if (this.element.hidden || event.composedPath().includes(this.element)) return;
+        this.close();
+        // A finger has no other way to dismiss the menu, so that is all that its tap does.
+        if (event instanceof PointerEvent && event.pointerType !== "mouse") event.preventDefault();
       };
       addEventListener(type, onEvent, { capture: true });
     }

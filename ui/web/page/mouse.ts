@@ -26,6 +26,8 @@ export class Mouse {
   /** Whether the gesture selects text, and so means the gap nearest to the pointer. */
   private isBetweenCells = false;
   private last: Point = { x: -1, y: -1 };
+  /** Whether the first of a run of clicks was on a control, which may have gone since. */
+  private beganElsewhere = false;
 
   constructor(
     private readonly screen: Screen,
@@ -33,6 +35,10 @@ export class Mouse {
     private readonly report: Reporter,
   ) {
     screen.element.addEventListener("mousedown", this.onDown);
+    const onAnyDown = (event: MouseEvent) => {
+      if (event.detail <= 1) this.beganElsewhere = !event.composedPath().includes(screen.element);
+    };
+    addEventListener("mousedown", onAnyDown, { capture: true });
     // These continue outside the window.
     addEventListener("mousemove", this.onMove);
     addEventListener("mouseup", this.onUp);
@@ -47,7 +53,7 @@ export class Mouse {
     event.preventDefault();
     this.keyboard.commit();
     this.keyboard.focus();
-    if (event.button >= BUTTON_BITS.length) return;
+    if (event.button >= BUTTON_BITS.length || this.beganElsewhere) return;
     if (this.held.size === 0) {
       const { x, y } = this.screen.locate(event);
       const region = this.screen.contents.regionAt({ x, y });

@@ -77,7 +77,8 @@ export class Reader {
     if (top?.kind === "menu") return [top.title, "", undefined];
     if (top?.kind !== "dialog") return ["", "", undefined];
     const keys = top.field ? [] : top.buttons.map((it) => `${it.key}: ${it.label}.`);
-    const words = [top.origin, wordsOf(top.text), top.cell ? "" : top.note, ...keys].join(" ");
+    const note = top.list?.count === 0 ? `No matches. ${top.note}` : top.note;
+    const words = [top.origin, wordsOf(top.text), top.cell ? "" : note, ...keys].join(" ");
     const title = top.title || (top.field ? "Command" : "");
     return [title, words, top.field ? top.field.before + top.field.after : undefined];
   }

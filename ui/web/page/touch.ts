@@ -62,6 +62,8 @@ export class Fingers {
   }
 
   private readonly onDown: Handler = (event) => {
+    // It has dismissed a menu.
+    if (event.defaultPrevented) return;
     // Without this, the browser would imitate a mouse as well.
     event.preventDefault();
     this.screen.element.setPointerCapture(event.pointerId);

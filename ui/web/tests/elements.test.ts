@@ -57,11 +57,11 @@ scenario("the keyboard reaches the tabs, and other keys return to the text", asy
   for (const name of ["first", "second"]) user.write(name, `in ${name}\n`);
   const tab = await user.open("first", "second");
   await tab.waitFor("in second");
-  await tab.press("Control+F6", "Tab", "ArrowLeft", "Enter");
+  await tab.press("Control+Shift+F6", "Tab", "ArrowLeft", "Enter");
   await tab.waitFor("in first");
-  await tab.press("Control+F6", "x", "Control+s");
+  await tab.press("Control+Shift+F6", "x", "Control+s");
   await user.waitForFile("first", "xin first\n");
-  await tab.press("Control+F6", "Tab", "Delete");
+  await tab.press("Control+Shift+F6", "Tab", "Delete");
   await tab.page.getByRole("tab", { name: "first" }).waitFor({ state: "detached" });
 });
 
@@ -129,4 +129,43 @@ scenario("a viewer sees no control that it cannot use", async (user) => {
   assert.deepEqual(await viewer.page.getByRole("button").allInnerTexts(), []);
   assert.equal(await viewer.page.locator(".closer.control").count(), 0);
   await checkAccessibility(viewer);
+});
+
+scenario("the second half of a double click does not reach the text below", async (user) => {
+  user.write("notes", `\nalphabet alphanumeric\n${"a longer line of text\n".repeat(9)}`);
+  const tab = await user.open("notes");
+  const { mouse } = tab.page;
+  await tab.waitFor("alphabet");
+  await tab.type("alp");
+  await tab.press("Control+Space");
+  const item = tab.page.getByRole("option", { name: "alphanumeric" });
+  await item.click({ position: { x: 40, y: 8 } });
+  await item.waitFor({ state: "detached" });
+  await mouse.down({ clickCount: 2 });
+  await mouse.up({ clickCount: 2 });
+  await tab.type("!");
+  await tab.waitFor("alphanumeric!");
+});
+
+scenario("a field is selected by a double click, and says if nothing matches", async (user) => {
+  user.write("notes", "text\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("text");
+  await command(tab, "Windows");
+  await tab.type("zzz");
+  await tab.page.locator("#speech", { hasText: "No matches" }).waitFor({ state: "attached" });
+  await tab.page.locator(".field").dblclick();
+  await tab.type("no");
+  await announced(tab, "notes");
+});
+
+scenario("the tap that dismisses a context menu does nothing else", async (user) => {
+  for (const name of ["first", "second"]) user.write(name, `in ${name}\n`);
+  for (const name of ["first", "second"]) await user.apex("open", name);
+  const tab = await user.visit(await user.link(), await user.newProfile({ hasTouch: true }));
+  await rightClick(tab, "in second");
+  await tab.page.getByRole("tab", { name: "first" }).tap();
+  await tab.page.getByRole("menu").waitFor({ state: "hidden" });
+  await tab.press("x", "Control+s");
+  await user.waitForFile("second", "xin second\n");
 });

@@ -26,6 +26,8 @@ export function frame({ screen }: Context): View<Parts["frame"]> {
 export function bar({ screen, name }: Context): View<Parts["bar"]> {
   const slot = document.getElementById(name);
   const box = slot ?? add(element("panes"), "div", `bar ${name.replace(/-.*/, "")}-bar`);
+  // Most wheels turn only one way.
+  box.onwheel = ({ deltaY }) => box.scrollBy(deltaY, 0);
   return {
     show({ area, label, areTabs, buttons }) {
       Object.assign(box, { role: areTabs ? "tablist" : "toolbar", ariaLabel: label });

@@ -2,6 +2,7 @@
 
 import { create, element, setText } from "../dom";
 import type { Reporter } from "../messages";
+import { SLOP } from "../touch";
 import type { Field } from "./parts";
 import { pressed } from "./presses";
 import { add } from "./view";
@@ -14,15 +15,19 @@ export class FieldView {
   private readonly after = add(this.line, "span", "");
   private readonly hint = add(this.element, "span", "hint");
   private control = "";
+  private downX = 0;
 
   constructor(report: Reporter) {
-    this.element.addEventListener("click", ({ clientX }) => {
+    this.element.addEventListener("pointerdown", ({ clientX }) => (this.downX = clientX));
+    this.element.addEventListener("click", ({ clientX, detail }) => {
       // A phone shows its keyboard only when a tap gives the textarea the focus.
       const input = element("input");
       input.blur();
       input.focus({ preventScroll: true });
       const to = countBefore(this.before, clientX) + countBefore(this.after, clientX);
-      report(pressed(this.control, { to }));
+      // The model selects a line only as a whole.
+      const isSweep = detail > 1 || Math.abs(clientX - this.downX) > SLOP;
+      report(pressed(this.control, isSweep ? "toggle" : { to }));
     });
   }
 

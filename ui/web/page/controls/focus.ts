@@ -11,7 +11,7 @@ const MODIFIERS = ["Alt", "Control", "Meta", "Shift"];
 
 export function watchFocus(keyboard: Keyboard, report: Reporter): void {
   const onShortcut = (event: KeyboardEvent) => {
-    if (event.key !== "F6" || !event.ctrlKey) return;
+    if (event.key !== "F6" || !event.ctrlKey || !event.shiftKey) return;
     event.preventDefault();
     event.stopPropagation();
     const entries = document.querySelectorAll<HTMLElement>(`${ITEMS}[tabindex="0"]`);

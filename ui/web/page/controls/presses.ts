@@ -64,7 +64,7 @@ export class Presses {
   }
 
   private readonly onDown = (event: PointerEvent) => {
-    const target = targetAt(event.target);
+    const target = event.defaultPrevented ? undefined : targetAt(event.target);
     this.down = target && { target, event };
     if (!target?.hasMenu || event.pointerType === "mouse") return;
     this.longPress = window.setTimeout(() => {
