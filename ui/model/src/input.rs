@@ -8,6 +8,7 @@ pub mod encode;
 pub mod key;
 pub mod keymap;
 mod mouse;
+mod naming;
 pub(crate) mod vim;
 
 pub use action::{Action, Definition, Direction, Input};

@@ -6,9 +6,7 @@
 use apex_core::ids::{Version, WindowId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
-use super::action::Input;
-use super::key::{Code, Key};
-use super::keymap::Keymap;
+use super::key::Key;
 
 /// Internal: a gesture on a control.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -93,10 +91,6 @@ impl Control {
         Self::Run(Some(Place::Window(window)), vec![command])
     }
 
-    pub(crate) fn click(self) -> Input {
-        Input::Control(Press(self.into(), Gesture::Click))
-    }
-
     pub(crate) fn key(name: &str) -> Self {
         Self::Answer(match name.parse() {
             Ok(letter) => Command::Letter(letter),
@@ -124,32 +118,6 @@ impl Command {
             Some(letter) => Self::Letter(letter),
             None => Self::Key(key.to_string()),
         }
-    }
-
-    /// Names an input of the table or of a keymap.
-    pub(crate) fn of(keymap: &Keymap, input: &Input) -> Option<Self> {
-        Some(match input {
-            Input::Key(key) => Self::key(*key),
-            Input::Command(line) => Self::Line(line.to_string()),
-            Input::Tool { tool, line } => Self::Tool(tool.clone(), line.clone()),
-            Input::Action(action) => Self::action(action.0),
-            Input::Control(Press(token, _)) => Self::Click(token.0.clone()),
-            _ => {
-                let mut actions = keymap.actions().iter();
-                Self::action(actions.find(|action| action.input == *input)?.name)
-            }
-        })
-    }
-
-    pub(crate) fn input(&self, keymap: &Keymap) -> Option<Input> {
-        Some(match self.clone() {
-            Self::Key(name) => Key::parse(&name).ok()?.into(),
-            Self::Letter(letter) => Key::new(Code::Char(letter)).into(),
-            Self::Action(name) => keymap.action(&name)?.input.clone(),
-            Self::Line(line) => Input::command(line),
-            Self::Tool(tool, line) => Input::Tool { tool, line },
-            Self::Click(control) => control.click(),
-        })
     }
 }
 
