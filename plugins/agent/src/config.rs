@@ -102,7 +102,7 @@ impl Agents {
         if found.is_empty() {
             let commands = self.all.values().filter_map(|it| it.install.as_deref());
             return Err(Error::failed(format!(
-                "No agent is installed. Run one of these, or see `Help agent-conversations`:\n{}",
+                "No agent is installed. Run one of these, or see `Help agents`:\n{}",
                 Vec::from_iter(commands).join("\n")
             )));
         }

@@ -65,7 +65,7 @@ pub async fn initialize(agent: &RefCell<Connection>, root: &str, out: &Transcrip
     let command = agent.borrow().program.command[0].clone();
     let doubt = format!(
         "{command} does not seem to speak the Agent Client Protocol. It may need an option such as \
-         --acp, or an adapter; see `Help agent-conversations`."
+         --acp, or an adapter; see `Help agents`."
     );
     let mut answer = pin!(request(agent, "initialize", hello));
     let mut result = tasks::timeout(PATIENCE, &mut answer).await;

@@ -99,7 +99,7 @@ declare module "apex" {
     history: History;
     /** Declares a comparison. Its name, such as "+Diff", needs `shard.follow` and `.propose`. */
     comparison(name: string, options?: ComparisonOptions): Comparison;
-    /** Shows a text in the top row for a directory, or removes it with "". Needs `notify`. */
+    /** Shows a text in the status row for a directory, or removes it with "". Needs `notify`. */
     status(directory: string, text: string, command?: string): void;
 
     /**

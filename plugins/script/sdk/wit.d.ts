@@ -1278,7 +1278,7 @@ declare module "apex:tool/panels@1.4.0" {
    * Has a click in the gutter run a command line, in every file that the tool may follow. The
    * command's `at` is the clicked line without its line break, at the command's `version`, and the
    * selection does not move. An empty command line stops that. If several tools want the clicks of
-   * a file, the one whose name sorts first gets them.
+   * a file, the user chooses among their commands.
    */
   export function onGutterClick(command: string): void;
 }
@@ -1859,7 +1859,7 @@ declare module "apex:tool/history@1.4.0" {
   export function revert(during: Interval, path: string, force: boolean): RequestId;
 }
 
-/** Short texts in the top row. Since 1.3. */
+/** Short texts in the status row. Since 1.3. */
 declare module "apex:tool/status@1.4.0" {
   export type Error = import("apex:tool/types@1.4.0").Error;
   /**
@@ -2044,7 +2044,7 @@ declare module "apex:tool/consoles@1.4.0" {
 /**
  * Asks the user to choose, at any time. Since 1.3.
  *
- * Every UI announces the question in its top row, including a UI that attaches later. It takes the
+ * Every UI announces the question in its status row, including a UI that attaches later. It takes the
  * keyboard only when the user opens it, and no choice is selected then, so typing cannot answer.
  *
  * The first answer reaches `follower.apply` as an `other` event of kind "question-answered" with

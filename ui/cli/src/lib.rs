@@ -121,7 +121,7 @@ const SESSION_DEFAULT: &str = "main";
 
 /// A text editor with persistent sessions, modelled on acme.
 ///
-/// Without a command, apex starts its daemon if needed, takes over the session from any other UI,
+/// Without a command, apex starts its daemon if needed, joins the session beside any other UI,
 /// and opens each FILE. ADDR is a line (`12`), a line and column (`3:5`) or a character offset
 /// (`#34`). To open a file that has the name of a command, use `apex ./ls` or `apex -- ls`.
 /// `+LINE FILE` also goes to a line, and `-` reads standard input.

@@ -1,4 +1,4 @@
-//! The table of debug adapters. `docs/debug-configurations.md` describes the keys.
+//! The table of debug adapters. `docs/debugging.md` describes the keys.
 
 use apex_sdk::{Error, Result, config};
 use serde::Deserialize;
@@ -86,7 +86,7 @@ impl Adapters {
         found.ok_or_else(|| {
             let types = self.0.iter().flat_map(|it| &it.types).map(String::as_str);
             format!(
-                "the type {kind:?} is not supported; add an adapter (`Help debug-configurations`), \
+                "the type {kind:?} is not supported; add an adapter (`Help debugging`), \
                  run `Debug file`, or use one of {}",
                 Vec::from_iter(types).join(", ")
             )

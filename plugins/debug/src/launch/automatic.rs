@@ -48,7 +48,7 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
         _ => {
             return Err(Error::failed(
                 "there is nothing to debug here; open a Python, JavaScript, Go, Rust, C or C++ \
-                 source file, or add an adapter (`Help debug-configurations`)",
+                 source file, or add an adapter (`Help debugging`)",
             ));
         }
     };

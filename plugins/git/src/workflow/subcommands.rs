@@ -148,13 +148,11 @@ fn split(line: &str) -> Outcome<(&str, &str)> {
     let rest = rest.trim();
     // A single dash is the previous branch.
     if rest.starts_with('-') && rest != "-" {
-        return fail("Git takes no options; see `Help git-workflow`");
+        return fail("Git takes no options; see `Help git`");
     }
     Ok((name, rest))
 }
 
 fn unknown(line: &str) -> Outcome {
-    fail(format!(
-        "there is no command `Git {line}`; see `Help git-workflow`"
-    ))
+    fail(format!("there is no command `Git {line}`; see `Help git`"))
 }

@@ -1,4 +1,4 @@
-//! The services `syntax.node` and `syntax.nodes`, which `docs/syntax.md` describes.
+//! The services `syntax.node` and `syntax.nodes`, which `docs/languages.md` describes.
 
 use std::ops::Range;
 
