@@ -1,4 +1,4 @@
-# Builds apex and runs its tests on a Mac. This workflow has never run: see docs/macos.md.
+# Builds apex and runs its tests on a Mac. This workflow has never run: see docs/platforms.md.
 name: macOS
 on: workflow_dispatch
 permissions:

@@ -24,7 +24,7 @@ fn root() -> PathBuf {
 }
 
 /// Reads a file, given its path from the root of the checkout.
-pub(crate) fn read(path: impl AsRef<Path>) -> String {
+fn read(path: impl AsRef<Path>) -> String {
     let path = root().join(path);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }

@@ -29,13 +29,20 @@ pub(crate) struct Need {
 pub(crate) const NEEDS: &[Need] = &[
     Need {
         what: "pytest and debugpy",
-        tests: &["tools::debug::", "tools::testing::"],
+        tests: &[
+            "docs::walkthrough::guide::debugging_code",
+            "docs::walkthrough::guide::testing_code",
+            "tools::debug::",
+            "tools::testing::",
+        ],
         programs: "python3",
         install: toolchain::require_python_tools,
     },
     Need {
         what: "Python, its MCP and ACP packages, or a registry",
         tests: &[
+            "docs::walkthrough::guide::automating",
+            "docs::walkthrough::guide::using_an_agent",
             "mcp::the_official_client_",
             "tools::agent::",
             "tools::hostile::streams::a_tool_connects_only_",
@@ -48,6 +55,7 @@ pub(crate) const NEEDS: &[Need] = &[
         what: "real language servers",
         tests: &[
             "docs::screenshot::",
+            "docs::walkthrough::guide::writing_code",
             "tools::lsp::real::",
             "tools::lsp::unconfigured::",
         ],

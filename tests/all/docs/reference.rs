@@ -1,5 +1,8 @@
 //! Generates the manual's reference tables from the program's own tables and help.
 
+use std::collections::BTreeSet;
+use std::fs;
+
 use apex_config::settings::SETTINGS;
 use apex_core::editing::language::Property;
 use apex_core::replica::private::PATTERNS_DEFAULT;
@@ -9,7 +12,9 @@ use apex_tests::harness::home::program;
 use apex_tests::harness::{Ended, Home};
 use apex_ui_model::{default_keymap, menu_reference};
 
-use super::{check_current, read};
+use super::{check_current, read, root};
+
+const WIT: &str = "wit/1.4";
 
 /// Checks the generated sections of a page, given as names and contents.
 fn check_sections(path: &str, sections: &[(&str, String)]) {
@@ -200,13 +205,31 @@ fn permissions_and_private_patterns_are_current() {
 }
 
 #[test]
+fn the_interfaces_are_current() {
+    let files = fs::read_dir(root().join(WIT)).unwrap();
+    let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
+    let rows = BTreeSet::from_iter(names).into_iter().filter_map(|file| {
+        let source = read(format!("{WIT}/{file}"));
+        let (before, rest) = source.split_once("\ninterface ")?;
+        let comment = before.rsplit("\n\n").next()?.lines();
+        let comment = comment.map_while(|line| line.strip_prefix("/// "));
+        let comment = Vec::from_iter(comment).join(" ");
+        let sentence = comment.split_inclusive(". ").next()?.trim();
+        let name = rest.split(' ').next()?;
+        Some([format!("[{name}](../{WIT}/{file})"), sentence.into()])
+    });
+    let interfaces = table(["Interface", "Purpose"], rows);
+    check_sections("docs/tool-interface.md", &[("interfaces", interfaces)]);
+}
+
+#[test]
 fn the_example_manifest_and_key_bindings_are_valid() {
     let last_example = |path| {
         let page = read(path);
         let (_, example) = page.rsplit_once("```toml\n").unwrap();
         example.split_once("```").unwrap().0.to_owned()
     };
-    let page = read("docs/writing-tools.md");
+    let page = read("docs/tool-manifest.md");
     let parts = page.split("```toml\n").skip(1);
     let whole: String = parts.map(|it| it.split_once("```").unwrap().0).collect();
     let manifest = Manifest::parse(&whole).unwrap();

@@ -1,4 +1,4 @@
-//! Takes the README's screenshot from the running program, with rust-analyzer.
+//! Takes the guide's screenshot from the running program, with rust-analyzer.
 
 use std::fs;
 use std::path::Path;

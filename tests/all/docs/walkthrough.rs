@@ -39,7 +39,9 @@ impl Reader {
         home.precompile_script_engine();
         let mut shell = home.program(Path::new("sh"), &["-ec", SET_UP]);
         shell.arg(root().join("plugins/script.engine"));
-        let set_up = shell.args(["apex", "apexd", "apex-gateway"].map(program)).output();
+        let set_up = shell
+            .args(["apex", "apexd", "apex-gateway"].map(program))
+            .output();
         assert!(set_up.unwrap().status.success());
         let preamble = format!(
             "unset APEX_PLUGINS XDG_CONFIG_HOME EDITOR VISUAL GIT_DIR GIT_INDEX_FILE\n\
@@ -95,7 +97,7 @@ impl Reader {
         Ended::new(shell.output().unwrap())
     }
 
-    /// Beside a UI, a command that prints something is repeated until the keys have had their effect.
+    /// Beside a UI, a command with an output is repeated until the keys have had their effect.
     fn check(&self, command: &str, expected: Option<&str>) {
         let patience = Patience::new();
         loop {

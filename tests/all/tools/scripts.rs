@@ -2,7 +2,6 @@
 
 mod causes;
 mod comparisons;
-mod docs;
 mod history;
 mod passwords;
 mod safety;

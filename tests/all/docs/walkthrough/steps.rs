@@ -2,7 +2,7 @@
 //!
 //! | Markdown | Step |
 //! |---|---|
-//! | A `console` block | Runs each `$` line in `sh`, and compares the output. `…` matches any text. |
+//! | A `console` block | Runs each `$` line, and compares the output. `…` matches any text. |
 //! | An `sh ui` block | Starts a UI with the command |
 //! | A block marked `file=NAME` | Writes the file |
 //! | `<kbd>Ctrl-K g s</kbd>` | Presses the keys |

@@ -94,8 +94,8 @@ fn the_api_reference_is_reached_by_name_and_by_links_to_wit_files() {
         ("key F8\ntype Help timers.cancel\\n", "Cancels a timer."),
         ("key F8\ntype Help api/types#span\\n", "q0: u64"),
         (
-            "key F8\ntype Help tool-services\\n\nb1 responses",
-            "A line that matches a search.",
+            "key F8\ntype Help tool-interface#interfaces\\n\nb1 alarms",
+            "fired: func(",
         ),
     ] {
         world.act(0, script);
@@ -184,14 +184,18 @@ fn help_explains_commands_keys_settings_and_pages() {
         ("put", "Put [FILE]"),
         ("Ctrl-S", "save the buffer"),
         ("terminal.predict", "slow-links"),
-        ("pickers", "\nCompletion\n───"),
+        ("pickers", "\nPickers\n───"),
         ("building", "Lists of locations"),
         ("finding", "Replacing across files"),
-        ("search", "Recall earlier queries"),
+        ("search", "An empty search bar"),
     ] {
         world.act(0, &format!("key F8\ntype Help {topic}\\n"));
         assert!(world.help().contains(expected), "{topic}: {}", world.help());
     }
+    world.act(0, "key F8\ntype Help committing\n");
+    assert!(world.screen_has("Commit your changes") && !world.help().contains("<!--"));
+    world.act(0, "key F8\ntype Help spelling\n");
+    assert!(world.screen_has("Spelling"));
     world.act(0, "key F8\ntype Help pickres\\n");
     assert!(world.status(0).contains("try Help pickers"));
 }

@@ -93,7 +93,7 @@ fn index() -> String {
     };
     let mut text = String::from(
         "# The API for tools\n\n`Help session.read` shows one function or type, and `apex tool \
-         wit` writes these definitions as WIT files. [Writing tools](writing-tools.md) is the \
+         wit` writes these definitions as WIT files. [A first tool](first-tool.md) is the \
          introduction.\n\n",
     );
     for (title, wanted) in [("A tool imports", false), ("A tool exports", true)] {

@@ -6,20 +6,70 @@ use super::api;
 use super::markdown::{self, anchor};
 use crate::pages;
 
-/// Other names of pages, which include those that they had in earlier releases.
+/// Other names of pages and sections, which include the pages of earlier releases.
 const ALIASES: &[(&str, &str)] = &[
+    ("agent-conversations", "agents#the-agent-window"),
     ("building", "build-errors"),
-    ("finding", "project-search"),
+    ("catalogues", "installing-tools#catalogues"),
+    ("debug-configurations", "debugging#configurations"),
+    ("drawing-tools", "screen#reading-code"),
+    ("file-tree", "screen#the-file-tree"),
+    ("finding", "search-and-replace#project-search"),
+    ("git-workflow", "git"),
+    ("guide", "README#guide"),
     ("index", "README"),
+    ("language-packages", "languages#language-packages"),
+    ("macos", "platforms#macos"),
+    ("macros", "editing#macros"),
     ("manual", "README"),
+    ("passwords", "remote#passwords"),
+    ("pickers", "screen#pickers"),
+    ("plumbing", "commands#plumbing"),
+    ("previews", "screen#previews"),
+    ("project-search", "search-and-replace#project-search"),
+    ("projects", "screen#projects"),
+    ("reading", "screen#reading-code"),
+    ("scripting", "cli#scripting"),
     ("search", "search-and-replace"),
+    ("server-list", "language-servers#built-in-servers"),
+    ("several-uis", "sessions#several-uis"),
+    ("sharing-tools", "publishing"),
+    ("shell", "terminals#the-environment"),
+    ("snippets", "editing#snippets"),
+    ("spelling", "editing#spelling"),
+    ("syntax", "languages#syntax"),
+    ("timeline", "history#the-timeline"),
+    ("tool-actions", "tool-manifest#actions"),
+    ("tool-comparisons", "tool-windows"),
+    ("tool-consoles", "tool-windows"),
+    ("tool-decorations", "tool-text"),
+    ("tool-input", "tool-keys"),
+    ("tool-interaction", "tool-keys"),
+    ("tool-languages", "compiled-tools"),
+    ("tool-panels", "tool-windows"),
+    ("tool-services", "tool-interface"),
+    ("tool-start", "tool-manifest#starting-on-demand"),
+    ("tool-streams", "tool-outside"),
     ("topics", "README"),
+    ("writing-tools", "first-tool"),
 ];
+
+/// Returns the page that a name stands for, and the section if it is only a part of that.
+pub(super) fn resolve(name: &str) -> (&str, Option<&str>) {
+    let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
+    let target = alias.map_or(name, |(_, target)| target);
+    let parts = alias.and_then(|_| target.split_once('#'));
+    parts.map_or((target, None), |(page, section)| (page, Some(section)))
+}
+
+/// Returns all names of pages.
+pub(super) fn names() -> impl Iterator<Item = &'static str> {
+    pages::all().iter().chain(ALIASES).map(|(name, _)| *name)
+}
 
 /// Returns a page's Markdown.
 pub(super) fn page(name: &str) -> Option<String> {
-    let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
-    let name = alias.map_or(name, |(_, name)| name);
+    let (name, _) = resolve(name);
     match pages::all().iter().find(|(known, _)| *known == name) {
         Some((_, source)) => Some(with_full_links(name, source)),
         None => api::page(name),
@@ -80,12 +130,33 @@ mod tests {
 
     #[test]
     fn every_released_name_has_a_page() {
-        let released = "getting-started editing files search settings commands agents building cli \
-            edit-language finding git installation installing-tools key-bindings language-servers \
-            macros pickers remote screen scripting security sessions sharing-tools shell snippets \
-            syntax terminals tool-services writing-tools topics";
+        let released = "README agent-conversations agents browser browser-access build-errors \
+            catalogues cli commands comparing compatibility concepts \
+            debug-configurations debugging drawing-tools edit-language editing \
+            file-tree files formatting getting-started git git-workflow history \
+            installation installing-tools key-bindings language-packages \
+            language-servers languages macos macros menu one-file-tools passwords \
+            performance pickers plumbing previews project-search projects reading \
+            remote running-tests screen scripting search-and-replace security \
+            server-list sessions settings several-uis sharing-tools shell snippets \
+            spelling syntax terminals testing-tools themes timeline tool-actions \
+            tool-comparisons tool-consoles tool-decorations tool-input \
+            tool-interaction tool-languages tool-panels tool-services tool-start \
+            tool-streams vim writing-tools building finding search topics";
         for name in released.split(' ') {
             assert!(page(name).is_some(), "{name}");
+        }
+    }
+
+    #[test]
+    fn names_are_unique_and_their_sections_exist() {
+        for name in names() {
+            assert_eq!(names().filter(|it| *it == name).count(), 1, "{name}");
+            let source = page(name).unwrap();
+            let mut headings = source.lines().filter_map(|it| it.strip_prefix('#'));
+            let has =
+                |section| headings.any(|it| anchor(it.trim_start_matches(['#', ' '])) == section);
+            assert!(resolve(name).1.is_none_or(has), "{name}");
         }
     }
 }

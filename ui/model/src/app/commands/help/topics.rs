@@ -12,7 +12,6 @@ use crate::app::bindings::Bindings;
 use crate::app::table::Row;
 use crate::app::workspace::Workspace;
 use crate::input::key::Sequence;
-use crate::pages;
 
 /// The topic of the main keys.
 pub(super) const OVERVIEW: &str = "overview";
@@ -50,7 +49,7 @@ fn is_page(name: &str) -> bool {
 pub(super) fn split(topic: &str) -> (&str, Option<&str>) {
     match topic.split_once('#') {
         Some((name, section)) if is_page(name) => (name, Some(section)),
-        _ => (topic, None),
+        _ => (topic, manual::resolve(topic).1),
     }
 }
 
@@ -107,11 +106,8 @@ pub(super) fn source(
     }
     if text.is_empty() {
         let names = bindings.table(ws).listed_in(Place::Palette).map(Row::name);
-        return Err(nearest(
-            topic,
-            names.chain(pages::all().iter().map(|(name, _)| *name)),
-        )
-        .into());
+        let names = names.chain(manual::names().map(|name| -> &str { name }));
+        return Err(nearest(topic, names).into());
     }
     Ok(format!("# {}\n\n{text}", escape(topic)))
 }
