@@ -192,9 +192,9 @@ fn help_explains_commands_keys_settings_and_pages() {
         world.act(0, &format!("key F8\ntype Help {topic}\\n"));
         assert!(world.help().contains(expected), "{topic}: {}", world.help());
     }
-    world.act(0, "key F8\ntype Help committing\n");
+    world.act(0, "key F8\ntype Help committing\\n");
     assert!(world.screen_has("Commit your changes") && !world.help().contains("<!--"));
-    world.act(0, "key F8\ntype Help spelling\n");
+    world.act(0, "key F8\ntype Help spelling\\n");
     assert!(world.screen_has("Spelling"));
     world.act(0, "key F8\ntype Help pickres\\n");
     assert!(world.status(0).contains("try Help pickers"));
