@@ -490,6 +490,8 @@ impl Router {
         }
         match edit {
             Edit::Escape if self.find.is_active(ws) => self.find.cancel(ws),
+            // It has ended copy mode, and the next keys are for the program.
+            Edit::Escape if terminal::has_focus(ws) => {}
             Edit::Escape | Edit::Copy if self.commands.engine.is_cancellable() => {
                 self.call_engine(ws, Engine::cancel);
             }

@@ -570,6 +570,16 @@ fn each_project_has_its_own_terminal() {
 }
 
 #[test]
+fn leaving_copy_mode_returns_to_the_program() {
+    for leave in ["type y", "type q", "key Esc", "key Enter"] {
+        let mut rig = Rig::in_project("a");
+        rig.world.act(0, &format!("key Alt-Shift-C\n{leave}"));
+        rig.world.keys("b");
+        assert_eq!(rig.input(rig.term), "ab", "{leave}");
+    }
+}
+
+#[test]
 fn the_key_starts_another_shell_after_an_exit() {
     let mut rig = Rig::in_project("a");
     rig.apply(TermOp::Exit { code: 0 });
