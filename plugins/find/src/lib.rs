@@ -77,7 +77,9 @@ impl Tool for Find {
                 self.listings.close(id);
                 self.searches.picker_event(id, event)
             }
-            Event::Decided(id, outcome) => self.windows.decided(id, outcome),
+            Event::Decided(id, outcome) => {
+                self.searches.decided(id, self.windows.decided(id, outcome))
+            }
             _ => Ok(()),
         }
     }

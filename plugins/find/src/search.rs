@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use apex_sdk::files::{self, Query};
 use apex_sdk::overlays::{self, Item, Location, Picker};
-use apex_sdk::proposals::{self, Change};
 use apex_sdk::{
     Call, Error, ErrorKind, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Result, log,
 };
@@ -19,7 +18,7 @@ use crate::windows::Windows;
 enum Target {
     Picker { id: u64, generation: u64 },
     Script(Call),
-    Window(Option<Call>),
+    Window(Call),
 }
 
 struct Search {
@@ -32,14 +31,19 @@ struct Search {
     matches: Vec<LineMatch>,
     /// Says why the pattern is not read as a regular expression.
     notice: Option<String>,
+    /// The proposal that opens its window.
+    opening: Option<u64>,
 }
 
 #[derive(Default)]
 pub struct Searches {
     /// By request.
     running: BTreeMap<u64, Search>,
-    /// The project root of each open picker.
-    pickers: BTreeMap<u64, String>,
+    /// The project root and the command of each open picker. The command stays unfinished, so that
+    /// keys typed ahead wait for the window of results.
+    pickers: BTreeMap<u64, (String, Call)>,
+    /// The searches that end once their windows have the focus, by proposal.
+    opening: BTreeMap<u64, (Search, Result)>,
 }
 
 impl Searches {
@@ -54,12 +58,12 @@ impl Searches {
                 alternate: "edit results".into(),
             };
             let id = overlays::pick(call.call, &options)?;
-            self.pickers.insert(id, root.clone());
-            self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
-            return Ok(Progress::Done);
+            self.search(root.clone(), &pattern, Target::Picker { id, generation: 0 })?;
+            self.pickers.insert(id, (root, call));
+            return Ok(Progress::Pending);
         }
         let target = if is_edit {
-            Target::Window(Some(call))
+            Target::Window(call)
         } else {
             Target::Script(call)
         };
@@ -68,7 +72,7 @@ impl Searches {
     }
 
     pub fn picker_event(&mut self, picker: u64, event: OverlayEvent) -> Result {
-        let Some(root) = self.pickers.remove(&picker) else {
+        let Some((root, call)) = self.pickers.remove(&picker) else {
             return Ok(());
         };
         let outdated = self.running.extract_if(
@@ -78,7 +82,7 @@ impl Searches {
         outdated.for_each(|(request, _)| files::cancel(request));
         match event {
             OverlayEvent::QueryChanged { generation, query } => {
-                self.pickers.insert(picker, root.clone());
+                self.pickers.insert(picker, (root.clone(), call));
                 self.search(
                     root,
                     &query,
@@ -89,15 +93,18 @@ impl Searches {
                 )
             }
             OverlayEvent::Picked(choice) if choice.alternate => {
-                self.search(root, &choice.query, Target::Window(None))
+                self.search(root, &choice.query, Target::Window(call))
             }
-            _ => Ok(()),
+            _ => {
+                call.finish(Ok(()));
+                Ok(())
+            }
         }
     }
 
     fn search(&mut self, root: String, query: &str, target: Target) -> Result {
         // A script's pattern is all of its argument.
-        let is_scripted = matches!(&target, Target::Script(call) | Target::Window(Some(call))
+        let is_scripted = matches!(&target, Target::Script(call) | Target::Window(call)
             if !call.is_interactive());
         let (split, problem) = match Filters::split(query) {
             _ if is_scripted => (None, None),
@@ -113,6 +120,7 @@ impl Searches {
             target,
             matches: Vec::new(),
             notice: None,
+            opening: None,
         };
         match problem {
             Some(error) => search.finish(Err(error)),
@@ -172,8 +180,20 @@ impl Searches {
             }
             result => {
                 let result = result.and_then(|it| search.show(windows, check_complete(&it)));
-                search.finish(result)
+                match search.opening {
+                    Some(proposal) => drop(self.opening.insert(proposal, (search, result))),
+                    None => search.finish(result)?,
+                }
+                Ok(())
             }
+        }
+    }
+
+    /// Ends the search that has waited for a proposal. `shown` says whether its window is there.
+    pub fn decided(&mut self, proposal: u64, shown: Result) -> Result {
+        match self.opening.remove(&proposal) {
+            Some((search, result)) => search.finish(shown.and(result)),
+            None => shown,
         }
     }
 }
@@ -229,7 +249,7 @@ impl Search {
                 let (results, text) = Results::new(&self.root, matches, notice, omission);
                 let pattern = Pattern::new(&self.text, self.filters.clone())?;
                 let marks = results.marks(&text, &pattern);
-                windows.open(results, text, marks)?;
+                self.opening = Some(windows.open(results, text, marks)?);
             }
         }
         completeness
@@ -238,21 +258,14 @@ impl Search {
     fn finish(self, mut result: Result) -> Result {
         match (&self.notice, &mut result, &self.target) {
             (Some(notice), Err(error), _) => error.message += &format!("; {notice}"),
-            (Some(notice), _, Target::Script(_) | Target::Window(Some(_))) => {
+            (Some(notice), _, Target::Script(_) | Target::Window(_)) => {
                 log(Level::Warning, notice);
             }
             _ => {}
         }
         match (self.target, result) {
             (Target::Picker { id, generation }, result) => finish_picker(id, generation, result)?,
-            (Target::Script(call) | Target::Window(Some(call)), result) => call.finish(result),
-            (Target::Window(None), Err(error)) => {
-                proposals::propose(&[Change::Errors((
-                    self.root,
-                    format!("find: {}\n", error.message),
-                ))])?;
-            }
-            (Target::Window(None), Ok(())) => {}
+            (Target::Script(call) | Target::Window(call), result) => call.finish(result),
         }
         Ok(())
     }

@@ -17,8 +17,9 @@ pub struct Windows {
 }
 
 impl Windows {
-    /// Shows results, in another window if the usual one has edits that were not applied.
-    pub fn open(&mut self, results: Results, text: String, marks: Layer) -> Result {
+    /// Shows results, in another window if the usual one has edits that were not applied. Returns
+    /// the proposal.
+    pub fn open(&mut self, results: Results, text: String, marks: Layer) -> Result<u64> {
         let root = &results.root;
         if text.len() > TEXT_LEN_MAX {
             return Err(Error::failed(
@@ -32,9 +33,9 @@ impl Windows {
                 .iter()
                 .any(|it| it.name == name && !self.is_reusable(it))
         });
-        self.opening
-            .insert(show_output(&name, text)?, (results, marks));
-        Ok(())
+        let proposal = show_output(&name, text)?;
+        self.opening.insert(proposal, (results, marks));
+        Ok(proposal)
     }
 
     fn is_reusable(&self, buffer: &BufferInfo) -> bool {

@@ -37,6 +37,16 @@ fn the_pickers_open_files_and_matches_through_every_disruption() {
 }
 
 #[test]
+fn keys_typed_ahead_of_the_results_do_not_reach_the_file() {
+    let home = Home::new();
+    let path = home.file("a", b"old\n");
+    let mut editor = Editor::open(home, "find", &path);
+    editor.ui.keys("\x1b/old\x05ahead");
+    editor.ui.wait_for("aheada:1: old");
+    assert_eq!(editor.home.ok(&["cat", "a"]), "old\n");
+}
+
+#[test]
 fn results_are_edited_applied_and_undone_by_keyboard() {
     let home = Home::new();
     let paths = ["a", "b"].map(|name| home.file(name, b"old\n"));
