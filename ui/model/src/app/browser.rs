@@ -1,4 +1,4 @@
-//! What only a browser has: the controls around the text, context menus and file transfers.
+//! The browser's controls, context menus and file transfers.
 
 pub(super) mod bars;
 mod buttons;

@@ -172,7 +172,7 @@ pub struct Dialog {
     pub(crate) preview: Option<Preview>,
     pub(crate) note: String,
     pub(crate) buttons: Vec<Button>,
-    /// What a click beside it does.
+    /// The control that a click outside the dialog presses.
     pub(crate) dismiss: Option<Token>,
 }
 

@@ -1,4 +1,4 @@
-// What floats above the windows: menus, pickers, prompts, questions and popups.
+// Menus, pickers, prompts, questions and popups, which float above the windows.
 
 import { create, element, px, setText } from "../dom";
 import { showButtons } from "./buttons";

@@ -1,4 +1,4 @@
-// What the elements of all parts have in common.
+// Types and helpers that the views of all parts share.
 
 import { create } from "../dom";
 import type { Area, Reporter } from "../messages";

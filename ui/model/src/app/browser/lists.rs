@@ -25,7 +25,7 @@ use crate::layout::wrap::spelled;
 /// The most code points of a row that are shown.
 const ROW_COUNT_MAX: u64 = 512;
 
-/// What all rows of a panel have in common.
+/// The state that all rows of a panel share.
 struct Panel<'a> {
     offers: Offers<'a>,
     window: WindowId,

@@ -31,7 +31,7 @@ pub(crate) enum Subject {
     Unsaved,
 }
 
-/// What has asked for the menu, which decides where it appears.
+/// The input that opened the menu. It decides where the menu appears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Opener {
     Pointer,
