@@ -21,6 +21,8 @@ const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it 
 enum Job {
     /// Starts the agent before the first message, so that the user sees its mode in time.
     Connect,
+    /// Leaves the conversation for the earlier one with this id.
+    Continue(String),
     LogIn,
     Send(Message),
     Revert(Call, Reversal),
@@ -104,6 +106,7 @@ impl Conversation {
             },
         };
         self.show(focus)?;
+        self.drop_switches();
         // An agent that is only starting gives way, and the messages that wait for it go on.
         let is_unused = self.dialogue.agent().is_none() && self.is_connecting;
         let waiting = if is_unused {
@@ -174,7 +177,9 @@ impl Conversation {
             self.cancel();
         }
         if self.is_in_turn || self.waiting_count() > 0 {
-            return Err(busy());
+            return Err(Error::failed(
+                "the agent is working; wait, or run `Agent cancel`",
+            ));
         }
         self.queue.push_back(Job::Revert(call, what));
         Ok(())
@@ -198,16 +203,17 @@ impl Conversation {
                 });
             }
             Phase::Storing | Phase::Working => self.dialogue.cancel(),
-            Phase::Cancelling => self.kill(),
+            Phase::Cancelling => self.dialogue.kill(),
         }
     }
 
     pub fn stop(&mut self) {
         self.drop_messages();
+        self.drop_switches();
         if self.is_in_turn {
             self.cancel();
         }
-        self.kill();
+        self.dialogue.kill();
     }
 
     pub fn handle(&mut self, event: &Rc<Event>) {
@@ -248,7 +254,7 @@ impl Conversation {
             && let Some(job) = self.queue.pop_front()
         {
             self.is_cancelled = false;
-            self.is_connecting = matches!(job, Job::Connect | Job::LogIn);
+            self.is_connecting = matches!(job, Job::Connect | Job::Continue(_) | Job::LogIn);
             self.is_in_turn = self.is_connecting || matches!(job, Job::Send(_));
             if let Some(result) = self.task.start(run(Rc::clone(&self.dialogue), job)) {
                 self.finish(result);
@@ -261,13 +267,9 @@ impl Conversation {
         call.finish(result.and_then(|next| match next {
             None => Ok(()),
             Some(Next::Agent(name)) => self.restart(Some(&name), Some(call)),
-            Some(Next::Earlier(_)) if self.is_in_turn => Err(busy()),
             Some(Next::Earlier(id)) => {
-                self.leave();
-                (self.transcript()).line(Voice::Note, "\nAn earlier conversation:");
-                self.dialogue.wants_replay.set(true);
-                self.queue.push_back(Job::Connect);
-                ID.set(&self.dialogue.root, Some(&id))
+                self.queue.push_back(Job::Continue(id));
+                Ok(())
             }
         }));
     }
@@ -291,10 +293,8 @@ impl Conversation {
         }
     }
 
-    fn kill(&self) {
-        if let Some(agent) = self.dialogue.agent() {
-            agent.borrow_mut().kill("was stopped");
-        }
+    fn drop_switches(&mut self) {
+        self.queue.retain(|it| !matches!(it, Job::Continue(_)));
     }
 
     fn drop_messages(&mut self) {
@@ -312,7 +312,7 @@ impl Conversation {
     fn waiting_count(&self) -> usize {
         self.queue
             .iter()
-            .filter(|it| matches!(it, Job::Send(_)))
+            .filter(|it| matches!(it, Job::Send(_) | Job::Continue(_)))
             .count()
     }
 
@@ -343,13 +343,10 @@ impl Conversation {
     }
 }
 
-fn busy() -> Error {
-    Error::failed("the agent is working; wait, or run `Agent cancel`")
-}
-
 async fn run(dialogue: Rc<Dialogue>, job: Job) -> Result {
     match job {
         Job::Connect => dialogue.connect().await.map(drop),
+        Job::Continue(id) => dialogue.switch_to(&id).await,
         Job::LogIn => {
             dialogue.log_in("").await?;
             dialogue.connect().await.map(drop)

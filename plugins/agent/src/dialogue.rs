@@ -16,7 +16,7 @@ use crate::context::Attachment;
 use crate::json::{one_line, text};
 use crate::login::{self, Login};
 use crate::review;
-use crate::session::{self, AGENT, Session};
+use crate::session::{self, AGENT, ID, Session};
 use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{Skipped, Turn};
 
@@ -53,7 +53,7 @@ pub struct Dialogue {
     /// The unsaved files that have been named.
     unsaved: RefCell<String>,
     /// Whether the console lacks the conversation that the agent is to load.
-    pub wants_replay: Cell<bool>,
+    wants_replay: Cell<bool>,
 }
 
 impl Dialogue {
@@ -81,6 +81,12 @@ impl Dialogue {
         self.unsaved.take();
     }
 
+    pub fn kill(&self) {
+        if let Some(agent) = self.agent() {
+            agent.borrow_mut().kill("was stopped");
+        }
+    }
+
     /// Asks the agent to end its turn, or keeps the turn from starting.
     pub fn cancel(&self) {
         if self.phase.replace(Phase::Cancelling) == Phase::Working
@@ -103,6 +109,16 @@ impl Dialogue {
             Some(both) => Ok(both),
             None => self.open().await.inspect_err(|_| self.disconnect()),
         }
+    }
+
+    /// Starts the agent again, in the earlier conversation `id`.
+    pub async fn switch_to(&self, id: &str) -> Result {
+        ID.set(&self.root, Some(id))?;
+        self.kill();
+        self.disconnect();
+        (self.transcript).line(Voice::Note, "\nAn earlier conversation:");
+        self.wants_replay.set(true);
+        self.connect().await.map(drop)
     }
 
     /// Some agents ask for a login only when they get a message.

@@ -37,6 +37,29 @@ fn the_mode_is_shown_before_the_first_message_and_switched_during_a_turn() {
 }
 
 #[test]
+fn an_earlier_conversation_that_is_chosen_during_a_turn_follows_it() {
+    let mut project = Project::new();
+    project.ask("wait 1 | tell");
+    project.hear("<waiting for 1>");
+    project.exec("Agent history old").unwrap();
+    project.0.ui.wait_for("1 queued · working");
+    project.release("1");
+    project.hear("Turn 1 changed 0 files.\n\nAn earlier conversation:\n<repeated>");
+}
+
+#[test]
+fn a_new_conversation_replaces_the_choice_of_an_earlier_one() {
+    let project = Project::new();
+    project.ask("wait 1");
+    project.hear("<waiting for 1>");
+    project.exec("Agent history old").unwrap();
+    project.exec("Agent new").unwrap();
+    project.ask("tell");
+    let text = project.hear("Turn 2 changed");
+    assert!(!text.contains("An earlier conversation"), "{text}");
+}
+
+#[test]
 fn a_call_has_one_row_that_expands_and_leads_to_its_file() {
     let mut project = Project::new();
     project.ask("call");
