@@ -7,14 +7,13 @@ use std::os::unix::fs::FileTypeExt as _;
 
 use apex_client::path::{name_of, path_of};
 use apex_core::exec::path::join;
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::WindowId;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::extension::comparison::{
     ComparisonRequest, Pairing, command_for, name_for,
 };
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::replica::windows;
 use apex_sys::private::Draft;
 
 use crate::ask::{Asker, Context, Missing};
@@ -104,7 +103,6 @@ async fn in_running_ui(
 ) -> Result<(), CliError> {
     let name = name_for(old, new);
     let before = following.node().state().clone();
-    let previous = windows::focus_view(following.node()).and_then(ViewId::window);
     let submission = Submission {
         window: WindowId::new(0),
         text: command_for(old, new),
@@ -118,11 +116,9 @@ async fn in_running_ui(
         ));
     }
     tokio::select! {
-        closed = until_closed(following, &name, is_inside) => closed?,
-        _ = tokio::signal::ctrl_c() => return Err(CliError::from_status(130)),
+        closed = until_closed(following, &name, is_inside) => closed,
+        _ = tokio::signal::ctrl_c() => Err(CliError::from_status(130)),
     }
-    wait::return_focus(following, previous).await;
-    Ok(())
 }
 
 /// Waits for the comparison, and for the files that stay open because they were not saved.

@@ -5,10 +5,9 @@ mod temporary;
 
 use std::io::{self, IsTerminal as _};
 
-use apex_core::ids::{BufferId, SERVER, ViewId, WindowId};
+use apex_core::ids::{BufferId, SERVER};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, SaveCause};
-use apex_core::model::proposal::Change;
 use apex_core::model::records::AWAITED;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::replica::node::Node;
@@ -81,7 +80,6 @@ async fn in_running_ui(
     is_inside: bool,
 ) -> Result<(), CliError> {
     let mut following = Following::join(asker, context, "wait").await?;
-    let previous = windows::focus_view(following.node()).and_then(ViewId::window);
     let mut buffers = Vec::with_capacity(request.places.len());
     for place in &request.places {
         let opened = following
@@ -103,7 +101,6 @@ async fn in_running_ui(
         ));
     }
     let ending = until_closed(&mut following, &buffers, is_inside).await?;
-    return_focus(&mut following, previous).await;
     following.leave().await?;
     match ending {
         Ending::Finished => Ok(()),
@@ -112,23 +109,6 @@ async fn in_running_ui(
             ErrorCode::Withdrawn,
             "the last UI exited before the file was saved; start apex and try again",
         ))),
-    }
-}
-
-/// Focuses the window that had the focus before the call.
-pub(super) async fn return_focus(following: &mut Following, previous: Option<WindowId>) {
-    let node = following.node();
-    let unfocused = previous
-        .filter(|window| windows::focus_view(node).and_then(ViewId::window) != Some(*window));
-    if let Some(buffer) = unfocused.and_then(|window| node.state().buffer_of(ViewId::Body(window)))
-    {
-        let address = String::new();
-        // The edit has succeeded even if that window closes meanwhile.
-        drop(
-            following
-                .propose(vec![Change::Show { buffer, address }])
-                .await,
-        );
     }
 }
 

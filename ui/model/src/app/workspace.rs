@@ -4,6 +4,7 @@
 
 pub(super) mod activity;
 pub(super) mod binary;
+pub(super) mod caller;
 pub(super) mod comparisons;
 pub(super) mod delivery;
 pub(super) mod geometry;
@@ -48,6 +49,7 @@ use apex_core::text::Span;
 
 use self::activity::Activities;
 use self::binary::Permits;
+use self::caller::Caller;
 use self::comparisons::Comparisons;
 use self::geometry::Geometry;
 use self::geometry::recent::RecentWindows;
@@ -92,6 +94,7 @@ pub(super) struct Workspace {
     pub(super) geometry: Geometry,
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
+    caller: Caller,
     pub(super) decorations: Store,
     /// The layer whose suggestion Esc has hidden, and the version of its buffer then.
     pub(super) dismissed: Option<(LayerId, Version)>,
@@ -160,6 +163,7 @@ impl Workspace {
             geometry,
             placement: History::default(),
             recent: RecentWindows::default(),
+            caller: Caller::default(),
             decorations: Store::default(),
             dismissed: None,
             segments: SmallMap::new(),
@@ -671,11 +675,14 @@ impl Workspace {
                 exists(view) && view.window().is_none_or(|it| !self.is_elsewhere(it))
             };
             let previous = self.recent.find(|window| is_here(&ViewId::Body(window)));
+            let caller = self.caller.resumed(node.state()).filter(is_here);
             self.focus = windows::focus_view(node).filter(is_here);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focused_window());
 
-            if was_closed && self.has_panes() {
+            if let Some(view) = caller {
+                self.set_focus(view);
+            } else if was_closed && self.has_panes() {
                 self.focus_after_closing();
             } else if let Some(window) = previous.filter(|_| !self.session.is_acme()) {
                 self.set_focus(ViewId::Body(window));
@@ -753,6 +760,7 @@ impl Workspace {
         }
         if let Some(window) = window {
             self.recent.touch(window);
+            self.caller.update(state, window, &self.recent);
         }
         options.hinted = self.hinted_windows(state);
         if options.has_status_row {

@@ -9,7 +9,7 @@ use apex_core::protocol::v2::extension::comparison::name_for;
 use crate::app::bindings::Bindings;
 use crate::app::events::{Exit, Opening};
 use crate::app::failure::{Result, miss};
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Workspace, caller};
 use crate::input::Input;
 use crate::input::keymap::{Binding, Scope};
 
@@ -184,10 +184,6 @@ pub(crate) fn fail(ws: &mut Workspace) {
 }
 
 fn waiters(ws: &Workspace, buffer: BufferId) -> impl Iterator<Item = AttachmentId> {
-    let meta = ws.state().meta();
-    let all = AWAITED
-        .members(meta)
-        .filter(move |(_, buffers)| buffers.contains(&buffer));
-    all.map(|(waiter, _)| waiter)
-        .filter(|waiter| meta.attachments.contains_key(waiter))
+    let waits = caller::waits(ws.state());
+    waits.filter_map(move |(waiter, awaited)| (awaited == buffer).then_some(waiter))
 }

@@ -2,6 +2,7 @@
 
 use apex_core::ids::TermId;
 use apex_core::model::entry::{TermLine, TermOp, TermRun};
+use apex_core::model::records::AWAITED;
 use apex_core::model::term::{Frame, mode};
 use apex_core::protocol::event;
 use apex_core::protocol::v2::SessionInfo;
@@ -567,6 +568,26 @@ fn each_project_has_its_own_terminal() {
     }
     assert_eq!(rig.input(rig.term), "ac");
     assert_eq!(rig.world.authority.node().state().terms().count(), 2);
+}
+
+#[test]
+fn the_terminal_gets_the_keys_again_after_the_last_file_that_its_program_waited_for() {
+    let mut rig = Rig::in_project("a");
+    let windows = ["/shells/a/one", "/shells/a/two"].map(|name| rig.world.open(name, "|"));
+    let ws = &mut rig.world.uis[0].app.ws;
+    let buffers = windows.map(|window| ws.state().buffer_of(ViewId::Body(window)).unwrap());
+    let listing = AWAITED.at(ws.node().attachment()).set(buffers.into());
+    ws.session.change_meta(listing.into());
+    rig.world.run();
+
+    rig.world.keys("Ctrl-K c");
+    assert_eq!(rig.world.uis[0].app.ws.focused_window(), Some(windows[0]));
+    rig.world.keys("Ctrl-K c b");
+    assert_eq!(rig.input(rig.term), "ab");
+
+    rig.world.open("/shells/a/three", "|");
+    rig.world.keys("Ctrl-K c");
+    assert_eq!(rig.world.uis[0].app.ws.focused_window(), Some(rig.file));
 }
 
 #[test]
