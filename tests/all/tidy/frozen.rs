@@ -7,11 +7,12 @@ use std::path::Path;
 use super::sources;
 
 /// Each released version and its directory, oldest first.
-const RELEASED: [(&str, &str); 4] = [
+const RELEASED: [(&str, &str); 5] = [
     ("1.0.0", "wit"),
     ("1.1.0", "wit/1.1"),
     ("1.2.0", "wit/1.2"),
     ("1.3.0", "wit/1.3"),
+    ("1.4.0", "wit/1.4"),
 ];
 
 /// An item of WIT: the interface or world that it stands in, and what it says, on one line.
