@@ -186,9 +186,10 @@ pub fn offer(root: &str, label: &str, line: &str) {
     });
 }
 
+/// The change is shown only by [`Since::present`], because an offered step would be refused while
+/// the operation is still being recorded.
 fn amend(root: &str, change: impl FnOnce(&mut Entry)) {
     ENTRIES.with_borrow_mut(|entries| entries.iter_mut().rfind(|it| it.root == root).map(change));
-    repaint(root);
 }
 
 pub fn is_on_offer(call: &Call) -> bool {
@@ -240,6 +241,9 @@ impl Since {
                 failure.and_then(|entry| entry.transcript.reason()),
             )
         });
+        if LAST_NUMBER.get() > self.0 {
+            repaint(root);
+        }
         let focus = (is_covered && refusal.is_some()).then_some(call);
         if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, focus).is_err()
         {
