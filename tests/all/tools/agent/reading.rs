@@ -38,7 +38,7 @@ fn the_mode_is_shown_before_the_first_message_and_switched_during_a_turn() {
 
 #[test]
 fn an_earlier_conversation_that_is_chosen_during_a_turn_follows_it() {
-    let mut project = Project::new();
+    let project = Project::new();
     project.ask("wait 1 | tell");
     project.hear("<waiting for 1>");
     project.exec("Agent history old").unwrap();

@@ -129,7 +129,9 @@ impl Router {
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);
         self.hints.update(ws, &mut self.bindings);
-        self.overlays.start.update(ws, &self.bindings);
+        if self.startup.is_finished() {
+            self.overlays.start.update(ws, &self.bindings);
+        }
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);
         }

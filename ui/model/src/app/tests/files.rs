@@ -447,6 +447,47 @@ fn begin(directory: &str, files: &[&str]) -> World {
     world
 }
 
+#[test]
+fn the_first_screen_is_not_shown_while_a_file_of_the_command_line_opens() {
+    let mut world = World::new(80, 24);
+    world.disk.insert("/t/mine".into(), "text\n".into());
+    let file = FileArgument {
+        path: "/t/mine".into(),
+        address: String::new(),
+    };
+    let opening = Opening {
+        files: vec![file],
+        ..Opening::default()
+    };
+    let size = world.uis[0].app.ws.geometry.size;
+    world.add_ui_with(opening, size, Takeover::Transfer, false);
+    assert_eq!(hold_back_opens(&mut world).len(), 1);
+    home::set(&mut world.uis[1].app.ws, "/t", "/t");
+    world.update(1, Event::Due);
+    let screen = world.uis[1].app.grid().to_text();
+    assert!(screen.contains("a.txt") && !screen.contains("New here"));
+}
+
+/// Delivers the messages of two UIs, except for their requests to open files, which it returns.
+fn hold_back_opens(world: &mut World) -> Vec<ClientMessage> {
+    let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
+    let mut held = Vec::new();
+    for ui in [0, 1].repeat(20) {
+        while let Some(message) = world.uis[ui].from_daemon.pop_front() {
+            world.update(ui, Event::Message(message));
+        }
+        let mut sent = world.sent(ui);
+        held.extend(sent.extract_if(.., is_open));
+        for message in sent {
+            world.tell_daemon(ui, message);
+        }
+        if let Some((place, _)) = world.authority.take_items().pop() {
+            world.sync_journal_to(place);
+        }
+    }
+    held
+}
+
 /// Starts a second UI on two files, which the daemon opens in the reverse order.
 fn begin_in_reverse(waits: bool) -> World {
     let mut world = World::new(80, 24);
@@ -459,21 +500,7 @@ fn begin_in_reverse(waits: bool) -> World {
     world.uis[1].app.router.startup.opening.files = files.into();
     world.uis[1].app.router.startup.opening.waits = waits;
     world.uis[1].app.router.awaited = waits.then(Default::default);
-    let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
-    let mut opens = Vec::new();
-    for ui in [0, 1].repeat(20) {
-        while let Some(message) = world.uis[ui].from_daemon.pop_front() {
-            world.update(ui, Event::Message(message));
-        }
-        let mut sent = world.sent(ui);
-        opens.extend(sent.extract_if(.., is_open));
-        for message in sent {
-            world.tell_daemon(ui, message);
-        }
-        if let Some((place, _)) = world.authority.take_items().pop() {
-            world.sync_journal_to(place);
-        }
-    }
+    let opens = hold_back_opens(&mut world);
     assert_eq!(opens.len(), 2);
     for message in opens.into_iter().rev() {
         world.tell_daemon(1, message);
