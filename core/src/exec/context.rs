@@ -154,6 +154,7 @@ pub(crate) struct Task {
     pub(crate) right: Right,
     /// Whether it runs an `Edit` script or a pipe.
     pub(crate) is_editing: bool,
+    has_conflict: bool,
     /// Set if the driver waits for [`Effect::Ended`].
     ticket: Option<Ticket>,
     pub(crate) focused: Option<ViewId>,
@@ -309,12 +310,14 @@ impl<'a> Context<'a> {
     fn finish(&mut self) {
         if let Some(ticket) = self.task().ticket {
             let focused = self.task().focused;
+            let has_conflict = self.task().has_conflict;
             let error = self.task().report.error.take();
             let result = error.map_or(Ok(()), |it| Err(it.message));
             self.emit(Effect::Ended {
                 ticket,
                 focused,
                 result,
+                has_conflict,
             });
         }
         if let Some(id) = self.task().script {
@@ -756,6 +759,7 @@ impl Context<'_> {
     pub(crate) fn attempt(&mut self, run: impl FnOnce(&mut Self) -> Result) {
         let Err(error) = run(self) else { return };
         self.show(&error);
+        self.task().has_conflict |= error.is_conflict;
         let first = ErrorMessage::new(error.code, "");
         let failure = self.task().report.error.get_or_insert(first);
         let message = &mut failure.message;

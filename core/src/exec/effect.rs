@@ -198,6 +198,8 @@ pub enum Effect {
         /// The view that it focused last.
         focused: Option<ViewId>,
         result: Result<(), String>,
+        /// Whether it has failed because its text changed while it ran.
+        has_conflict: bool,
     },
     /// Internal: ask whether to repeat a failed save through `sudo`.
     #[doc(hidden)]

@@ -28,6 +28,8 @@ pub(crate) struct Error {
     pub(crate) code: ErrorCode,
     pub(crate) message: String,
     pub(crate) severity: Severity,
+    /// Whether the command has failed only because its text changed while it ran.
+    pub(crate) is_conflict: bool,
 }
 
 impl Error {
@@ -43,6 +45,7 @@ impl Error {
             code: ErrorCode::BadOp,
             message: message.into(),
             severity: Severity::Alert,
+            is_conflict: false,
         }
     }
 

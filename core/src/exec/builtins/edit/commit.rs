@@ -197,17 +197,24 @@ fn conflict(env: &Env<'_>, buffer: BufferId) -> Error {
         "" => "the buffer",
         name => name,
     };
-    Error::logged(format!(
-        "{name} changed while the command ran; nothing was applied, so try again"
-    ))
+    let message =
+        format!("{name} changed while the command ran; nothing was applied, so try again");
+    Error {
+        is_conflict: true,
+        ..Error::logged(message)
+    }
 }
 
 fn refused(env: &Env<'_>, refusal: &Refusal) -> Error {
     match refusal {
         Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => conflict(env, *buffer),
         Refusal::Several(all) => {
-            let messages: Vec<_> = all.iter().map(|one| refused(env, one).message).collect();
-            Error::logged(messages.join("; "))
+            let errors = Vec::from_iter(all.iter().map(|one| refused(env, one)));
+            let messages = Vec::from_iter(errors.iter().map(|it| it.message.as_str()));
+            Error {
+                is_conflict: errors.iter().any(|it| it.is_conflict),
+                ..Error::logged(messages.join("; "))
+            }
         }
         other => Error::logged(other.to_string()),
     }

@@ -105,6 +105,7 @@ impl Router {
         ticket: Ticket,
         focused: Option<ViewId>,
         error: Option<&str>,
+        has_conflict: bool,
     ) {
         let tasks = &mut self.running.tasks;
         let Some(row) = tasks.extract_if(.., |row| row.command.0 == ticket).next() else {
@@ -120,6 +121,11 @@ impl Router {
             _ if focused.is_some() || row.interest != Interest::Awaited => {}
             // A macro is meant to end with its list, so the keys after it are not for a location.
             (Goal::Location(_), _) if row.is_played && self.vim.is_in_macro() => {}
+            (Goal::Unknown, Some(cause)) if has_conflict => {
+                let keymap = &self.bindings.keymap;
+                self.gate
+                    .refuse_if_typed_ahead(ws, keymap, ws.target(), cause);
+            }
             (goal, Some(cause)) => self.calls().miss_goal(ws, goal, cause),
             (Goal::Window(target), None) if target == Target::program() => {
                 self.gate.refuse(ws, target, "no terminal was opened");
@@ -176,7 +182,8 @@ impl Router {
                     ticket,
                     focused,
                     result,
-                } => self.on_ended(ws, ticket, focused, result.err().as_deref()),
+                    has_conflict,
+                } => self.on_ended(ws, ticket, focused, result.err().as_deref(), has_conflict),
                 exec::Effect::SelectEach {
                     view,
                     version,

@@ -114,7 +114,12 @@ impl Router {
                 if select(ws, view, &list).is_none() {
                     call.body = None;
                     let tool = &call.command.tool;
-                    result = fail(format!("{tool}: its selections are out of date; try again"));
+                    let cause = format!("{tool}: its selections are out of date; try again");
+                    if row.interest == Interest::Awaited {
+                        let (keymap, target) = (&self.bindings.keymap, call.keys_target.clone());
+                        self.gate.refuse_if_typed_ahead(ws, keymap, target, &cause);
+                    }
+                    result = fail(cause);
                 }
                 self.vim.adopt_selection(ws);
             }

@@ -194,57 +194,68 @@ fn delays_of_three_seconds_do_not_change_what_keys_do() {
 
 #[test]
 fn beyond_the_deadlines_keys_land_in_their_place_or_are_refused_and_nothing_runs_twice() {
-    let phrases = [BUILT_IN, OF_TOOL].concat();
     let mut refused_count = 0;
-    check_seeds(24, |seed| {
-        let mut dice = Dice(seed);
-        let has_vim_keys = seed % 3 == 2;
-        let script = script(&mut dice, if has_vim_keys { VIM } else { &phrases });
-        let expected = play(&mut session(has_vim_keys), &script, &[0]);
-        let mut network = session(has_vim_keys);
-        network.disturb(Delays::Stalls, dice);
-        let actual = play(&mut network, &script, &[0]);
-        network.errors.extend(network.world.text_of("/t/+Errors"));
-        let case = format!(
-            "seed {seed}: {script}\n{:?}\n{actual:?}\n{expected:?}",
-            network.errors
-        );
-        if actual != expected {
-            assert!(!network.errors.is_empty(), "{case}");
-            refused_count += 1;
-        }
-        // Keys go on after a hung tool. Any other failure refuses all that was typed ahead.
-        if !network
-            .errors
-            .iter()
-            .any(|it| it.contains("in the background") || it.contains("keys are off"))
-        {
-            assert!(
-                texts_after_each_key(&script, has_vim_keys).contains(&edited(&actual.texts)),
-                "{case}"
-            );
-        }
-        // Some vim keys replace the characters that others have typed.
-        for (actual, expected) in actual
-            .texts
-            .iter()
-            .zip(&expected.texts)
-            .filter(|_| !has_vim_keys)
-        {
-            let typed = |text: &Option<String>| {
-                let chars = text.iter().flat_map(|it| it.chars());
-                Vec::from_iter(chars.filter(|c| !original().contains(*c)))
-            };
-            assert!(is_among(&typed(actual), &typed(expected)), "{case}");
-        }
-        assert!(is_among(&actual.programs, &expected.programs), "{case}");
+    check_seeds(24, |seed| refused_count += usize::from(check_stalls(seed)));
+    assert!(refused_count > 0, "no stall has outlasted a deadline");
+}
+
+#[test]
+fn keys_are_refused_after_a_pipe_that_has_met_a_conflict() {
+    assert!(check_stalls(40));
+}
+
+#[test]
+fn keys_are_refused_after_a_tools_selection_that_is_out_of_date() {
+    assert!(check_stalls(327));
+}
+
+/// Returns whether the stalls have changed the outcome.
+fn check_stalls(seed: u64) -> bool {
+    let phrases = [BUILT_IN, OF_TOOL].concat();
+    let mut dice = Dice(seed);
+    let has_vim_keys = seed % 3 == 2;
+    let script = script(&mut dice, if has_vim_keys { VIM } else { &phrases });
+    let expected = play(&mut session(has_vim_keys), &script, &[0]);
+    let mut network = session(has_vim_keys);
+    network.disturb(Delays::Stalls, dice);
+    let actual = play(&mut network, &script, &[0]);
+    network.errors.extend(network.world.text_of("/t/+Errors"));
+    let case = format!(
+        "seed {seed}: {script}\n{:?}\n{actual:?}\n{expected:?}",
+        network.errors
+    );
+    let is_refused = actual != expected;
+    assert!(!is_refused || !network.errors.is_empty(), "{case}");
+    // Keys go on after a hung tool. Any other failure refuses all that was typed ahead.
+    if !network
+        .errors
+        .iter()
+        .any(|it| it.contains("in the background") || it.contains("keys are off"))
+    {
         assert!(
-            is_among(&actual.tool_commands, &expected.tool_commands),
+            texts_after_each_key(&script, has_vim_keys).contains(&edited(&actual.texts)),
             "{case}"
         );
-    });
-
-    assert!(refused_count > 0, "no stall has outlasted a deadline");
+    }
+    // Some vim keys replace the characters that others have typed.
+    for (actual, expected) in actual
+        .texts
+        .iter()
+        .zip(&expected.texts)
+        .filter(|_| !has_vim_keys)
+    {
+        let typed = |text: &Option<String>| {
+            let chars = text.iter().flat_map(|it| it.chars());
+            Vec::from_iter(chars.filter(|c| !original().contains(*c)))
+        };
+        assert!(is_among(&typed(actual), &typed(expected)), "{case}");
+    }
+    assert!(is_among(&actual.programs, &expected.programs), "{case}");
+    assert!(
+        is_among(&actual.tool_commands, &expected.tool_commands),
+        "{case}"
+    );
+    is_refused
 }
 
 /// Returns the texts of the files, whether or not they are open.
