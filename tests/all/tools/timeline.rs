@@ -180,7 +180,7 @@ impl Walk {
         }
     }
 
-    fn act(&mut self) {
+    fn act(&mut self, copy: &Path) {
         let name = *NAMES.choose(&mut self.random).unwrap();
         let word = self.random.random::<u32>();
         match self.random.random_range(0..12) {
@@ -207,6 +207,8 @@ impl Walk {
                 ];
                 let command = commands.choose(&mut self.random).unwrap();
                 self.exec("keep", "Put!");
+                // Before a project's first operation, this save is not listed as one of its own.
+                fs::copy(self.home.files().join("keep"), copy.join("keep")).unwrap();
                 self.exec("keep", &format!("Git {command}"));
                 if !self.home.git_output(&["ls-files", "-u"]).is_empty() {
                     self.exec("keep", "Git undo");
@@ -231,7 +233,7 @@ impl Walk {
             .map_or(0, |it| it["id"].as_u64().unwrap());
         let directory = self.home.path().join(format!("copy{number}"));
         let git = sh(&self.home, &format!("cp -a . ../copy{number}; {GIT}"));
-        self.act();
+        self.act(&directory);
         let mut new = self.operations();
         new.retain(|it| it["id"].as_u64() > Some(newest));
         // Staging has no snapshot, and a save in between is an operation without a copy.
