@@ -135,7 +135,8 @@ fn own_memory(pid: u32) -> f64 {
 #[test]
 #[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn new_versions_one_after_the_other_leave_nothing_behind() {
-    let home = Home::new();
+    // Cached versions at the start would leave the compiler's memory out of the first measurement.
+    let home = Home::with_empty_cache();
     let daemon = home.daemon();
     home.ok(&["new", "main"]);
     home.install("heir");
