@@ -143,3 +143,9 @@ fn state(tool: &Value) -> &str {
 fn note(tool: &Value) -> &str {
     tool["note"].as_str().unwrap()
 }
+
+/// Returns as many seeds as a usual or a long run has. `APEX_SEED` sets the first.
+fn seeds(counts: (u64, u64)) -> std::ops::Range<u64> {
+    let first = std::env::var("APEX_SEED").map_or(0, |it| it.parse().unwrap());
+    first..first + apex_tests::harness::of_run(counts)
+}

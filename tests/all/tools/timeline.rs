@@ -10,7 +10,7 @@ use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::extension::versions::{FileVersion, VersionRequest};
 use apex_tests::harness::history::History;
 use apex_tests::harness::home::{Daemon, Patience, text};
-use apex_tests::harness::{Home, Peer, of_run};
+use apex_tests::harness::{Home, Peer};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
@@ -371,8 +371,7 @@ fn is_in_history(home: &Home, hash: &str) -> bool {
 
 #[test]
 fn going_back_to_an_operation_gives_its_copy() {
-    let first = std::env::var("APEX_SEED").map_or(0, |it| it.parse().unwrap());
-    for seed in first..first + of_run((2, 40)) {
+    for seed in super::seeds((2, 40)) {
         let mut walk = Walk::new(seed);
         let mut checked_count = 0;
         for number in 0..30 {

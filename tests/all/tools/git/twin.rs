@@ -1,12 +1,13 @@
 //! Random operations have the same effect in the tool as on git's command line in a twin.
 
-use apex_tests::harness::{Editor, Ended, Home, of_run};
+use apex_tests::harness::{Editor, Ended, Home};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
 
 use super::staging::{open, run, set_identity};
 use super::workflow::{exec_in, sh, try_sh};
+use crate::tools::seeds;
 
 const SETUP: &str = r"
 git init -q; git checkout -qb main; printf '\0' >image; seq 9 | tee a b fixed; git add .
@@ -107,10 +108,11 @@ const CLEAN: &[Step] = &[
     ("Git publish REMOTE", "git push -u REMOTE BRANCH:BRANCH"),
     (
         "Git force-push @{u}",
-        "to=$(git config remote.pushDefault || git config branch.BRANCH.remote); name=BRANCH
+        "lease=$(git rev-parse @{u})
+        to=$(git config remote.pushDefault || git config branch.BRANCH.remote); name=BRANCH
         if [ $(git config push.default)$to = upstream$(git config branch.BRANCH.remote) ]; then
             name=$(git config branch.BRANCH.merge)
-        fi; git push --force-with-lease=$name:$(git rev-parse @{u}) $to HEAD:$name",
+        fi; git push --force-with-lease=$name:$lease $to HEAD:$name",
     ),
 ];
 /// These need three commits that are no merges. `rebase` is [`REBASE`].
@@ -187,7 +189,7 @@ const OPERATIONS: [(&str, &str); 4] = [
 fn random_operations_agree_with_the_command_line() {
     let mut conflict_count = 0;
     let mut undo_count = 0;
-    for seed in 0..of_run((2, 30)) {
+    for seed in seeds((2, 30)) {
         let random = &mut StdRng::seed_from_u64(seed);
         let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());
         let set_up = Vec::from_iter(set_up).join("\n");
