@@ -52,10 +52,15 @@ impl Project {
         self.exec(&format!("Agent ask {steps}")).unwrap();
     }
 
-    /// Waits for words in the transcript, and returns all of it.
+    /// Waits for words in the transcript, and returns it without the notes about a slow start,
+    /// which depend on the machine's load.
     #[track_caller]
     fn hear(&self, words: &str) -> String {
-        self.wait_until("+Agent", |text| text.contains(words))
+        let without_notes = |text: &str| {
+            let lines = text.split_inclusive('\n');
+            String::from_iter(lines.filter(|it| !it.starts_with("No answer yet. ")))
+        };
+        without_notes(&self.wait_until("+Agent", |text| without_notes(text).contains(words)))
     }
 
     #[track_caller]
