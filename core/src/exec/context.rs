@@ -20,7 +20,7 @@ use super::keyboard::Right;
 use super::kind::Kind;
 use super::output::Output;
 use super::question::Question;
-use super::restoration::Restoration;
+use super::restoration::{Restoration, UnopenedVersion};
 use super::save::Save;
 use super::walk::Walk;
 use crate::ids::{
@@ -147,6 +147,8 @@ pub(crate) struct Task {
     pub(crate) reading: Reading,
     /// The edits that `History` has prepared so far.
     pub(super) restorations: Vec<Restoration>,
+    /// The versions that it has read for files that it has yet to open.
+    pub(super) unopened_versions: Vec<UnopenedVersion>,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.

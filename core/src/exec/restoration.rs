@@ -17,6 +17,13 @@ use crate::replica::undo;
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text, diff};
 
+/// A version that has been read for a file without a window.
+pub(crate) struct UnopenedVersion {
+    pub(super) id: u64,
+    pub(super) path: String,
+    pub(super) contents: Contents,
+}
+
 pub(crate) struct Restoration {
     pub(super) view: ViewId,
     pub(super) buffer: BufferId,

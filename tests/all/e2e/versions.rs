@@ -207,6 +207,29 @@ fn a_project_lists_what_differs_from_a_mark() {
 }
 
 #[test]
+fn the_oldest_version_of_a_full_store_is_restored_before_the_present_text_pushes_it_out() {
+    let (home, _daemon, mut history) = start(b"");
+    home.ok(&["set", "history.size", "1MB"]);
+    // Three of these fit when they are compressed, and four do not.
+    let contents = |round: u32| {
+        let line = |at| format!("{}\n", blake3::hash(format!("{round} {at}").as_bytes()));
+        String::from_iter((0..7000).map(line))
+    };
+    let path = home.files().join("b");
+    for round in 0..3 {
+        fs::write(&path, contents(round)).unwrap();
+        store(&mut history, &path).unwrap();
+    }
+    assert!(history.texts("b")[0] == contents(0));
+    let oldest = history.list("b").pop().unwrap().id;
+    fs::write(&path, contents(3)).unwrap();
+    home.ok(&["history", "restore", "b", &oldest.to_string()]);
+    assert!(home.run(&["cat", "b"]).text() == contents(0));
+    assert!(history.list("b").iter().all(|it| it.id != oldest));
+    assert!(history.texts("b").contains(&contents(3)));
+}
+
+#[test]
 fn some_files_get_no_versions() {
     let (home, _daemon, mut history) = start(b"one");
     home.ok(&["set", "history.file-size", "1KB"]);

@@ -250,7 +250,7 @@ impl History<'_> {
 
     async fn restore(&mut self, restore: &Restore) -> Result<(), CliError> {
         let Some(when) = &restore.since else {
-            let versions = [self.named_version(&restore.names).await?];
+            let versions = [self.named_version(&restore.names)?];
             self.restore_in_buffers(&versions, restore.save).await?;
             return self.print_restored(&versions);
         };
@@ -319,19 +319,13 @@ impl History<'_> {
         Ok(())
     }
 
-    /// Checks that the version exists, so that a mistake opens no window.
-    async fn named_version(&mut self, names: &[String]) -> Result<Restored, CliError> {
+    fn named_version(&self, names: &[String]) -> Result<Restored, CliError> {
         let usage = || CliError::Usage("give a file and a version's id, or use --since".into());
         let [file, id] = names else {
             return Err(usage());
         };
         let id = id.parse().map_err(|_| usage())?;
         let path = self.context.absolute(file)?;
-        self.ask::<Contents>(VersionRequest::Read {
-            path: path.clone(),
-            id,
-        })
-        .await?;
         Ok(Restored { path, id })
     }
 

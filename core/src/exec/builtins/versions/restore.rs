@@ -10,9 +10,9 @@ use core::mem;
 
 use super::requests::{ask, counted, has_timeline, send_any};
 use crate::exec::builtins::{comparisons, files, lists, open};
-use crate::exec::context::{Context, ThenWith};
+use crate::exec::context::{Context, Then, ThenWith};
 use crate::exec::error::{Error, Result};
-use crate::exec::restoration::{self, Restoration};
+use crate::exec::restoration::{self, Restoration, UnopenedVersion};
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::Request;
@@ -23,7 +23,7 @@ use crate::sort::Sort;
 use crate::replica::windows::{self, Placement};
 use crate::text::{Span, name};
 
-/// The most versions that are requested at once.
+/// The most versions or files that are requested at once.
 const BATCH_COUNT_MAX: usize = 16;
 
 pub(super) struct Target {
@@ -44,32 +44,93 @@ pub(super) struct Options {
 }
 
 /// Restores files, open or not. If one cannot be restored, none is.
-pub(super) fn files(cx: &mut Context<'_>, mut targets: Vec<Target>, options: Options) -> Result {
-    for target in targets.drain(..targets.len().min(BATCH_COUNT_MAX)) {
-        with_buffer(cx, &target.path.clone(), |cx, buffer| {
-            let view = own_body(cx, buffer)?;
-            cx.after_load(buffer, move |cx| {
-                let restoration = Restoration::new(&cx.env, view)?;
-                read(cx, target, restoration, |cx, restoration| {
-                    cx.task().restorations.push(restoration);
-                    Ok(())
-                })
-            })
-        })?;
+///
+/// Opening a file stores a version of it, which can push the wanted one out of a full history. So
+/// every version is read before any file is opened.
+pub(super) fn files(cx: &mut Context<'_>, targets: Vec<Target>, options: Options) -> Result {
+    in_batches(cx, targets, fetch, |cx| {
+        let unopened = mem::take(&mut cx.task().unopened_versions);
+        in_batches(cx, unopened, open_for, |cx| {
+            let mut all = mem::take(&mut cx.task().restorations);
+            // The first file gets the focus, and Undo needs an edit there.
+            all.order_by_key(|it| (it.first_change().is_none(), cx.env.name(it.buffer)));
+            apply(cx, all, |cx, all| conclude(cx, all, options))
+        })
+    })
+}
+
+/// Starts work on each item, and continues if all of it succeeds.
+fn in_batches<T: Send + 'static>(
+    cx: &mut Context<'_>,
+    mut items: Vec<T>,
+    start: fn(&mut Context<'_>, T) -> Result,
+    then: impl Then,
+) -> Result {
+    for item in items.drain(..items.len().min(BATCH_COUNT_MAX)) {
+        start(cx, item)?;
     }
-    cx.join(|cx| {
+    cx.join(move |cx| {
         if cx.task().report.error.is_some() {
-            return Ok(());
+            Ok(())
+        } else if items.is_empty() {
+            then(cx)
+        } else {
+            in_batches(cx, items, start, then)
         }
-        if !targets.is_empty() {
-            return files(cx, targets, options);
-        }
-        let mut all = mem::take(&mut cx.task().restorations);
-        // The first file gets the focus, and Undo needs an edit there.
-        all.order_by_key(|it| (it.first_change().is_none(), cx.env.name(it.buffer)));
-        apply(cx, all, |cx, all| conclude(cx, all, options))
     });
     Ok(())
+}
+
+/// Reads a version. If its file has a window, this also computes the edit.
+fn fetch(cx: &mut Context<'_>, Target { id, path }: Target) -> Result {
+    let request = VersionRequest::Read {
+        path: path.clone(),
+        id,
+    };
+    match shown_buffer(cx, &path) {
+        Some(buffer) => begin(cx, buffer, move |cx, start| {
+            ask(cx, request, move |cx, contents| {
+                compute(cx, start, id, contents);
+                Ok(())
+            })
+        }),
+        None => ask(cx, request, move |cx, contents| {
+            let version = UnopenedVersion { id, path, contents };
+            cx.task().unopened_versions.push(version);
+            Ok(())
+        }),
+    }
+}
+
+/// Opens a version's file, and computes the edit.
+fn open_for(cx: &mut Context<'_>, version: UnopenedVersion) -> Result {
+    let UnopenedVersion { id, path, contents } = version;
+    with_buffer(cx, &path, move |cx, buffer| {
+        begin(cx, buffer, move |cx, start| {
+            compute(cx, start, id, contents);
+            Ok(())
+        })
+    })
+}
+
+/// Continues with a restoration that starts from a buffer's loaded text.
+fn begin(cx: &mut Context<'_>, buffer: BufferId, then: impl ThenWith<Restoration>) -> Result {
+    let view = own_body(cx, buffer)?;
+    cx.after_load(buffer, move |cx| {
+        let start = Restoration::new(&cx.env, view)?;
+        then(cx, start)
+    })
+}
+
+/// Computes an edit, and adds it to those of the task.
+fn compute(cx: &mut Context<'_>, start: Restoration, id: u64, contents: Contents) {
+    cx.job(
+        move |_| start.towards(id, contents),
+        |cx, edit| {
+            cx.task().restorations.push(edit);
+            Ok(())
+        },
+    );
 }
 
 /// Continues with a file's buffer, which may have no window yet.
@@ -78,12 +139,16 @@ pub(super) fn with_buffer(
     path: &str,
     then: impl ThenWith<BufferId>,
 ) -> Result {
-    let state = cx.env.state();
-    let is_shown = |id: &BufferId| state.own_windows_of(*id).next().is_some();
-    match state.buffer_named(path).filter(is_shown) {
+    match shown_buffer(cx, path) {
         Some(buffer) => then(cx, buffer),
         None => comparisons::with_file(cx, path, then),
     }
+}
+
+fn shown_buffer(cx: &Context<'_>, path: &str) -> Option<BufferId> {
+    let state = cx.env.state();
+    let is_shown = |id: &BufferId| state.own_windows_of(*id).next().is_some();
+    state.buffer_named(path).filter(is_shown)
 }
 
 fn own_body(cx: &mut Context<'_>, id: BufferId) -> Result<ViewId> {

@@ -143,8 +143,6 @@ fn list(keeper: &mut Keeper, path: &Path) -> Reply<Vec<FileVersion>> {
 }
 
 pub(super) fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents> {
-    // The contents may be about to replace the present text.
-    keeper.catch_up(path, DISK)?;
     let key = [admit(keeper, path, 0)?, Some(id)].map(|it| it.map(u64::cast_signed));
     let Some(row) = keeper
         .store
@@ -160,6 +158,8 @@ pub(super) fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents>
     let bytes = keeper
         .store
         .read(|db| db.contents(&row)?.ok_or(StoreError::Version(id)))?;
+    // The contents may be about to replace the present text. Storing that can remove this version.
+    keeper.catch_up(path, DISK)?;
     Ok(Contents {
         bytes: bytes.into(),
         encoding: row.encoding,
