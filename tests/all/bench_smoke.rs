@@ -281,6 +281,13 @@ fn the_tree_bench_opens_and_closes_the_tree() {
 }
 
 #[test]
+fn the_scripts_bench_sees_the_command_of_a_reloaded_tool() {
+    let table = apex_tests::bench::scripts::run_in(&apex_tests::harness::Home::new(), 2);
+    let table = table.unwrap().to_string();
+    assert!(table.contains("from save to reload"), "{table}");
+}
+
+#[test]
 fn the_selections_bench_runs_the_editing_actions() {
     let table = selections::run(2, 1).unwrap().to_string();
     assert!(table.contains("toggle-comment"), "{table}");

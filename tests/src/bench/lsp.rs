@@ -23,6 +23,7 @@ const WORD: &str = "unreachabl";
 const HELIX_CONFIG: &str = "[editor]\nauto-pairs = false\ncompletion-timeout = 5\n";
 /// Longer than a frame of Helix.
 const PAUSE: Duration = Duration::from_millis(40);
+const SHIFT_F2: &[u8] = b"\x1b[1;2Q";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Editor {
@@ -215,6 +216,8 @@ fn first_definition(editor: Editor, terminal: &mut Terminal) -> Result<Instant, 
         terminal.press(b"3Gl")?;
         terminal.until(shows("let shape"))?;
     } else {
+        // If the server took long to load, apex refuses keys until this one.
+        terminal.press(SHIFT_F2)?;
         jump_back(terminal)?;
     }
     Ok(shown)

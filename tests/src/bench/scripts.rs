@@ -12,10 +12,17 @@ use crate::harness::{Home, Peer};
 /// # Errors
 /// A file cannot be written.
 pub fn run(count: u32) -> Result<Table, BenchError> {
-    let home = Home::with_empty_cache();
+    run_in(&Home::with_empty_cache(), count)
+}
+
+/// Like [`run`], with the cache that a home has.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_in(home: &Home, count: u32) -> Result<Table, BenchError> {
     let _daemon = home.daemon();
     home.ok(&["new", "main"]);
-    let mut peer = Peer::follow(&home);
+    let mut peer = Peer::follow(home);
     let path = |index: u32| home.plugins().join(format!("s{index}.js"));
     let write = |index: u32, command: &str| {
         let source = format!(
@@ -40,8 +47,8 @@ pub fn run(count: u32) -> Result<Table, BenchError> {
     let images = files.filter(|file| file.extension().is_some_and(|end| end == "image"));
     let image_count = images.count();
     let start = now();
-    write(0, "New")?;
-    wait("New");
+    write(0, "Reloaded")?;
+    wait("Reloaded");
     let reload_ms = start.elapsed().as_secs_f64() * 1e3;
 
     let title = format!("scripts: {count} one-file tools");

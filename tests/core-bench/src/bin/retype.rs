@@ -52,12 +52,12 @@ fn open(path: &str) -> Result<Buffer> {
     let text = std::fs::read_to_string(path).map_err(|why| format!("cannot read {path}: {why}"))?;
     let mut buffer = Buffer::new(BufferKind::File, path.into());
     edit(&mut buffer, vec![Splice::new(Span::at(0), text)])?;
-    let (key, value) = ("pairs".into(), Some("off".into()));
-    buffer.apply(
-        &BufferOp::Setting { key, value },
-        None,
-        &ApplyLimits::default(),
-    )?;
+    // The keys already have the closing brackets and the signs of comments.
+    for key in ["pairs", "continue"] {
+        let (key, value) = (key.into(), Some("off".into()));
+        let op = BufferOp::Setting { key, value };
+        buffer.apply(&op, None, &ApplyLimits::default())?;
+    }
     Ok(buffer)
 }
 
