@@ -61,7 +61,7 @@ pub struct File {
 pub struct Breakpoints {
     /// By path.
     pub files: BTreeMap<String, File>,
-    /// The files whose breakpoints the adapter has yet to receive.
+    /// The files whose breakpoints may differ from those that the adapter has.
     pub unsent: BTreeSet<String>,
     roots: BTreeSet<String>,
     /// Those of the roots that are under version control.
@@ -104,6 +104,7 @@ impl Breakpoints {
             self.load(&root_of(buffer)?)?;
             if let Some(file) = self.files.get_mut(&buffer.name) {
                 file.attach(buffer)?;
+                self.unsent.insert(buffer.name.clone());
             }
         }
         Ok(())
@@ -199,18 +200,21 @@ impl Breakpoints {
             Event::Saved(it) => it.buffer,
             _ => return Ok(()),
         };
-        let mut files = self.files.values_mut();
-        let file = files.find(|file| file.buffer.as_ref().is_some_and(|it| it.0 == id));
+        let mut files = self.files.iter_mut();
+        let file = files.find(|(_, file)| file.buffer.as_ref().is_some_and(|it| it.0 == id));
         match (event, file) {
             (Event::Edited(_), None) => return Ok(()),
-            (Event::Edited(edit), Some(file)) => {
-                if file.follow(edit).is_ok() {
+            (Event::Edited(edit), Some((path, file))) => {
+                if let Ok(may_differ) = file.follow(edit) {
+                    self.unsent.extend(may_differ.then(|| path.clone()));
                     return Ok(());
                 }
                 file.buffer = None;
             }
-            (Event::Saved(_), Some(file)) => file.touch(),
-            (Event::Named(named), Some(old)) => {
+            (Event::Saved(_), Some((_, file))) => file.touch(),
+            (Event::Named(named), Some((path, old))) => {
+                // A running program keeps the old name, for which an empty list would remove them.
+                self.unsent.remove(path);
                 let root = root_of(&session::buffer(id)?)?;
                 let moved = (take(&mut old.points), old.buffer.take());
                 old.touch();
@@ -219,7 +223,7 @@ impl Breakpoints {
                 (new.points, new.buffer) = moved;
                 new.touch();
             }
-            (_, Some(file)) => file.buffer = None,
+            (_, Some((_, file))) => file.buffer = None,
             (_, None) => {}
         }
         session::buffer(id).map_or(Ok(()), |it| self.open(&it))
@@ -271,25 +275,28 @@ impl File {
         self.needs_drawing = true;
     }
 
-    fn follow(&mut self, edit: &Edited) -> Result {
+    /// Returns whether a breakpoint may now be on another statement.
+    fn follow(&mut self, edit: &Edited) -> Result<bool> {
         let Some((_, mirror)) = self
             .buffer
             .as_mut()
             .filter(|it| it.1.version() < edit.after)
         else {
-            return Ok(());
+            return Ok(false);
         };
         let before = mirror.text().clone();
         mirror.apply(edit)?;
+        // Typing within other lines costs neither a message nor a write.
+        let has_break = edit.splices.iter().any(|it| it.text.contains('\n'));
+        let mut may_differ = has_break || edit.undo || edit.by_proposal;
         for point in &mut self.points {
             let old = point.at.clone();
             point.at.follow(&before, &edit.splices, mirror.text());
-            // Typing within other lines costs neither a message to the UI nor a write.
-            self.needs_drawing |= point.at != old || edit.undo || edit.by_proposal;
+            may_differ |= point.at != old;
             self.needs_storing |= point.at.line != old.line;
         }
-        self.needs_drawing |= edit.splices.iter().any(|it| it.text.contains('\n'));
-        Ok(())
+        self.needs_drawing |= may_differ;
+        Ok(may_differ)
     }
 }
 

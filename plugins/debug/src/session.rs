@@ -58,8 +58,12 @@ impl Purpose {
 }
 
 /// A line of the program, and the ids of its breakpoints.
-#[derive(PartialEq, Eq)]
-pub struct Sent(usize, Vec<u64>);
+#[derive(Clone, PartialEq, Eq)]
+pub struct Sent {
+    line: usize,
+    ids: Vec<u64>,
+    description: Value,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
@@ -93,6 +97,8 @@ pub struct Session {
     test: Option<Debugging>,
     /// The arguments of `launch` or `attach`, until they are sent.
     arguments: Option<Value>,
+    /// The last request's breakpoints, by the program's name for the file.
+    requested: BTreeMap<String, Vec<Sent>>,
     /// By the adapter's id.
     sent: BTreeMap<i64, Sent>,
 }
@@ -132,6 +138,7 @@ impl Session {
             test: plan.test.clone(),
             is_gdb: adapter == "gdb",
             arguments: Some(arguments.clone()),
+            requested: BTreeMap::new(),
             sent: BTreeMap::new(),
         }
     }
@@ -226,28 +233,37 @@ impl Session {
             points[0].at.line = line;
         }
         let (path, map) = self.sources.to_program(path);
+        let previous = self.requested.remove(&path);
+        // The goal does not follow edits, so it keeps the line that it had at first.
+        let old_goal = previous.iter().flatten().find(|it| it.ids.contains(&GOAL));
         let mut sent: Vec<Sent> = Vec::new();
-        let mut list = Vec::new();
         for point in points {
-            let line = map
-                .map(point.at.line)
-                .or(Err("new line; restart to stop here"));
+            let line = match old_goal {
+                Some(goal) if point.id == GOAL => Ok(goal.line),
+                _ => (map.map(point.at.line)).or(Err("new line; restart to stop here")),
+            };
             match line.and_then(|line| Ok((line, self.describe(&point, line)?))) {
                 Err(why) => self.judge(breakpoints, point.id, Err(why.into())),
                 // Adapters refuse a second breakpoint on a line.
-                Ok((line, description)) => match sent.iter_mut().find(|it| it.0 == line) {
-                    Some(first) => first.1.push(point.id),
-                    None => {
-                        sent.push(Sent(line, vec![point.id]));
-                        list.push(description);
-                    }
+                Ok((line, description)) => match sent.iter_mut().find(|it| it.line == line) {
+                    Some(first) => first.ids.push(point.id),
+                    None => sent.push(Sent {
+                        line,
+                        ids: vec![point.id],
+                        description,
+                    }),
                 },
             }
         }
-        let source = json!({"path": path, "name": path.rsplit('/').next()});
-        let arguments = json!({"source": source, "breakpoints": list});
-        self.link
-            .request("setBreakpoints", arguments, Purpose::Breakpoints(sent));
+        // Most edits change nothing, and some adapters interrupt the program for this request.
+        if previous.as_ref() != Some(&sent) {
+            let source = json!({"path": path, "name": path.rsplit('/').next()});
+            let list = Vec::from_iter(sent.iter().map(|it| &it.description));
+            let arguments = json!({"source": source, "breakpoints": list});
+            let purpose = Purpose::Breakpoints(sent.clone());
+            self.link.request("setBreakpoints", arguments, purpose);
+        }
+        self.requested.insert(path, sent);
     }
 
     fn describe(&self, point: &Breakpoint, line: usize) -> Result<Value, &'static str> {
@@ -286,8 +302,12 @@ impl Session {
     }
 
     fn receive_verdict(&mut self, all: &mut Breakpoints, sent: Sent, report: &Value) {
+        // A later request may have withdrawn it.
+        if !self.requested.values().any(|it| it.contains(&sent)) {
+            return;
+        }
         let verdict = if report["verified"] == true {
-            Ok(json::line(&report["line"]).map_or(0, |it| it as isize - sent.0 as isize))
+            Ok(json::line(&report["line"]).map_or(0, |it| it as isize - sent.line as isize))
         } else {
             // js-debug sends the key of a translation.
             let reason = (report["message"].as_str()).filter(|it| !it.starts_with("breakpoint."));
@@ -296,7 +316,7 @@ impl Session {
                 200,
             ))
         };
-        for id in &sent.1 {
+        for id in &sent.ids {
             self.judge(all, *id, verdict.clone());
         }
         self.sent.extend(report["id"].as_i64().map(|id| (id, sent)));

@@ -4,7 +4,7 @@ use std::fs;
 
 use apex_tests::harness::pty::Button;
 
-use super::{BREAK, CONTINUE, DEBUG, Project, RESTART};
+use super::{BREAK, CONTINUE, DEBUG, Project, RESTART, TO_CURSOR};
 use crate::e2e::PUT;
 
 const TEXT: &str = "a = 1\nb = 2\nc = 3\nd = 4\n";
@@ -46,4 +46,40 @@ fn edits_during_a_run_shift_neither_breakpoints_nor_stops() {
     assert!(!project.read("+Variables", "b = 2").contains("c = 3"));
     project.keys_at(1, &[BREAK, RESTART]);
     project.see_stop("new = 0");
+}
+
+#[test]
+fn a_breakpoint_is_judged_again_when_an_edit_gives_it_another_statement() {
+    let mut project = Project::python(TEXT);
+    project.keys(&[BREAK, DEBUG]);
+    project.see_stop("a = 1");
+    project.keys_at(2, &["new = 0", BREAK]);
+    project.see_sign('◆', "new = 0b = 2");
+    project.keys(&["\r"]);
+    project.see_sign('◇', "restart to stop here");
+    project.keys_at(4, &[BREAK, CONTINUE]);
+    project.see_stop("c = 3");
+
+    project.keys_at(5, &["last = 0\r"]);
+    project.keys_at(5, &[BREAK]);
+    project.see_sign('◇', "last = 0");
+    project.keys_at(6, &["\x7f"]);
+    project.see_sign('◆', "last = 0d = 4");
+    project.keys(&[CONTINUE]);
+    project.see_stop("last = 0d = 4");
+}
+
+#[test]
+fn an_edit_on_the_way_to_the_cursor_does_not_shift_the_stop() {
+    let wait = "import os, time\nwhile not os.path.exists('go'): time.sleep(0.05)\n";
+    let mut project = Project::python(&format!("{wait}{TEXT}"));
+    project.keys(&[BREAK, DEBUG]);
+    project.see_stop("import os");
+    project.keys_at(5, &[TO_CURSOR]);
+    project.see("debug: running");
+    project.keys_at(3, &["new = 0\r"]);
+    project.keys_at(3, &[BREAK]);
+    project.see_sign('◇', "restart to stop here");
+    fs::write(project.editor.home.files().join("go"), "").unwrap();
+    project.see_stop("c = 3");
 }
