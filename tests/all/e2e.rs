@@ -110,9 +110,15 @@ fn wait_window(pty: &Pty, path: &Path) {
 /// Executes a word of a file's tag with the second button.
 #[track_caller]
 pub(super) fn execute(pty: &mut Pty, path: &Path, word: &str) {
-    let (name, word) = (tag_of(path), format!(" {word} "));
+    execute_in(pty, &tag_of(path), word);
+}
+
+/// Executes a word of the tag that starts with this text.
+#[track_caller]
+pub(super) fn execute_in(pty: &mut Pty, name: &str, word: &str) {
+    let word = format!(" {word} ");
     let cell = pty.wait(&format!("{word:?} in the tag of {name}"), |screen| {
-        let (x, y) = screen.find(&name)?;
+        let (x, y) = screen.find(name)?;
         let row = screen.row(y.into()) + " ";
         let before = row.chars().count() - row.chars().skip(x.into()).count();
         let tag: String = row.chars().skip(before).collect();

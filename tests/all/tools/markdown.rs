@@ -7,7 +7,7 @@ use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty, is_left_to_long};
 
-use crate::e2e::{TO_END, execute, screen, wait_end};
+use crate::e2e::{TO_END, execute_in, screen, wait_end};
 
 /// The first word is there to be executed.
 const NOTES: &str = "\
@@ -85,7 +85,7 @@ fn an_outline_outlives_its_tool_and_stays_closed_when_it_is_closed() {
     pty.keys("# Three");
     wait_end(&mut peer, &outline(&path), "Three\n");
     pty.wait_for("a.md:11 ");
-    execute(&mut pty, &outline(&path), "Del");
+    execute_in(&mut pty, "a.md outline", "Del");
     peer.wait(|peer| peer.buffer(&outline(&path)).is_none().then_some(()));
     // Once the tool has followed the second text, it has looked at the first one too.
     let second = home.file("b.md", b"Outline of b\n");

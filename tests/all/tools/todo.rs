@@ -7,7 +7,7 @@ use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, is_left_to_long};
 
 use super::plumbing::dot;
-use crate::e2e::{TO_END, execute, screen};
+use crate::e2e::{TO_END, execute_in, screen};
 
 /// The window that the tool keeps.
 const LIST: &str = "+Todo";
@@ -50,7 +50,7 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
 
     // The panel moves when it grows.
     pty.wait_for("a.txt:4: two FIXME");
-    execute(&mut pty, Path::new(LIST), "Del");
+    execute_in(&mut pty, "Todo  Del", "Del");
     peer.wait(|peer| peer.buffer(Path::new(LIST)).is_none().then_some(()));
     // It stays closed, whatever is typed, until it is asked for again.
     pty.click(Button::B1, word);
@@ -61,6 +61,9 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
     });
     assert!(peer.buffer(Path::new(LIST)).is_none());
     pty.click(Button::B2, word);
+    // The file now has unsaved text, which a tool's command could discard.
+    pty.wait_for("Alt-Shift-Y yes");
+    pty.keys("\x1bY");
     let all = [(2, "ä // TODO: one"), (4, "two FIXME"), (5, "XXX three")];
     wait_list(&mut peer, &path, &all);
 }
