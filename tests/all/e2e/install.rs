@@ -52,6 +52,11 @@ fn one_login_asks_installs_edits_saves_and_highlights() {
     wait_until("the save", || {
         fs::read(&path).unwrap() == b"use a;\nfn plain() {}\n// remark\n"
     });
+    // Under load, the first compilation outlasts any fixed wait. This one takes about as long.
+    sh(
+        &machines.there,
+        "cd ~/.apex-remote/current; ./apex tool check plugins/syntax.wasm",
+    );
     pty.wait("colours", |screen| {
         (screen.colour_of("remark")? != screen.colour_of("{}")?).then_some(())
     });
