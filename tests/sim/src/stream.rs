@@ -150,10 +150,22 @@ enum Standing {
     Asked,
 }
 
+/// What becomes of a frame when its reader falls behind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Sort {
+    /// It is dropped.
+    Entries,
+    /// It waits for the snapshot, if entries before it were dropped.
+    Dependent,
+    /// It stays.
+    Other,
+}
+
 /// What the daemon keeps for one reader, bounded in bytes.
 #[derive(Debug)]
 pub(crate) struct Outlet {
-    frames: VecDeque<(Vec<u8>, bool)>,
+    frames: VecDeque<(Vec<u8>, Sort)>,
+    held: Vec<Vec<u8>>,
     entries_len: usize,
     len_max: usize,
     standing: Standing,
@@ -164,6 +176,7 @@ impl Outlet {
     const fn new(len_max: usize) -> Self {
         Self {
             frames: VecDeque::new(),
+            held: Vec::new(),
             entries_len: 0,
             len_max,
             standing: Standing::Current,
@@ -172,24 +185,39 @@ impl Outlet {
     }
 
     /// Keeps a frame. Returns whether entries were forgotten, because there were too many.
-    pub(crate) fn push(&mut self, bytes: Vec<u8>, is_entries: bool) -> bool {
-        if self.is_closing || (is_entries && self.standing != Standing::Current) {
+    pub(crate) fn push(&mut self, bytes: Vec<u8>, sort: Sort) -> bool {
+        if self.is_closing {
             return false;
         }
-        if is_entries && self.entries_len + bytes.len() > self.len_max {
-            self.frames.retain(|(_, is_entries)| !is_entries);
-            self.entries_len = 0;
-            self.standing = Standing::Behind;
-            return true;
+        let overflows = sort == Sort::Entries
+            && self.standing == Standing::Current
+            && self.entries_len + bytes.len() > self.len_max;
+        if overflows {
+            (self.standing, self.entries_len) = (Standing::Behind, 0);
+            let first = self.frames.iter().position(|it| it.1 == Sort::Entries);
+            for (bytes, sort) in self.frames.split_off(first.unwrap_or(self.frames.len())) {
+                self.push(bytes, sort);
+            }
         }
-        self.entries_len += if is_entries { bytes.len() } else { 0 };
-        self.frames.push_back((bytes, is_entries));
-        false
+        let is_behind = self.standing != Standing::Current;
+        match sort {
+            Sort::Entries if is_behind => {}
+            Sort::Dependent if is_behind => self.held.push(bytes),
+            Sort::Entries => {
+                self.entries_len += bytes.len();
+                self.frames.push_back((bytes, sort));
+            }
+            Sort::Dependent | Sort::Other => self.frames.push_back((bytes, sort)),
+        }
+        overflows
     }
 
-    /// Says that a snapshot follows.
-    pub(crate) const fn restart(&mut self) {
+    /// Says that a snapshot has been queued.
+    pub(crate) fn restart(&mut self) {
         self.standing = Standing::Current;
+        for bytes in std::mem::take(&mut self.held) {
+            self.push(bytes, Sort::Dependent);
+        }
     }
 }
 
@@ -268,10 +296,10 @@ impl Link {
         if !self.down.has_room() && self.down.is_carrying {
             return Next::Wait;
         }
-        let Some((bytes, is_entries)) = self.outlet.frames.pop_front() else {
+        let Some((bytes, sort)) = self.outlet.frames.pop_front() else {
             return Next::Wait;
         };
-        if is_entries {
+        if sort == Sort::Entries {
             self.outlet.entries_len -= bytes.len();
         }
         Next::Sent(self.down.send(now_us, &bytes, is_late))
@@ -338,10 +366,10 @@ mod tests {
     fn a_slow_reader_loses_its_entries_and_gets_a_snapshot() {
         let mut link = link();
         link.down.len = SOCKET_LEN;
-        assert!(!link.outlet.push(vec![0; 9], true));
-        assert!(!link.outlet.push(vec![1; 5], false));
-        assert!(link.outlet.push(vec![2; 9], true));
-        assert!(!link.outlet.push(vec![3; 9], true));
+        assert!(!link.outlet.push(vec![0; 9], Sort::Entries));
+        assert!(!link.outlet.push(vec![1; 5], Sort::Other));
+        assert!(link.outlet.push(vec![2; 9], Sort::Entries));
+        assert!(!link.outlet.push(vec![3; 9], Sort::Entries));
         assert_eq!(link.write(0, false), Next::Wait);
         link.down.len = 0;
         assert!(matches!(link.write(0, false), Next::Sent(times) if times.len() == 1));
@@ -349,7 +377,7 @@ mod tests {
         assert_eq!(link.write(0, false), Next::AskSnapshot);
         assert_eq!(link.write(0, false), Next::Wait);
         link.outlet.restart();
-        assert!(!link.outlet.push(vec![4; 9], true));
+        assert!(!link.outlet.push(vec![4; 9], Sort::Entries));
         assert!(matches!(link.write(0, false), Next::Sent(times) if times.len() == 1));
     }
 }

@@ -3,6 +3,7 @@
 //! - Sending never waits, so a slow client costs bounded memory and delays nobody.
 //! - Only entries may be dropped, because a snapshot replaces them. At the limit all of them are,
 //!   and once the other frames are written the session sends a new snapshot.
+//! - A message that the client would misread without the dropped entries waits for that snapshot.
 //! - A snapshot is queued as a clone of the state, and encoded one piece at a time.
 //! - Replies are bounded by not reading requests while the queue is full. A long reply waits for
 //!   room before each piece.
@@ -12,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use apex_core::limits;
 use apex_core::model::state::snapshot::Snapshot;
-use apex_core::protocol::v2::{QueueFigures, ServerMessage};
+use apex_core::protocol::v2::{Answer, QueueFigures, ServerMessage};
 use apex_core::protocol::wire;
 use tokio::sync::Notify;
 
@@ -38,6 +39,9 @@ struct Shared {
 #[derive(Debug, Default)]
 struct Queue {
     frames: VecDeque<Frame>,
+    /// The dependent frames that wait for a snapshot. They do not count in `len`, because a full
+    /// queue would keep the connection from asking for it.
+    held: Vec<Frame>,
     /// The bytes of all frames, now and at the peak.
     len: usize,
     len_max: usize,
@@ -50,6 +54,8 @@ struct Queue {
 #[derive(Debug)]
 enum Frame {
     Message(Vec<u8>),
+    /// A message that must not overtake the entries before it.
+    Dependent(Vec<u8>),
     /// Encoded once for all followers.
     Entries(Arc<[u8]>),
     /// The rest of a snapshot, and the length of its longest piece.
@@ -59,7 +65,7 @@ enum Frame {
 impl Frame {
     fn bytes(&self) -> &[u8] {
         match self {
-            Self::Message(bytes) => bytes,
+            Self::Message(bytes) | Self::Dependent(bytes) => bytes,
             Self::Entries(bytes) => bytes,
             Self::Snapshot(..) => &[],
         }
@@ -122,7 +128,15 @@ impl SendQueue {
 
     /// Queues a message that is never dropped.
     pub fn send(&self, message: &ServerMessage) {
-        self.send_bytes(wire::encode_server(message));
+        let bytes = wire::encode_server(message);
+        self.push(match message {
+            ServerMessage::Propose(_)
+            | ServerMessage::Reply {
+                answer: Ok(Answer::Opened { .. }),
+                ..
+            } => Frame::Dependent(bytes),
+            _ => Frame::Message(bytes),
+        });
     }
 
     /// Queues bytes that are never dropped.
@@ -135,13 +149,15 @@ impl SendQueue {
         self.push(Frame::Entries(frame.clone()));
     }
 
-    /// Queues the pieces of a snapshot.
+    /// Queues the pieces of a snapshot, and then the messages that have waited for it.
     pub fn send_snapshot(&self, snapshot: Snapshot) {
         if snapshot.left() > 0 {
             let left = usize::try_from(snapshot.left()).unwrap_or(usize::MAX);
             let len = left.min(limits::PIECE_LEN_MAX);
             self.push(Frame::Snapshot(Box::new(snapshot), len));
         }
+        let held = std::mem::take(&mut self.queue().held);
+        held.into_iter().for_each(|frame| self.push(frame));
     }
 
     fn push(&self, frame: Frame) {
@@ -185,6 +201,7 @@ impl SendQueue {
     pub fn abort(&self) {
         let mut queue = self.queue();
         queue.frames.clear();
+        queue.held.clear();
         (queue.len, queue.entries_len, queue.phase) = (0, 0, Phase::Closed);
         drop(queue);
         self.wake_all();
@@ -262,28 +279,40 @@ impl SendQueue {
 impl Queue {
     /// Returns whether the writer has something new to do.
     fn push(&mut self, frame: Frame) -> bool {
-        let is_entries = matches!(frame, Frame::Entries(_));
-        if self.phase != Phase::Open || is_entries && self.entries != Entries::Complete {
+        if self.phase != Phase::Open {
             return false;
         }
-        if is_entries && self.entries_len + frame.len() > OUTLET_LEN_MAX {
+        let old = (self.frames.len(), self.entries);
+        if matches!(frame, Frame::Entries(_)) && self.entries_len + frame.len() > OUTLET_LEN_MAX {
             self.drop_entries();
-            return true;
         }
-        if is_entries {
-            self.entries_len += frame.len();
+        self.enqueue(frame);
+        old != (self.frames.len(), self.entries)
+    }
+
+    fn enqueue(&mut self, frame: Frame) {
+        let is_behind = self.entries != Entries::Complete;
+        match frame {
+            Frame::Entries(_) if is_behind => return,
+            Frame::Dependent(_) if is_behind => return self.held.push(frame),
+            Frame::Entries(_) => self.entries_len += frame.len(),
+            Frame::Message(_) | Frame::Dependent(_) | Frame::Snapshot(..) => {}
         }
         self.len += frame.len();
         self.len_max = self.len_max.max(self.len);
         self.frames.push_back(frame);
-        true
     }
 
     fn drop_entries(&mut self) {
-        if self.entries == Entries::Complete {
-            self.frames.retain(|it| !matches!(it, Frame::Entries(_)));
-            self.len -= std::mem::take(&mut self.entries_len);
-            self.entries = Entries::Dropped;
+        if self.entries != Entries::Complete {
+            return;
+        }
+        (self.entries, self.entries_len) = (Entries::Dropped, 0);
+        let is_entries = |frame: &Frame| matches!(frame, Frame::Entries(_));
+        if let Some(first) = self.frames.iter().position(is_entries) {
+            let later = self.frames.split_off(first);
+            self.len -= later.iter().map(Frame::len).sum::<usize>();
+            later.into_iter().for_each(|frame| self.enqueue(frame));
         }
     }
 
@@ -295,7 +324,7 @@ impl Queue {
             match frame {
                 Frame::Snapshot(snapshot, len) => return Some(Taken::Snapshot(snapshot, len)),
                 Frame::Entries(_) => self.entries_len -= frame.len(),
-                Frame::Message(_) => {}
+                Frame::Message(_) | Frame::Dependent(_) => {}
             }
             batch.extend_from_slice(frame.bytes());
             self.len -= frame.len();
@@ -327,7 +356,7 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{BufferId, Epoch, SERVER, Shard};
+    use apex_core::ids::{BufferId, Epoch, RequestId, SERVER, Shard};
     use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
     use apex_core::model::state::State;
 
@@ -380,6 +409,43 @@ mod tests {
             queue.send_entries(&entries(1));
             assert_eq!(queue.next(&mut batch).await, Next::Write);
             assert_eq!(batch, b"snapshote");
+        });
+    }
+
+    #[test]
+    fn a_reply_that_names_a_buffer_never_overtakes_dropped_entries() {
+        run(async {
+            let [before, queued, after] = [1, 2, 3].map(|id| ServerMessage::Reply {
+                request: RequestId::new(id),
+                answer: Ok(Answer::Opened {
+                    buffer: BufferId::new(id),
+                    is_new: false,
+                }),
+            });
+            let queue = SendQueue::new();
+            queue.send(&before);
+            queue.send_entries(&entries(1));
+            queue.send(&queued);
+            queue.send_bytes(b"pong".to_vec());
+            queue.send_entries(&entries(OUTLET_LEN_MAX));
+            queue.send(&after);
+            let mut batch = Vec::new();
+            assert_eq!(queue.next(&mut batch).await, Next::Write);
+            assert_eq!(batch, [&wire::encode_server(&before)[..], b"pong"].concat());
+            assert_eq!(queue.next(&mut batch).await, Next::AskSnapshot);
+            assert_eq!(queue.figures().len, 0);
+
+            queue.resume_entries();
+            queue.send_snapshot(Snapshot::new(session(0)));
+            // Another overflow does not delay them again.
+            queue.send_entries(&entries(OUTLET_LEN_MAX));
+            queue.send_entries(&entries(1));
+            for _snapshot_and_replies in 0..2 {
+                assert_eq!(queue.next(&mut batch).await, Next::Write);
+            }
+            let held = [queued, after].map(|it| wire::encode_server(&it));
+            assert_eq!(batch, held.concat());
+            assert_eq!(queue.figures().len, 0);
         });
     }
 

@@ -6,13 +6,14 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{ConnectionId, Secret, Shard};
 use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::protocol::request::Request;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover, Welcome};
+use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage, Takeover, Welcome};
 use apex_core::protocol::wire::encode_server;
 use apex_core::replica::authority::Output;
 
 use super::{Event, World};
 use crate::oracle::hold;
 use crate::plan::Kind;
+use crate::stream::Sort;
 use crate::trace::words_of;
 
 /// Bytes of a snapshot in one message; small, so that snapshots break in the middle.
@@ -150,7 +151,7 @@ impl World {
                 {
                     link.is_welcomed = true;
                 }
-                self.send(id, &message, false, written);
+                self.send(id, &message, written);
             }
             Output::Publish { except, records } => {
                 let found = self.oracles.logs.publish(except, &records);
@@ -227,14 +228,21 @@ impl World {
         &mut self,
         id: ConnectionId,
         message: &ServerMessage,
-        is_entries: bool,
         written: &mut BTreeSet<ConnectionId>,
     ) {
+        let sort = match message {
+            ServerMessage::Propose(_)
+            | ServerMessage::Reply {
+                answer: Ok(Answer::Opened { .. }),
+                ..
+            } => Sort::Dependent,
+            _ => Sort::Other,
+        };
         let bytes = encode_server(message);
         self.trace.note(self.now_us, &bytes, || {
             format!("daemon to {id}: {}", words_of(message))
         });
-        self.queue(id, bytes, is_entries);
+        self.queue(id, bytes, sort);
         written.insert(id);
     }
 
@@ -254,16 +262,16 @@ impl World {
         let is_one = |id: &ConnectionId| Some(*id) != except && is_welcomed(id);
         let readers: Vec<ConnectionId> = followers.into_iter().filter(is_one).collect();
         for id in readers {
-            self.queue(id, bytes.clone(), true);
+            self.queue(id, bytes.clone(), Sort::Entries);
             written.insert(id);
         }
     }
 
-    fn queue(&mut self, id: ConnectionId, bytes: Vec<u8>, is_entries: bool) {
+    fn queue(&mut self, id: ConnectionId, bytes: Vec<u8>, sort: Sort) {
         let Some(link) = self.links.get_mut(&id) else {
             return;
         };
-        if link.is_daemon_open && link.outlet.push(bytes, is_entries) {
+        if link.is_daemon_open && link.outlet.push(bytes, sort) {
             self.trace
                 .note(self.now_us, &[], || format!("{id} is too slow"));
             self.fire(Kind::Slow);
@@ -277,16 +285,16 @@ impl World {
         snapshot: &[Bytes],
         written: &mut BTreeSet<ConnectionId>,
     ) {
-        if let Some(link) = self.links.get_mut(&id) {
-            link.outlet.restart();
-            link.is_welcomed = true;
-        }
-        self.send(id, &ServerMessage::Welcome(welcome), false, written);
+        self.send(id, &ServerMessage::Welcome(welcome), written);
         let len: usize = snapshot.iter().map(|part| part.len()).sum();
         let piece_len = PIECE_LEN.max(len / PIECE_COUNT_MAX);
         for piece in snapshot.iter().flat_map(|part| part.chunks(piece_len)) {
             let piece = ServerMessage::Snapshot(Bytes::from(piece));
-            self.send(id, &piece, false, written);
+            self.send(id, &piece, written);
+        }
+        if let Some(link) = self.links.get_mut(&id) {
+            link.outlet.restart();
+            link.is_welcomed = true;
         }
     }
 }

@@ -6,8 +6,11 @@ use std::os::unix::fs::PermissionsExt as _;
 use apex_core::ids::{Seq, Shard};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::comparison::{Description, Mode};
 use apex_core::model::entry::SaveCause;
 use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ServerMessage};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -203,4 +206,33 @@ async fn a_follower_that_does_not_read_gets_a_fresh_snapshot_and_delays_nobody()
         assert!(out.iter().all(is_ack), "a gap was seen");
     }
     assert_eq!(welcomes, 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
+    let mut editor = Editor::open("one\n").await;
+    editor.ui.sync().await;
+    let mut tool = editor.daemon.tool().await;
+    let path = editor.daemon.write("large", "x".repeat(2 * OUTLET_LEN_MAX));
+    let show = Show {
+        description: Description {
+            name: editor.daemon.path("+Diff"),
+            ..Description::default()
+        },
+        sides: [Content::Disk(path), Content::Buffer(editor.id)],
+        is_private: false,
+        mode: Mode::Show,
+    };
+    let request = Request::Comparison(ComparisonRequest::Show(show.into()));
+    let id = tool.client.next_request();
+    tool.peer.send_extension(id, request).await;
+    // The UI reads nothing until the text has overflowed its queue.
+    let is_large = |it: &Buffer| it.text().len_bytes() == 2 * OUTLET_LEN_MAX as u64;
+    tool.until(|it| it.state().buffers().any(|(_, it)| is_large(it)))
+        .await;
+    tokio::select! {
+        answer = tool.reply(id) => assert_eq!(answer, Ok(Answer::Done)),
+        () = editor.ui.until(|_| false) => {}
+    }
+    assert_eq!(editor.ui.state().comparisons().count(), 1);
 }

@@ -7,6 +7,7 @@ use apex_core::ids::{BufferId, Epoch, RequestId, Shard, Version, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, SaveCause};
 use apex_core::model::state::State;
+use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::{ClientFrame, Request};
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Hello, Query, Run, ServerMessage, SessionName, Takeover,
@@ -275,6 +276,8 @@ impl Attachment {
             replies: Vec::new(),
             error_count: 0,
         };
+        let features = wire::encode_features(Features::ALL);
+        joined.peer.write(&features).await;
         joined.peer.send(&joined.client.hello()).await;
         joined.until(|it| it.client.node().is_some()).await;
         joined
