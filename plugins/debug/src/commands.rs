@@ -65,10 +65,8 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
         ("StepOut", "") => return resume(Action::Resume("stepOut")),
         ("RunToCursor", "") => {
             let (buffer, line) = line_of(call)?;
-            return resume(Action::RunTo(Place {
-                path: buffer.name,
-                line,
-            }));
+            let path = buffer.name;
+            return resume(Action::RunTo(buffer.id, Place { path, line }));
         }
         ("Pause", "") => return pause(debugger, call),
         ("Break", "clear") => {

@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use apex_sdk::{Call, Error, Result, input};
+use apex_sdk::{BufferId, Call, Error, Result, input};
 use serde_json::json;
 
 use crate::console::{Console, INPUT, PROBLEM};
@@ -22,7 +22,7 @@ const QUEUE_COUNT_MAX: usize = 32;
 pub enum Action {
     /// The name of the request.
     Resume(&'static str),
-    RunTo(Place),
+    RunTo(BufferId, Place),
     Evaluate(String),
 }
 
@@ -140,9 +140,9 @@ impl Control {
                     .request("evaluate", arguments, Purpose::Evaluate(expression));
             }
             _ if is_running => refuse(call, "the program is running"),
-            (Action::RunTo(place), _) => {
+            (Action::RunTo(buffer, place), _) => {
                 workspace.breakpoints.unsent.insert(place.path.clone());
-                run.goal = Some(place);
+                run.goal = Some((buffer, place));
                 self.queue.push_front((Action::Resume("continue"), call));
             }
             (Action::Resume(_), Some(rejection)) => {
@@ -286,5 +286,5 @@ fn remove_goal(run: &mut Run, workspace: &mut Workspace) {
     workspace
         .breakpoints
         .unsent
-        .extend(run.goal.take().map(|it| it.path));
+        .extend(run.goal.take().map(|(_, place)| place.path));
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_sdk::{BufferInfo, Event, Result, tasks};
+use apex_sdk::{BufferId, BufferInfo, Event, Result, tasks};
 use serde_json::{Value, json};
 
 use crate::breakpoints::Breakpoints;
@@ -37,8 +37,8 @@ pub struct Run {
     /// By the id of their program or stream.
     pub sessions: BTreeMap<u64, Session>,
     pub stack: Option<Stack>,
-    /// The line of `RunToCursor`.
-    pub goal: Option<Place>,
+    /// The line of `RunToCursor`, whose path follows the buffer's name.
+    pub goal: Option<(BufferId, Place)>,
     pub exit_code: Option<i64>,
     pub failure: Option<String>,
     /// The session with which the run ends.
@@ -236,8 +236,9 @@ impl Run {
             preferences,
             ..
         } = workspace;
+        let goal = self.goal.as_ref().map(|(_, place)| place);
         for session in self.sessions.values_mut() {
-            session.configure(breakpoints, preferences, self.goal.as_ref());
+            session.configure(breakpoints, preferences, goal);
         }
         breakpoints.unsent.clear();
     }

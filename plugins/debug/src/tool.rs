@@ -96,6 +96,11 @@ impl Tool for DebugTool {
                 debugger.workspace.needs_drawing = true;
                 session::buffer(*buffer).map_or(Ok(()), |it| run.add_source(&it))?;
             }
+            (Event::Named(named), Some(run)) => {
+                if let Some((_, goal)) = run.goal.as_mut().filter(|it| it.0 == named.buffer) {
+                    goal.path.clone_from(&named.name);
+                }
+            }
             // Replacing the current line removes its mark, and Undo does not bring that back.
             (Event::Edited(edit), _) if self.mark.0 == Some(edit.buffer) => {
                 let is_typing = |it: &Splice| it.at.range().len() <= 1 && !it.text.contains('\n');

@@ -69,17 +69,37 @@ fn a_breakpoint_is_judged_again_when_an_edit_gives_it_another_statement() {
     project.see_stop("last = 0d = 4");
 }
 
-#[test]
-fn an_edit_on_the_way_to_the_cursor_does_not_shift_the_stop() {
+/// Starts to run to `c = 3`, which the program reaches once there is a file `go`.
+fn on_the_way_to_the_cursor() -> Project {
     let wait = "import os, time\nwhile not os.path.exists('go'): time.sleep(0.05)\n";
     let mut project = Project::python(&format!("{wait}{TEXT}"));
     project.keys(&[BREAK, DEBUG]);
     project.see_stop("import os");
     project.keys_at(5, &[TO_CURSOR]);
     project.see("debug: running");
+    project
+}
+
+#[test]
+fn an_edit_on_the_way_to_the_cursor_does_not_shift_the_stop() {
+    let mut project = on_the_way_to_the_cursor();
     project.keys_at(3, &["new = 0\r"]);
     project.keys_at(3, &[BREAK]);
     project.see_sign('◇', "restart to stop here");
     fs::write(project.editor.home.files().join("go"), "").unwrap();
     project.see_stop("c = 3");
+}
+
+#[test]
+fn a_rename_on_the_way_to_the_cursor_keeps_that_stop_and_the_breakpoints() {
+    let mut project = on_the_way_to_the_cursor();
+    project.editor.command("Edit f b.py");
+    project.editor.path.set_file_name("b.py");
+    project.see("b.py Del");
+    project.keys_at(6, &[BREAK]);
+    project.see_sign('◆', "d = 4");
+    fs::write(project.editor.home.files().join("go"), "").unwrap();
+    project.see_stop("c = 3");
+    project.keys(&[CONTINUE]);
+    project.see_stop("d = 4");
 }
