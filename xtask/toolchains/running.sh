@@ -3,7 +3,8 @@
 # each in FOLDER/running/NAME: running.sh FOLDER NAME...
 set -eu
 here=$(dirname "$0")
-folder=$1/running
+tools=$1
+folder=$tools/running
 shift
 
 # is_current PACKAGE... also compares the path, which a virtual environment's scripts contain.
@@ -35,11 +36,21 @@ install_lldb() {
   ln -sf "$(command -v "$program")" "$prefix/bin/lldb-dap"
 }
 
+# A first build of the standard library would outlast a test's wait. Delve builds it unoptimized.
+fill_go_cache() (
+  export PATH="$tools/bin:$PATH" GOCACHE="$tools/go-cache"
+  cd /
+  go build testing/...
+  go build -gcflags='all=-N -l' testing/...
+  go vet testing
+)
+
 for name; do
   prefix=$folder/$name
   case $name in
   python) from_pypi pytest==9.0.2 debugpy==1.8.23 ;;
   node) from_npm vitest@3.2.4 jest@30.2.0 ;;
+  go-cache) fill_go_cache ;;
   dlv) sh "$here/conda.sh" "$prefix" delve=1.26 dlv ;;
   # Debian 12's gdb has no debug adapter.
   gdb) sh "$here/conda.sh" "$prefix" gdb=18.1 gdb ;;
