@@ -131,6 +131,7 @@ impl SendQueue {
         let bytes = wire::encode_server(message);
         self.push(match message {
             ServerMessage::Propose(_)
+            | ServerMessage::ProposeResult { .. }
             | ServerMessage::Reply {
                 answer: Ok(Answer::Opened { .. }),
                 ..
@@ -356,7 +357,7 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{BufferId, Epoch, RequestId, SERVER, Shard};
+    use apex_core::ids::{BufferId, Epoch, ProposalId, RequestId, SERVER, Shard};
     use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
     use apex_core::model::state::State;
 
@@ -413,15 +414,19 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_that_names_a_buffer_never_overtakes_dropped_entries() {
+    fn neither_an_outcome_nor_an_opened_buffer_overtakes_dropped_entries() {
         run(async {
-            let [before, queued, after] = [1, 2, 3].map(|id| ServerMessage::Reply {
+            let [before, after] = [1, 2].map(|id| ServerMessage::Reply {
                 request: RequestId::new(id),
                 answer: Ok(Answer::Opened {
                     buffer: BufferId::new(id),
                     is_new: false,
                 }),
             });
+            let queued = ServerMessage::ProposeResult {
+                id: ProposalId::new(1),
+                outcome: Ok(Vec::new()),
+            };
             let queue = SendQueue::new();
             queue.send(&before);
             queue.send_entries(&entries(1));

@@ -232,6 +232,7 @@ impl World {
     ) {
         let sort = match message {
             ServerMessage::Propose(_)
+            | ServerMessage::ProposeResult { .. }
             | ServerMessage::Reply {
                 answer: Ok(Answer::Opened { .. }),
                 ..
