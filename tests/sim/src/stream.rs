@@ -150,7 +150,7 @@ enum Standing {
     Asked,
 }
 
-/// What becomes of a frame when its reader falls behind.
+/// How the queue handles a frame after an overflow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Sort {
     /// It is dropped.
