@@ -39,10 +39,9 @@ struct Shared {
 #[derive(Debug, Default)]
 struct Queue {
     frames: VecDeque<Frame>,
-    /// The dependent frames that wait for a snapshot. They do not count in `len`, because a full
-    /// queue would keep the connection from asking for it.
+    /// The dependent frames that wait for a snapshot.
     held: Vec<Frame>,
-    /// The bytes of all frames, now and at the peak.
+    /// The bytes of all frames, held ones included, now and at the peak.
     len: usize,
     len_max: usize,
     entries_len: usize,
@@ -157,8 +156,11 @@ impl SendQueue {
             let len = left.min(limits::PIECE_LEN_MAX);
             self.push(Frame::Snapshot(Box::new(snapshot), len));
         }
-        let held = std::mem::take(&mut self.queue().held);
-        held.into_iter().for_each(|frame| self.push(frame));
+        let mut queue = self.queue();
+        let held = std::mem::take(&mut queue.held);
+        queue.requeue(held);
+        drop(queue);
+        self.0.filled.notify_one();
     }
 
     fn push(&self, frame: Frame) {
@@ -295,13 +297,23 @@ impl Queue {
         let is_behind = self.entries != Entries::Complete;
         match frame {
             Frame::Entries(_) if is_behind => return,
-            Frame::Dependent(_) if is_behind => return self.held.push(frame),
             Frame::Entries(_) => self.entries_len += frame.len(),
             Frame::Message(_) | Frame::Dependent(_) | Frame::Snapshot(..) => {}
         }
         self.len += frame.len();
         self.len_max = self.len_max.max(self.len);
-        self.frames.push_back(frame);
+        match frame {
+            Frame::Dependent(_) if is_behind => self.held.push(frame),
+            _ => self.frames.push_back(frame),
+        }
+    }
+
+    /// Queues frames that `len` already counts.
+    fn requeue(&mut self, frames: impl IntoIterator<Item = Frame>) {
+        for frame in frames {
+            self.len -= frame.len();
+            self.enqueue(frame);
+        }
     }
 
     fn drop_entries(&mut self) {
@@ -312,8 +324,7 @@ impl Queue {
         let is_entries = |frame: &Frame| matches!(frame, Frame::Entries(_));
         if let Some(first) = self.frames.iter().position(is_entries) {
             let later = self.frames.split_off(first);
-            self.len -= later.iter().map(Frame::len).sum::<usize>();
-            later.into_iter().for_each(|frame| self.enqueue(frame));
+            self.requeue(later);
         }
     }
 
@@ -438,7 +449,8 @@ mod tests {
             assert_eq!(queue.next(&mut batch).await, Next::Write);
             assert_eq!(batch, [&wire::encode_server(&before)[..], b"pong"].concat());
             assert_eq!(queue.next(&mut batch).await, Next::AskSnapshot);
-            assert_eq!(queue.figures().len, 0);
+            let held = [queued, after].map(|it| wire::encode_server(&it)).concat();
+            assert_eq!(queue.figures().len, held.len() as u64);
 
             queue.resume_entries();
             queue.send_snapshot(Snapshot::new(session(0)));
@@ -448,8 +460,7 @@ mod tests {
             for _snapshot_and_replies in 0..2 {
                 assert_eq!(queue.next(&mut batch).await, Next::Write);
             }
-            let held = [queued, after].map(|it| wire::encode_server(&it));
-            assert_eq!(batch, held.concat());
+            assert_eq!(batch, held);
             assert_eq!(queue.figures().len, 0);
         });
     }

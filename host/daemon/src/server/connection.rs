@@ -94,6 +94,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         id,
         daemon,
         queue: queue.clone(),
+        drained: &drained,
         reader,
         frames: Frames::default(),
         build: String::new(),
@@ -109,7 +110,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
     let writing = write(writer, queue.clone(), &drained);
     tokio::pin!(writing);
     let end = tokio::select! {
-        end = connection.run(&drained) => end,
+        end = connection.run() => end,
         () = &mut writing => End::Gone,
     };
     connection.post(Input::Disconnect(id));
@@ -149,10 +150,12 @@ async fn write(mut writer: OwnedWriteHalf, queue: SendQueue, drained: &Notify) {
     }
 }
 
-struct Connection {
+struct Connection<'a> {
     id: ConnectionId,
     daemon: DaemonHandle,
     queue: SendQueue,
+    /// The writer's signal that the client needs a snapshot.
+    drained: &'a Notify,
     reader: OwnedReadHalf,
     frames: Frames,
     /// Whether any frame has arrived, which ends the handshake's time limit.
@@ -173,8 +176,8 @@ struct Connection {
     origin: Origin,
 }
 
-impl Connection {
-    async fn run(&mut self, drained: &Notify) -> End {
+impl Connection<'_> {
+    async fn run(&mut self) -> End {
         let late = tokio::time::sleep(Deadline::Handshake.scale_duration(HANDSHAKE_TIMEOUT));
         tokio::pin!(late);
         let greeted = tokio::select! {
@@ -187,7 +190,7 @@ impl Connection {
         let mut buffer = vec![0; READ_LEN];
         loop {
             // This comes first because frames may have arrived together with the preamble.
-            if let Err(end) = self.route_frames(drained).await {
+            if let Err(end) = self.route_frames().await {
                 return end;
             }
             tokio::select! {
@@ -195,7 +198,7 @@ impl Connection {
                     Ok(0) | Err(_) => return End::Gone,
                     Ok(count) => self.frames.push(&buffer[..count]),
                 },
-                () = drained.notified() => self.post(Input::Drained(self.id)),
+                () = self.drained.notified() => self.post(Input::Drained(self.id)),
                 () = &mut late, if !self.has_frame => return timed_out(),
             }
             if self
@@ -238,7 +241,7 @@ impl Connection {
     }
 
     /// Routes the frames that have been read. Consecutive replication messages stay together.
-    async fn route_frames(&mut self, drained: &Notify) -> Result<(), End> {
+    async fn route_frames(&mut self) -> Result<(), End> {
         let mut batch = Vec::new();
         loop {
             let frame = self.frames.next_client_frame();
@@ -265,19 +268,30 @@ impl Connection {
                     return Err(needs_hello());
                 }
                 Some(Ok((_, Request::Restrict(session)))) => {
-                    self.serve_viewer(session, drained).await?;
+                    self.serve_viewer(session).await?;
                     return Err(End::Gone);
                 }
                 Some(Ok((id, request))) => self.request(id, request).await,
                 Some(Err(message)) => self.control(message).await?,
             }
-            // A client that does not read its replies is not read from either.
-            self.queue.room().await;
+            self.wait_for_room().await;
+        }
+    }
+
+    /// A client that does not read its replies is not read from either. The queue may be full of
+    /// messages that wait for a snapshot, so that is still requested.
+    async fn wait_for_room(&self) {
+        loop {
+            tokio::select! {
+                biased;
+                () = self.queue.room() => return,
+                () = self.drained.notified() => self.post(Input::Drained(self.id)),
+            }
         }
     }
 
     /// Hands the rest of the connection to a [`Viewer`], which can reach only one session.
-    async fn serve_viewer(&mut self, name: SessionName, drained: &Notify) -> Result<(), End> {
+    async fn serve_viewer(&mut self, name: SessionName) -> Result<(), End> {
         if self.session.is_some() {
             return Err(protocol(
                 "a connection can become read-only only before Hello",
@@ -290,7 +304,7 @@ impl Connection {
         let found = self.daemon.find(name, IfMissing::Fail).await;
         let session = self.session.insert(found.map_err(End::Refused)?);
         let viewer = Viewer::new(self.id, self.queue.clone(), session.clone());
-        let serving = viewer.serve(&mut self.reader, &mut self.frames, drained);
+        let serving = viewer.serve(&mut self.reader, &mut self.frames, self.drained);
         serving.await.map_err(End::Refused)
     }
 
@@ -302,7 +316,7 @@ impl Connection {
     async fn forward(&self, messages: Vec<ClientMessage>) -> Result<(), End> {
         if let Some(session) = self.session.as_ref().filter(|_| !messages.is_empty()) {
             session.send(Input::Messages(self.id, messages)).await?;
-            self.queue.room().await;
+            self.wait_for_room().await;
         }
         Ok(())
     }

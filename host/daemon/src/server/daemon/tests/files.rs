@@ -15,7 +15,7 @@ use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ServerMes
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::harness::{Editor, TestDaemon, query};
+use super::harness::{Attachment, Editor, TestDaemon, query};
 use crate::config::OUTLET_LEN_MAX;
 use crate::storage::disk::testing::assert_fails;
 
@@ -235,4 +235,36 @@ async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
         () = editor.ui.until(|_| false) => {}
     }
     assert_eq!(editor.ui.state().comparisons().count(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn proposals_that_fill_the_queue_while_they_wait_for_a_snapshot_do_not_prevent_it() {
+    let mut editor = Editor::open("").await;
+    let other = editor.daemon.write("other", "");
+    let buffers = [editor.id, editor.ui.open_window(&other).await.0];
+    editor.ui.sync().await;
+    let mut tool = editor.daemon.tool().await;
+    // The UI reads nothing while this text overflows its queue and the proposals fill it again.
+    let large = editor.daemon.write("large", "x".repeat(2 * OUTLET_LEN_MAX));
+    let (large, _) = tool.open(&large).await.unwrap();
+    tool.until(|it| it.state().buffer(large).and_then(Buffer::saved).is_some())
+        .await;
+    let text = "y".repeat(OUTLET_LEN_MAX / 2);
+    for buffer in buffers {
+        let edit = Change::Edit {
+            buffer,
+            base: tool.buffer(buffer).version(),
+            splices: vec![Splice::new(Span::at(0), text.as_str())],
+        };
+        let (_, propose) = tool.client.propose(vec![edit]).unwrap();
+        tool.send(propose).await;
+    }
+    // The reply shows that the session has routed both.
+    tool.open(&other).await.unwrap();
+
+    editor.ui.send(ClientMessage::Ping(1)).await;
+    let has_text = |ui: &Attachment, id| ui.buffer(id).text().len_bytes() == text.len() as u64;
+    let has_both = |ui: &Attachment| buffers.iter().all(|id| has_text(ui, *id));
+    editor.ui.until(has_both).await;
+    assert_eq!(buffers.map(|id| editor.ui.text(id) == text), [true; 2]);
 }
