@@ -208,12 +208,22 @@ async fn a_follower_that_does_not_read_gets_a_fresh_snapshot_and_delays_nobody()
     assert_eq!(welcomes, 1);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
-    let mut editor = Editor::open("one\n").await;
+/// Returns a tool that has overflowed the UI's queue. The UI stays behind until it reads.
+async fn leave_behind(editor: &mut Editor) -> Attachment {
     editor.ui.sync().await;
     let mut tool = editor.daemon.tool().await;
     let path = editor.daemon.write("large", "x".repeat(2 * OUTLET_LEN_MAX));
+    let (large, _) = tool.open(&path).await.unwrap();
+    tool.until(|it| it.state().buffer(large).and_then(Buffer::saved).is_some())
+        .await;
+    tool
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
+    let mut editor = Editor::open("one\n").await;
+    let mut tool = leave_behind(&mut editor).await;
+    let path = editor.daemon.write("other", "two\n");
     let show = Show {
         description: Description {
             name: editor.daemon.path("+Diff"),
@@ -226,9 +236,8 @@ async fn a_leader_that_has_fallen_behind_decides_only_after_its_snapshot() {
     let request = Request::Comparison(ComparisonRequest::Show(show.into()));
     let id = tool.client.next_request();
     tool.peer.send_extension(id, request).await;
-    // The UI reads nothing until the text has overflowed its queue.
-    let is_large = |it: &Buffer| it.text().len_bytes() == 2 * OUTLET_LEN_MAX as u64;
-    tool.until(|it| it.state().buffers().any(|(_, it)| is_large(it)))
+    // The proposal is routed in the step that creates the buffer.
+    tool.until(|it| it.state().buffers().any(|(id, _)| it.text(id) == "two\n"))
         .await;
     tokio::select! {
         answer = tool.reply(id) => assert_eq!(answer, Ok(Answer::Done)),
@@ -242,13 +251,7 @@ async fn proposals_that_fill_the_queue_while_they_wait_for_a_snapshot_do_not_pre
     let mut editor = Editor::open("").await;
     let other = editor.daemon.write("other", "");
     let buffers = [editor.id, editor.ui.open_window(&other).await.0];
-    editor.ui.sync().await;
-    let mut tool = editor.daemon.tool().await;
-    // The UI reads nothing while this text overflows its queue and the proposals fill it again.
-    let large = editor.daemon.write("large", "x".repeat(2 * OUTLET_LEN_MAX));
-    let (large, _) = tool.open(&large).await.unwrap();
-    tool.until(|it| it.state().buffer(large).and_then(Buffer::saved).is_some())
-        .await;
+    let mut tool = leave_behind(&mut editor).await;
     let text = "y".repeat(OUTLET_LEN_MAX / 2);
     for buffer in buffers {
         let edit = Change::Edit {
