@@ -76,6 +76,13 @@ impl Scene {
         self.home.path().join("state/apex").join(name)
     }
 
+    /// Removes the state directory in one step, because a daemon starts to rewrite it at once.
+    fn remove_state(&self) {
+        let removed = self.home.path().join("removed");
+        fs::rename(self.state(""), &removed).unwrap();
+        fs::remove_dir_all(removed).unwrap();
+    }
+
     fn newest(&self, extension: &str) -> Option<PathBuf> {
         let mut paths = files(&self.state("sessions")).into_keys();
         paths.rfind(|path| path.extension().is_some_and(|found| found == extension))
@@ -334,10 +341,7 @@ fn a_removed_state_directory_is_rewritten_when_idle_before_a_reply_and_at_a_stop
     ];
     for end in ends {
         scene.home.wait_kept();
-        // In one step, because the daemon starts to rewrite it at once.
-        let removed = scene.home.path().join("removed");
-        fs::rename(scene.state(""), &removed).unwrap();
-        fs::remove_dir_all(removed).unwrap();
+        scene.remove_state();
         end(&mut scene);
         scene.kill();
         scene.start();
@@ -351,7 +355,7 @@ fn an_export_is_complete_even_if_the_journal_was_damaged_or_removed() {
     for is_removed in [false, true] {
         let scene = Scene::new();
         if is_removed {
-            fs::remove_dir_all(scene.state("")).unwrap();
+            scene.remove_state();
         } else {
             scene.damage("two ");
         }
