@@ -1,5 +1,7 @@
 //! Random operations have the same effect in the tool as on git's command line in a twin.
 
+use std::thread;
+
 use apex_tests::harness::{Editor, Ended, Home};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
@@ -187,53 +189,69 @@ const OPERATIONS: [(&str, &str); 4] = [
 
 #[test]
 fn random_operations_agree_with_the_command_line() {
+    // A seed takes minutes, so on one thread this would run long after all other tests.
+    let counts = thread::scope(|scope| {
+        let halves = [0, 1].map(|first| {
+            let half = seeds((2, 30)).skip(first).step_by(2);
+            scope.spawn(|| Vec::from_iter(half.map(compare_twins)))
+        });
+        halves.map(|half| half.join().unwrap()).concat()
+    });
+    assert!(counts.iter().any(|&(conflicts, _)| conflicts > 0));
+    assert!(counts.iter().any(|&(_, undos)| undos > 0));
+}
+
+/// Runs a seed's operations, and returns how many conflicts and undos there were.
+#[expect(
+    clippy::print_stdout,
+    reason = "a failure shows the operations that led to it"
+)]
+fn compare_twins(seed: u64) -> (usize, usize) {
     let mut conflict_count = 0;
     let mut undo_count = 0;
-    for seed in seeds((2, 30)) {
-        let random = &mut StdRng::seed_from_u64(seed);
-        let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());
-        let set_up = Vec::from_iter(set_up).join("\n");
-        println!("seed {seed}: {set_up}");
-        let twin = repository(&set_up);
-        // This is how git itself keeps a subject that starts with `#`.
-        sh(&twin, "git config core.commentChar ';'");
-        let home = repository(&set_up);
-        home.ok(&["trust"]);
-        let path = home.files().join("fixed");
-        let mut editor = Editor::open(home, "git", &path);
-        let mut state = sh(&twin, STATE);
-        for number in 0..50 {
-            let (file, [command, script]) = choose(random, &state, number);
-            println!("seed {seed}: {command} | {script}");
-            let expected = try_sh(&twin, &script);
-            if let Some((preparation, _)) = script.split_once("&&") {
-                sh(&editor.home, preparation);
-            }
-            if is_undoable(&command, &state) && random.random_bool(0.4) {
-                let before = sh(&editor.home, LOCAL);
-                perform(&mut editor, &file, &command);
-                if sh(&editor.home, LOCAL) != before {
-                    run(&editor, "0", "Git undo");
-                    assert_eq!(sh(&editor.home, LOCAL), before);
-                    undo_count += 1;
-                }
-            }
-            let actual = match command.as_str() {
-                "" => try_sh(&editor.home, &script),
-                command => perform(&mut editor, &file, command),
-            };
-            state = sh(&twin, STATE);
-            assert_eq!(
-                sh(&editor.home, STATE),
-                state,
-                "{}{}",
-                actual.stderr,
-                expected.stderr
-            );
-            conflict_count += state.matches("\nUU ").count();
+    let random = &mut StdRng::seed_from_u64(seed);
+    let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());
+    let set_up = Vec::from_iter(set_up).join("\n");
+    println!("seed {seed}: {set_up}");
+    let twin = repository(&set_up);
+    // This is how git itself keeps a subject that starts with `#`.
+    sh(&twin, "git config core.commentChar ';'");
+    let home = repository(&set_up);
+    home.ok(&["trust"]);
+    let path = home.files().join("fixed");
+    let mut editor = Editor::open(home, "git", &path);
+    let mut state = sh(&twin, STATE);
+    for number in 0..50 {
+        let (file, [command, script]) = choose(random, &state, number);
+        println!("seed {seed}: {command} | {script}");
+        let expected = try_sh(&twin, &script);
+        if let Some((preparation, _)) = script.split_once("&&") {
+            sh(&editor.home, preparation);
         }
+        if is_undoable(&command, &state) && random.random_bool(0.4) {
+            let before = sh(&editor.home, LOCAL);
+            perform(&mut editor, &file, &command);
+            if sh(&editor.home, LOCAL) != before {
+                run(&editor, "0", "Git undo");
+                assert_eq!(sh(&editor.home, LOCAL), before, "seed {seed}");
+                undo_count += 1;
+            }
+        }
+        let actual = match command.as_str() {
+            "" => try_sh(&editor.home, &script),
+            command => perform(&mut editor, &file, command),
+        };
+        state = sh(&twin, STATE);
+        assert_eq!(
+            sh(&editor.home, STATE),
+            state,
+            "seed {seed}: {}{}",
+            actual.stderr,
+            expected.stderr
+        );
+        conflict_count += state.matches("\nUU ").count();
     }
-    assert!(conflict_count > 0 && undo_count > 0);
+    (conflict_count, undo_count)
 }
 
 /// Git cannot return to the middle of an operation, and a push is never taken back.
