@@ -272,9 +272,7 @@ impl SendQueue {
                 None => self.0.filled.notified().await,
             }
         };
-        if next == Next::Write {
-            self.0.drained.notify_waiters();
-        }
+        self.0.drained.notify_waiters();
         next
     }
 }
@@ -367,6 +365,9 @@ impl Queue {
 
 #[cfg(test)]
 mod tests {
+    use std::pin::pin;
+    use std::task::{Context, Waker};
+
     use super::*;
     use apex_core::ids::{BufferId, Epoch, ProposalId, RequestId, SERVER, Shard};
     use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
@@ -559,5 +560,18 @@ mod tests {
             queue.send_bytes(vec![0; OUTLET_LEN_MAX]);
             tokio::join!(queue.room(), async { queue.abort() });
         });
+    }
+
+    #[test]
+    fn a_wait_for_room_ends_when_the_queue_closes_with_held_frames() {
+        let queue = SendQueue::new();
+        queue.drop_entries();
+        queue.push(Frame::Dependent(vec![0; OUTLET_LEN_MAX]));
+        queue.close();
+        let mut context = Context::from_waker(Waker::noop());
+        let mut room = pin!(queue.room());
+        assert!(room.as_mut().poll(&mut context).is_pending());
+        assert_eq!(run(queue.next(&mut Vec::new())), Next::Close);
+        assert!(room.poll(&mut context).is_ready());
     }
 }
