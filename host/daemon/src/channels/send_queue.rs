@@ -157,8 +157,11 @@ impl SendQueue {
             self.push(Frame::Snapshot(Box::new(snapshot), len));
         }
         let mut queue = self.queue();
-        let held = std::mem::take(&mut queue.held);
-        queue.requeue(held);
+        // A closing queue has refused the snapshot.
+        if queue.phase == Phase::Open {
+            let held = std::mem::take(&mut queue.held);
+            queue.requeue(held);
+        }
         drop(queue);
         self.0.filled.notify_one();
     }
@@ -560,6 +563,17 @@ mod tests {
             queue.send_bytes(vec![0; OUTLET_LEN_MAX]);
             tokio::join!(queue.room(), async { queue.abort() });
         });
+    }
+
+    #[test]
+    fn a_closing_queue_sends_no_held_frame_without_its_snapshot() {
+        let queue = SendQueue::new();
+        queue.drop_entries();
+        queue.push(Frame::Dependent(b"proposal".to_vec()));
+        queue.close();
+        queue.resume_entries();
+        queue.send_snapshot(Snapshot::new(session(0)));
+        assert_eq!(run(queue.next(&mut Vec::new())), Next::Close);
     }
 
     #[test]
