@@ -77,9 +77,11 @@ class Scripted:
         await self.client.session_update(session_id=self.session, update=update)
 
     async def say(self, text: str) -> None:
-        """The brackets tell an answer from the message that asked for it."""
-        for chunk in ["<", text, ">\n"]:
-            await self.update("agent_message_chunk", content={"type": "text", "text": chunk})
+        """The brackets tell an answer from the message that asked for it.
+
+        It is one chunk, because the user's next message can appear between two.
+        """
+        await self.update("agent_message_chunk", content={"type": "text", "text": f"<{text}>\n"})
 
     async def plan(self, step: str) -> None:
         for status in ["pending", "completed"]:
