@@ -18,6 +18,7 @@ mod scripts;
 mod tests;
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use crate::ChoreError;
 use crate::files;
@@ -92,12 +93,12 @@ pub(crate) fn for_distribution(static_target: Option<&'static str>) -> Result<St
     Ok(notice::render("apex", &notices))
 }
 
-/// Returns the notices for the files that a browser downloads.
-pub(crate) fn for_page() -> Result<String, ChoreError> {
+/// Returns the notices for the files that a browser downloads. `icons` is the installed [`ICONS`].
+pub(crate) fn for_page(icons: &Path) -> Result<String, ChoreError> {
     let packages = Packages::load(&[PAGE])?;
     let mut notices = runtime::standard_library(&packages)?;
     notices.extend(crates_in(&[PAGE], &packages)?);
-    notices.push(scripts::icons(&files::root().join(ICONS))?);
+    notices.push(scripts::icons(icons)?);
     Ok(notice::render("apex's browser page", &notices))
 }
 

@@ -74,11 +74,12 @@ fn assemble(
         .folder(&root.join(PAGE))
         .run()?;
     let fixed = files::list(&root.join(PAGE).join("static"))?;
-    let icons = ICON_FILES.map(|name| root.join(notices::ICONS).join("dist").join(name));
+    let icon_package = root.join(notices::ICONS);
+    let icons = ICON_FILES.map(|name| icon_package.join("dist").join(name));
     for file in files::list(&scripts)?.into_iter().chain(fixed).chain(icons) {
         files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
     }
-    let licences = notices::for_page()?;
+    let licences = notices::for_page(&icon_package)?;
     files::write_if_changed(&out.join(notices::PAGE_FILE), licences.as_bytes())?;
     let name = PACKAGE.replace('-', "_");
     let module = format!("wasm32-unknown-unknown/{profile}/{name}.wasm");

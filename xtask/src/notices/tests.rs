@@ -164,8 +164,10 @@ fn the_distribution_credits_crates_grammars_engines_and_themes() {
 
 #[test]
 fn the_page_credits_only_what_it_is_built_from() {
-    let notices = for_page().unwrap();
-    for expected in ["\nropey ", "dlmalloc", "Ethan Schoonover", "MPL-2.0"] {
+    let licences = [("LICENSE", "for icons"), ("LICENSE-CODE", "for styles")];
+    let notices = for_page(&Scratch::new("icons", &licences).0).unwrap();
+    let crates = ["\nropey ", "dlmalloc", "Ethan Schoonover", "MPL-2.0"];
+    for expected in crates.into_iter().chain(licences.map(|(_, text)| text)) {
         assert!(notices.contains(expected), "{expected}");
     }
     for unexpected in ["\nwasmtime ", "\nwasi-libc\n", "\napex-core "] {
