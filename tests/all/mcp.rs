@@ -6,7 +6,7 @@ use std::os::unix::fs::symlink;
 use std::process::Stdio;
 
 use apex_tests::harness::agent::Agent;
-use apex_tests::harness::home::{program, target, text};
+use apex_tests::harness::home::{program, text, toolchains};
 use apex_tests::harness::{Home, Peer};
 use serde_json::json;
 
@@ -20,7 +20,7 @@ fn the_official_client_edits_while_the_user_types() {
     ui.keys(&format!("{TO_END}\x1b[Da"));
     ui.wait_for("=a|");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/mcp/edits.py");
-    let python = target().join("toolchains/mcp/bin/python");
+    let python = toolchains().join("mcp/bin/python");
     let mut client = home.program(&python, &[script, text(&program("apex"))]);
     let mut client = client.stdout(Stdio::piped()).spawn().unwrap();
     let (mut typed, mut applied) = (String::from("a"), Vec::new());

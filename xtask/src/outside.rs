@@ -47,6 +47,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::agent::",
             "tools::hostile::streams::a_tool_connects_only_",
             "tools::sharing::",
+            "tools::timeline::",
         ],
         programs: "openssl python3",
         install: || toolchain::of("sharing").run_quietly(),

@@ -8,7 +8,7 @@ use std::fs;
 use std::io::{Write as _, stderr};
 use std::path::{Path, PathBuf};
 
-use apex_tests::harness::home::{Patience, program, target};
+use apex_tests::harness::home::{Patience, program, toolchains};
 use apex_tests::harness::pty::{HEIGHT, WIDTH};
 use apex_tests::harness::{Ended, Home, Pty};
 
@@ -47,7 +47,7 @@ impl Reader {
             "unset APEX_PLUGINS XDG_CONFIG_HOME EDITOR VISUAL GIT_DIR GIT_INDEX_FILE\n\
              export PATH=~/.local/bin:$PATH SHELL=/bin/sh CHECKOUT='{}' TOOLCHAINS='{}'\n",
             root().display(),
-            target().join("toolchains").display(),
+            toolchains().display(),
         );
         Self {
             uis: Vec::new(),

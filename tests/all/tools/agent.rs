@@ -9,7 +9,7 @@ mod turns;
 
 use std::fs;
 
-use apex_tests::harness::home::{Patience, target};
+use apex_tests::harness::home::{Patience, toolchains};
 use apex_tests::harness::{Editor, Home, Peer};
 
 use crate::e2e::{PUT, TO_END};
@@ -90,7 +90,7 @@ impl Project {
 
 /// Makes the scripted agent the default one.
 pub(super) fn configure(home: &Home, flag: &str) {
-    let python = target().join("toolchains/mcp/bin/python");
+    let python = toolchains().join("mcp/bin/python");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/scripted.py");
     let table = format!("agent.bot.command = [{python:?}, {script:?}, {flag:?}]");
     super::runnable::configure(home, "agent", &table);

@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
 
-use apex_tests::harness::home::{built, target, text};
+use apex_tests::harness::home::{built, text, toolchains};
 use apex_tests::harness::{Ended, Home, Pty};
 use serde_json::json;
 
@@ -42,7 +42,7 @@ impl Registry {
             config["http"]["tls"] = json!({ "certificate": "cert", "key": "key" });
         }
         home.file("config", config.to_string().as_bytes());
-        let program = target().join("toolchains/bin/docker-registry");
+        let program = toolchains().join("bin/docker-registry");
         let mut command = home.program(&program, &["serve", "config"]);
         let mut process = command
             .stdout(Stdio::null())

@@ -8,12 +8,12 @@ use portable_pty::CommandBuilder;
 use super::BenchError;
 use super::keys::is_installed;
 use crate::harness::Home;
-use crate::harness::home::target;
+use crate::harness::home::toolchains;
 
 /// Returns the Helix that xtask installed, or else the one on `PATH`.
 #[must_use]
 pub fn program() -> Option<PathBuf> {
-    let installed = Some(target().join("toolchains/bin/hx")).filter(|path| path.is_file());
+    let installed = Some(toolchains().join("bin/hx")).filter(|path| path.is_file());
     installed.or_else(|| is_installed("hx").then(|| "hx".into()))
 }
 

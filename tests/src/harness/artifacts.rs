@@ -13,6 +13,14 @@ pub fn target() -> PathBuf {
     root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
+/// Returns the directory of the programs that xtask installs for tests. `cargo xtask test` hides
+/// them with `APEX_TOOLCHAINS`, because a fresh machine does not have them.
+#[must_use]
+pub fn toolchains() -> PathBuf {
+    let chosen = std::env::var_os("APEX_TOOLCHAINS");
+    chosen.map_or_else(|| target().join("toolchains"), PathBuf::from)
+}
+
 /// A built program: in `$APEX_BIN`, beside this executable, or in its parent directory.
 ///
 /// # Panics

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use apex_core::timeouts::{self, Timeouts};
 
 use super::artifacts::extensions;
-pub use super::artifacts::{built, program, target};
+pub use super::artifacts::{built, program, target, toolchains};
 use super::{cache, deadlines, observations};
 
 /// The directory of a user's mock programs.

@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 use std::fs;
 
-use super::home::{Home, target};
+use super::home::{Home, toolchains};
 
 /// Settings that spare rust-analyzer the work that small test projects do not need.
 pub const RUST_ANALYZER_SETTINGS: &str = "checkOnSave = false\ncachePriming.enable = false\n\
@@ -22,7 +22,7 @@ pub fn environment() -> Vec<(&'static str, OsString)> {
 /// Like [`environment`], with servers that are kept apart so that they run in no other test.
 #[must_use]
 pub fn environment_with(extra: &[&str]) -> Vec<(&'static str, OsString)> {
-    let (folder, mut path) = (target().join("toolchains/servers"), OsString::new());
+    let (folder, mut path) = (toolchains().join("servers"), OsString::new());
     let own = extra.iter().map(|name| folder.join(name).join("path"));
     for bin in own.chain([folder.join("bin")]) {
         path.push(bin);

@@ -1,6 +1,8 @@
 //! Runs the stages of `test` and `test --all`, once everything is built.
 
+use std::env;
 use std::ffi::OsString;
+use std::path::PathBuf;
 
 use super::areas::{AREAS, Area, ESSENTIALS};
 use super::inputs::Snapshot;
@@ -89,7 +91,8 @@ impl Run<'_> {
         selected.retain(|test| self.is_all || test.need().is_none());
         selected.retain(|test| areas.iter().any(|(area, _)| test.is_in(area)));
 
-        let (skips, path) = (self.report.start_skips()?, self.path()?);
+        let skips = self.report.start_skips()?;
+        let (path, toolchains) = self.visible_programs()?;
         let mut outcomes = Outcomes::default();
         for suite in suites {
             let own = selected.iter().filter(|test| test.suite == suite);
@@ -98,7 +101,10 @@ impl Run<'_> {
                 continue;
             }
             let program = suite.command().env("APEX_SKIPPED", &skips);
-            let run = || Ok(outcomes.run(&suite.source, program.env("PATH", &path), &names)?);
+            let program = program
+                .env("PATH", &path)
+                .env("APEX_TOOLCHAINS", &toolchains);
+            let run = || Ok(outcomes.run(&suite.source, program, &names)?);
             self.report
                 .check(&outcomes::title(&suite.source), None, run)?;
         }
@@ -129,14 +135,15 @@ impl Run<'_> {
         Ok(selected)
     }
 
-    /// Returns the `PATH` of the tests.
-    fn path(&self) -> Result<OsString, ChoreError> {
+    /// Returns the tests' `PATH` and their directory of toolchains. Without `--all`, neither has
+    /// what an earlier run has installed.
+    fn visible_programs(&self) -> Result<(OsString, PathBuf), ChoreError> {
         if self.is_all {
-            return Ok(toolchain::path());
+            return Ok((toolchain::path(), files::toolchains()));
         }
         let links = files::target().join("checks/bin");
-        outside::link_other_programs(&toolchain::path(), &links)?;
-        Ok(links.into())
+        outside::link_other_programs(&env::var_os("PATH").unwrap_or_default(), &links)?;
+        Ok((links.into(), files::target().join("checks/no-toolchains")))
     }
 }
 

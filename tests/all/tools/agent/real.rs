@@ -25,7 +25,7 @@ fn drive(command: &[&str], asking_mode: &str, saves: bool) {
     }
     let mut project = Project::new();
     let home = project.0.home.path().to_owned();
-    let python = target().join("toolchains/mcp/bin/python");
+    let python = toolchains().join("mcp/bin/python");
     let model = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/mock_model.py");
     let [own, toolchain] = [home.join("agent"), running::directory("agents")];
     let command = Vec::from_iter(command.iter().map(|it| format!("{it:?}"))).join(", ");

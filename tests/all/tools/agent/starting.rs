@@ -12,7 +12,7 @@ fn known_agents_are_offered_if_they_are_installed() {
     project.0.ui.keys(AGENT);
     project.hear("npm install -g @google/gemini-cli");
 
-    let python = target().join("toolchains/mcp/bin/python");
+    let python = toolchains().join("mcp/bin/python");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/agent/scripted.py");
     let own = project.0.home.files().join("node_modules/.bin");
     fs::create_dir_all(&own).unwrap();

@@ -1,6 +1,6 @@
 //! Real servers without any configuration. Each must find a real mistake.
 
-use apex_tests::harness::home::target;
+use apex_tests::harness::home::toolchains;
 use apex_tests::harness::{Home, is_left_to_long, servers};
 
 use super::{Window, assert_contains, start_with, wait_text};
@@ -27,7 +27,7 @@ fn check(name: &str, files: &[(&str, &str)], problem: &str) -> Option<Home> {
     };
     let home = start_with(servers::environment_with(&[package]), &config, files);
     if name.contains("eslint") {
-        let library = target().join("toolchains/servers/eslint/node_modules");
+        let library = toolchains().join("servers/eslint/node_modules");
         std::os::unix::fs::symlink(library, super::path(&home, "node_modules")).unwrap();
     }
     let window = Window::open(&home, files[0].0);
