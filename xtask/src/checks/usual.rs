@@ -135,8 +135,8 @@ impl Run<'_> {
         Ok(selected)
     }
 
-    /// Returns the tests' `PATH` and their directory of toolchains. Without `--all`, neither has
-    /// what an earlier run has installed.
+    /// Returns the tests' `PATH` and their directory of toolchains. Without `--all`, both omit the
+    /// programs in `target/toolchains`.
     fn visible_programs(&self) -> Result<(OsString, PathBuf), ChoreError> {
         if self.is_all {
             return Ok((toolchain::path(), files::toolchains()));
