@@ -3,7 +3,7 @@
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 
 /// The keys that only the standard preset has, mostly VS Code's, and their commands.
-pub const STANDARD_KEYS: [(&str, &str); 9] = [
+pub const STANDARD_KEYS: [(&str, &str); 13] = [
     ("F2", "Rename"),
     ("F9", "Break"),
     ("Ctrl-F5", "Debug"),
@@ -13,6 +13,10 @@ pub const STANDARD_KEYS: [(&str, &str); 9] = [
     ("Ctrl-Shift-F", "Grep"),
     ("Ctrl-Shift-H", "GrepReplace"),
     ("Ctrl-Shift-O", "Symbols"),
+    ("Ctrl-.", "Actions"),
+    ("Ctrl-Shift-I", "Format"),
+    ("Ctrl-Shift-M", "Diagnostics"),
+    ("Ctrl-Shift-Space", "Signature"),
 ];
 
 /// A key of Normal mode: its alternatives in vim's notation, its description and its command.

@@ -128,6 +128,17 @@ impl<'a> Context<'a> {
         Self { selections, ..self }
     }
 
+    /// Internal: returns the context for a text that is in no buffer, such as a text field's.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_text(self, text: Text, selections: Selections) -> Self {
+        Self {
+            text,
+            selections,
+            ..self
+        }
+    }
+
     /// Returns the context after a change. The selections are as before, and need replacing.
     pub(super) fn after(&self, splices: &[Splice]) -> Self {
         let mut after = self.clone().with_folds(&[]);

@@ -57,7 +57,9 @@ fn keys() -> String {
     let groups = keymap.actions().chunk_by(|a, b| a.group == b.group);
     let tables = groups.map(|group| {
         let rows = group.iter().map(|action| {
-            let keys: String = match (action.keys, action.terminal_keys) {
+            let mut usual = vec![action.keys, action.spare_keys];
+            usual.retain(|keys| !keys.is_empty());
+            let keys: String = match (usual.join(", ").as_str(), action.terminal_keys) {
                 (keys, "") => keys.into(),
                 ("", terminal) => terminal.into(),
                 (keys, terminal) if keys == terminal => format!("{keys}; also in a terminal"),

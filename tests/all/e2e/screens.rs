@@ -136,7 +136,7 @@ fn the_tutor_begins_anew_each_time_and_its_first_steps_work() {
         let mut pty = Pty::apex(&home, &["tutor"]);
         pty.wait_for("cherry and lime");
         pty.wait_for("APEX IN FIVE MINUTES");
-        pty.keys("\x0bww\x06lime\r\x04\x04fig");
+        pty.keys("\x0bww\x06lime\x1b[27u\x04\x04fig");
         pty.wait_for("cherry and fig");
         pty.keys("\x13");
         pty.wait_for("practice.txt Del Snarf Undo |");

@@ -156,7 +156,7 @@ impl Tui {
             bytes: vec![0; READ_LEN].into(),
             // Keys can arrive before the session says which keymap it has.
             decoder: Decoder::default()
-                .marking_backspace(may_backspace_be_ctrl_h())
+                .marking_control_characters(may_backspace_be_ctrl_h())
                 .expecting_escapes(true),
             busy: Rc::default(),
             converter: Converter::default(),

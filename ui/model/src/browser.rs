@@ -13,6 +13,9 @@ use crate::input::{Press, Token};
 pub enum BrowserEvent {
     /// A control was used.
     Pressed(Press),
+    /// An input method is composing this text in a field. It becomes empty before the result
+    /// arrives as keys.
+    Composing(String),
     /// The list with this name shows a number of rows, from an index on.
     Scrolled(String, usize, usize),
     /// Files were dropped at a column and a row, and perhaps on a control. The page keeps them

@@ -22,7 +22,7 @@ export class Clipboard {
       this.cause = cause;
     };
     addEventListener("keydown", (event) => {
-      blame(event.ctrlKey && !event.shiftKey && event.key !== "Control" ? "ctrl-v" : "other");
+      blame(event.ctrlKey && !["Control", "Shift"].includes(event.key) ? "ctrl-v" : "other");
     });
     addEventListener("mousedown", (event) => {
       blame(event.button === 1 ? "mouse" : "other");

@@ -36,7 +36,7 @@ export class Controls {
   }
 
   private paint(): void {
-    const { screen, report } = this;
+    const { screen, keyboard, report } = this;
     const { parts } = screen.contents;
     for (const [name, { view }] of this.shown) {
       if (parts.has(name)) continue;
@@ -46,25 +46,27 @@ export class Controls {
     for (const [name, part] of parts) {
       const old = this.shown.get(name);
       if (old?.part === part) continue;
-      const view = old?.view ?? (VIEWS[part.kind]({ screen, report, name }) as View<Part>);
+      const context = { screen, keyboard, report, name };
+      const view = old?.view ?? (VIEWS[part.kind](context) as View<Part>);
       this.shown.set(name, { part, view });
       view.show(part);
     }
     this.pointOutFocus();
   }
 
-  /** Tells the textarea, which has the browser's focus, where the model's is. */
+  /** Makes the browser's focus follow the model's. */
   private pointOutFocus(): void {
     const floating = document.querySelector("#floating > .box:not(.popup, .question):last-child");
     const box =
       floating ??
       document.querySelector(".completion-box") ??
       document.querySelector("#panes > .focused:not(.title)");
-    const caret = floating?.querySelector(".field:not([hidden]) .field-caret");
-    this.screen.followField(caret ?? null);
+    const field = floating?.querySelector<HTMLInputElement>(".field.active input") ?? null;
+    this.screen.hideCursor(field !== null);
+    this.keyboard.useField(field);
     this.keyboard.describe({
       current: box?.querySelector(".current:is(.entry, .item, .choice)") ?? null,
-      takesText: floating ? Boolean(caret) : !box?.matches(".panel"),
+      takesText: floating ? field !== null : !box?.matches(".panel"),
     });
   }
 }

@@ -1,5 +1,5 @@
 // Reads keys and composed text through a hidden textarea, which follows the cursor so that an
-// input method shows its candidates there.
+// input method shows its candidates there. While a field has the keyboard, its input takes over.
 
 import { element, setAttribute } from "./dom";
 import { isCharacter, translate, typed } from "./keys";
@@ -16,6 +16,7 @@ export const KEY_NOTE = IS_MAC
 const PROCESSED = 229;
 /** The keys for the edits that on-screen keyboards make without a key press. */
 const EDITS: Partial<Record<string, string>> = {
+  deleteByCut: "Backspace",
   deleteContentBackward: "Backspace",
   deleteContentForward: "Delete",
   insertLineBreak: "Enter",
@@ -23,10 +24,13 @@ const EDITS: Partial<Record<string, string>> = {
 };
 
 export class Keyboard {
-  readonly input = element("input") as HTMLTextAreaElement;
+  private readonly textarea = element("input") as HTMLTextAreaElement;
+  /** The element that should have the browser's focus. */
+  input: HTMLElement = this.textarea;
   /** Whether Ctrl or Cmd is down, in which case an attempt to close the tab may be a slip. */
   isShortcutHeld = false;
   private readonly preedit = element("preedit");
+  private readonly sources = new WeakSet<EventTarget>();
   private current: Element | null = null;
   private menuItem: Element | null = null;
   private latched = NO_MODIFIERS;
@@ -34,25 +38,50 @@ export class Keyboard {
   private isRightAltHeld = false;
 
   constructor(private readonly report: Reporter) {
-    const { input } = this;
+    this.listenTo(this.textarea);
+    this.textarea.addEventListener("compositionupdate", ({ data }) => {
+      this.preedit.textContent = data;
+    });
+    this.focus();
+  }
+
+  /** Sends an element's keys and text to the model, instead of letting them edit it. */
+  listenTo(input: HTMLElement): void {
+    this.sources.add(input);
     input.addEventListener("keydown", this.onKeyDown);
     input.addEventListener("keyup", this.trackModifiers);
     input.addEventListener("beforeinput", this.onBeforeInput);
     input.addEventListener("compositionstart", () => (this.isComposing = true));
-    input.addEventListener("compositionupdate", ({ data }) => (this.preedit.textContent = data));
     // Android composes every word, but a latched modifier is for one letter.
     input.addEventListener("input", () => {
       if (this.latched.ctrl || this.latched.alt) this.commit();
     });
     input.addEventListener("compositionend", this.onCompositionEnd);
-    input.addEventListener("focus", () => {
-      report({ foreground: true });
+    input.addEventListener("focus", ({ relatedTarget }) => {
+      if (!this.isSource(relatedTarget)) this.report({ foreground: true });
     });
-    input.addEventListener("blur", () => {
+    input.addEventListener("blur", ({ relatedTarget }) => {
+      if (this.isSource(relatedTarget)) return;
       this.isShortcutHeld = this.isRightAltHeld = false;
-      report({ foreground: false });
+      this.report({ foreground: false });
     });
+  }
+
+  isSource(target: EventTarget | null): boolean {
+    return target !== null && this.sources.has(target);
+  }
+
+  /** Gives the browser's focus to a field's input, or else back to the textarea. */
+  useField(field: HTMLInputElement | null): void {
+    const input = field ?? this.textarea;
+    if (input === this.input) return;
+    this.input = input;
     this.focus();
+  }
+
+  /** Call it before a field's input is removed, so that no key falls on the page. */
+  release(field: HTMLInputElement): void {
+    if (field === this.input) this.useField(null);
   }
 
   focus(): void {
@@ -78,7 +107,8 @@ export class Keyboard {
     this.menuItem = menuItem;
     const active = menuItem ?? this.current;
     const owner = active?.closest("[role=tree], [role=listbox], [role=menu]");
-    setAttribute(this.input, "aria-controls", owner?.id);
+    // A field controls its list even while that is empty.
+    if (this.input === this.textarea) setAttribute(this.input, "aria-controls", owner?.id);
     setAttribute(this.input, "aria-activedescendant", active?.id);
   }
 
@@ -136,7 +166,7 @@ export class Keyboard {
     } else {
       this.send(report);
       // The paste event delivers the clipboard without a request for permission.
-      if (isCtrl(report, "v") && !IS_MAC) return;
+      if ((isCtrl(report, "v") || isCtrl(report, "V")) && !IS_MAC) return;
     }
     event.preventDefault();
   };
@@ -161,7 +191,7 @@ export class Keyboard {
     this.preedit.textContent = "";
     // A Korean input method starts its next syllable at once, and clearing now would break it.
     setTimeout(() => {
-      if (!this.isComposing) this.input.value = "";
+      if (!this.isComposing) this.textarea.value = "";
     });
   }
 }

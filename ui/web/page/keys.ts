@@ -58,12 +58,14 @@ const MAC_PUNCTUATION: Partial<Record<number, string>> = {
   222: "Quote",
 };
 
-/** Zoom, a forced reload, and the keys that make the browser send a paste event. */
-const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|Ctrl-Shift-[rv]|Shift-Insert)$/;
+/** Zoom, a forced reload, and a key that makes the browser send a paste event. */
+const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|Ctrl-Shift-r|Shift-Insert)$/;
 /** Cmd with these keys zooms, pastes, or acts on the browser's windows. */
 const FOR_MAC = /^(Shift-)?[-+=0-9,`hmnqtvw]$/;
-/** With Ctrl, these are other names of Tab and Enter, which nobody means by Cmd. */
-const CONTROL_ALIASES = /^[ij]$/;
+/** With Ctrl, these are Tab, Enter and the shell's key to erase, which nobody means by Cmd. */
+const CONTROL_ALIASES = /^[iju]$/;
+/** With Ctrl, the model takes these for Ctrl-/, because terminals send one byte for all three. */
+const SLASH_ALIASES = /^[7_]$/;
 
 /** Shortcuts that run an action even in a terminal. Any other key with Cmd is that with Ctrl. */
 const COMMAND_ACTIONS: Partial<Record<string, string>> = {
@@ -91,6 +93,7 @@ export function translate(press: Press, isMac: boolean): Report | null {
   const name = isMac ? nameOnMac(press) : nameOf(press);
   if (name === null || typesText(press, isMac)) return null;
   const { ctrl, alt, shift } = press;
+  if ((ctrl || press.meta) && !alt && SLASH_ALIASES.test(name)) return null;
   if (press.meta) return isMac ? withCommand(name, press) : null;
   const chord = `${ctrl ? "Ctrl-" : ""}${alt ? "Alt-" : ""}${shift ? "Shift-" : ""}${name}`;
   if (FOR_BROWSER.test(chord) && !(isMac && ctrl)) return null;

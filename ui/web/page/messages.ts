@@ -20,6 +20,7 @@ export type Key = [name: string, held: Modifiers];
 
 export type BrowserEvent =
   | { pressed: [control: Token, gesture: ControlGesture] }
+  | { composing: string }
   | { scrolled: [list: string, first: number, count: number] }
   | { dropped: [x: number, y: number, control: Token | null, serial: number] };
 

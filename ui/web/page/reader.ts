@@ -46,12 +46,11 @@ export class Reader {
     this.deadline = Infinity;
     setText(element("status"), this.contents.status);
     this.describeBodies();
-    const [place, [title, words, typed]] = [this.locate(), this.describeDialogs()];
-    const dialog = `${title} ${words}`.trim();
+    const place = this.locate();
+    const dialog = this.describeDialogs().trim();
     const speech = dialog !== this.dialog && dialog ? dialog : this.change(this.place, place);
     [this.place, this.dialog] = [place, dialog];
-    setAttribute(element("input"), "aria-label", typed === undefined ? place.name : title);
-    setAttribute(element("input"), "aria-description", typed);
+    setAttribute(element("input"), "aria-label", place.name);
     if (speech) element("speech").replaceChildren(create("p", speech));
   };
 
@@ -71,16 +70,17 @@ export class Reader {
     });
   }
 
-  /** Returns the title and the words of whatever floats on top, and the text in its field. */
-  private describeDialogs(): [title: string, words: string, typed: string | undefined] {
+  /** Returns the title and the words of whatever floats on top. */
+  private describeDialogs(): string {
     const top = [...this.contents.parts.values()].at(-1);
-    if (top?.kind === "menu") return [top.title, "", undefined];
-    if (top?.kind !== "dialog") return ["", "", undefined];
-    const keys = top.field ? [] : top.buttons.map((it) => `${it.key}: ${it.label}.`);
+    if (top?.kind === "menu") return top.title;
+    if (top?.kind !== "dialog") return "";
+    const hasField = top.fields.length > 0;
+    const keys = hasField ? [] : top.buttons.map((it) => `${it.key}: ${it.label}.`);
     const note = top.list?.count === 0 ? `No matches. ${top.note}` : top.note;
     const words = [top.origin, wordsOf(top.text), top.cell ? "" : note, ...keys].join(" ");
-    const title = top.title || (top.field ? "Command" : "");
-    return [title, words, top.field ? top.field.before + top.field.after : undefined];
+    const title = top.title || (hasField ? "Command" : "");
+    return `${title} ${words}`;
   }
 
   private locate(): Place {

@@ -63,12 +63,9 @@ export class Screen {
     return new DOMRect(left + x * width, top + y * height, width, height);
   }
 
-  /** Moves the textarea to a field's caret, if there is one, for the sake of input methods. */
-  followField(caret: Element | null): void {
-    this.caret.classList.toggle("in-field", caret !== null);
-    if (!caret) return;
-    const [origin, { left, top }] = [this.boundsOf({ x: 0, y: 0 }), caret.getBoundingClientRect()];
-    this.caret.style.translate = `${px(left - origin.left)} ${px(top - origin.top)}`;
+  /** Hides the grid's cursor while a field shows its own. */
+  hideCursor(isHidden: boolean): void {
+    this.caret.classList.toggle("in-field", isHidden);
   }
 
   private paint(): void {

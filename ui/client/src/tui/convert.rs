@@ -9,7 +9,7 @@ use crossterm::event::{
     MouseEventKind,
 };
 
-use super::decode::{AFTER_ESCAPE, MAYBE_BACKSPACE};
+use super::decode::{AFTER_ESCAPE, CONTROL_CHARACTER};
 
 pub(crate) const NAMED_KEYS: [(Code, KeyCode); 15] = [
     (Code::Enter, KeyCode::Enter),
@@ -40,7 +40,7 @@ pub fn key(event: KeyEvent) -> Option<Key> {
     key.ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
     key.alt = event.modifiers.contains(KeyModifiers::ALT);
     key.may_follow_escape = event.modifiers.contains(AFTER_ESCAPE);
-    key.is_control_character = event.modifiers.contains(MAYBE_BACKSPACE);
+    key.is_control_character = event.modifiers.contains(CONTROL_CHARACTER);
     key.shift = event.modifiers.contains(KeyModifiers::SHIFT);
     (event.kind != KeyEventKind::Release).then_some(key.normalized())
 }

@@ -23,8 +23,9 @@ const CLIPBOARD: &[u8] = b"]52;";
 /// The modifiers of a key whose Alt was reported as an escape before it. No other key has Meta.
 pub(super) const AFTER_ESCAPE: KeyModifiers = KeyModifiers::ALT.union(KeyModifiers::META);
 
-/// The modifiers of a Ctrl-H that may be Backspace. No other key has Hyper.
-pub(super) const MAYBE_BACKSPACE: KeyModifiers = KeyModifiers::CONTROL.union(KeyModifiers::HYPER);
+/// The modifiers of a Ctrl-H that may be Backspace, or a Ctrl-J that may be Enter. No other key has
+/// Hyper.
+pub(super) const CONTROL_CHARACTER: KeyModifiers = KeyModifiers::CONTROL.union(KeyModifiers::HYPER);
 
 /// Turns bytes into events; keeps what is cut for the next bytes.
 #[derive(Clone, Debug, Default)]
@@ -38,7 +39,8 @@ pub struct Decoder {
     background: Option<String>,
     /// Whether Esc is often typed right before other keys, as it is with vim keys.
     expects_escapes: bool,
-    marks_backspace: bool,
+    /// The bytes that get the modifiers [`CONTROL_CHARACTER`].
+    marked: &'static [u8],
 }
 
 /// What the bytes begin with.
@@ -62,12 +64,11 @@ impl Decoder {
         }
     }
 
-    /// Tells the byte 8 from a Ctrl-H that the terminal reports as such.
-    pub(crate) fn marking_backspace(self, marks_backspace: bool) -> Self {
-        Self {
-            marks_backspace,
-            ..self
-        }
+    /// Tells a line feed from a Ctrl-J that the terminal reports as such, because pasted text and
+    /// keys from before raw mode have it for Enter. Optionally does the same for Ctrl-H.
+    pub(crate) fn marking_control_characters(self, marks_backspace: bool) -> Self {
+        let marked: &[u8] = if marks_backspace { b"\n\x08" } else { b"\n" };
+        Self { marked, ..self }
     }
 
     const fn alt(&self) -> KeyModifiers {
@@ -134,8 +135,9 @@ impl Decoder {
 
     fn step(&self, bytes: &[u8]) -> Step {
         match bytes {
-            [0x08, ..] if self.marks_backspace => {
-                Step::Took(1, Some(key(KeyCode::Char('h'), MAYBE_BACKSPACE)))
+            [byte, ..] if self.marked.contains(byte) => {
+                let letter = char::from(byte - 1 + b'a');
+                Step::Took(1, Some(key(KeyCode::Char(letter), CONTROL_CHARACTER)))
             }
             _ if !self.expects_escapes => step(bytes, KeyModifiers::ALT),
             // Only rxvt sends any such sequence, for an arrow with a modifier.

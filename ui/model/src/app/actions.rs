@@ -56,6 +56,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Menu", "leader, which key, command menu").listed(MAIN),
         command("palette", "Alt-P, Ctrl-Shift-P", "find a command or action by name", "Palette")
             .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved()
+            .spare("Alt-Shift-P")
             .label("All commands", "command palette, find action, show all commands, picker")
             .menu("Space | ?", "More").listed(&[Palette, Help, ContextMenu]),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
@@ -73,15 +74,19 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Quit", "exit, close editor").menu("q", "More").listed(MAIN),
         command("undo", "Ctrl-Z", "undo the last change", "Undo")
             .label("Undo", "").menu("E u", "Change").listed(MAIN).when("text"),
-        command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo")
+        command("redo", "Ctrl-Y", "redo the last undone change", "Redo")
+            .in_acme("Ctrl-Y, Alt-Z").spare("Ctrl-Shift-Z")
             .label("Redo", "").menu("E U", "Change").when("text"),
         edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut)
+            .spare("Shift-Delete")
             .label("Cut", "").menu("E x", "Clipboard").listed(CONTEXT).when("text"),
         edit("copy", "Ctrl-C", "copy the selection, or the line", Edit::Copy)
+            .spare("Ctrl-Insert, Ctrl-Shift-C")
             .label("Copy", "yank").menu("E y", "Clipboard").listed(CONTEXT)
             .when("text|terminal|comparison"),
         edit("paste", "Ctrl-V", "paste the clipboard", Edit::Paste { selects: false })
-            .in_terminal("Alt-Shift-V")
+            .in_terminal("Alt-Shift-V, Ctrl-Shift-V")
+            .spare("Shift-Insert")
             .label("Paste", "").menu("E p", "Clipboard").listed(CONTEXT).when("text|terminal"),
         edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape)
             .reserved()
@@ -101,6 +106,7 @@ const TABLE: &[(&str, &[Row])] = &[
         submenu("file-menu", "open the menu for files", "File", "F", "More"),
         call("save-as", "", "save the file under another name",
             |ui, ws| ui.overlays.dialogs.ask_to_save_as(ws))
+            .spare("Ctrl-Shift-S")
             .label("Save as…", "write as, rename buffer").menu("F a", "Save").when("file"),
         command("save-all", "", "save all modified files", "Putall")
             .label("Save all", "write all").menu("F A", "Save"),
@@ -112,7 +118,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Searching and jumping", &[
         submenu("go-menu", "open the menu for going to places", "Go to", "l", "Code"),
-        ask("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", find)
+        ask("find", "Ctrl-F", "search as you type; Enter steps on, Esc closes", find)
             .label("Find in file", "search").menu("E f", "Find").listed(MAIN),
         call("next-match", "Ctrl-N, F3", "go to the next match",
             |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))).in_acme("Ctrl-N")
@@ -124,6 +130,10 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.overlays.search.open(ws, true)).in_acme("Ctrl-R")
             .label("Replace in file", "find and replace, substitute").menu("E r", "Find")
             .listed(MAIN).when("text"),
+        call("replace-all", "", "in the bar for replacing, replace every match",
+            |ui, ws| ui.overlays.search.open(ws, true))
+            .spare("Ctrl-Alt-Enter")
+            .label("Replace all", "").listed(&[]),
         call("toggle-regex", "", "switch searches between text and regular expressions",
             |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) })
             .label("Toggle regex search", "regular expression"),
@@ -134,9 +144,11 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, _| { ui.overlays.open_command_line(":"); Ok(()) })
             .label("Go to line", "line number").menu("l l", "Place"),
         text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket)
+            .spare("Ctrl-|")
             .label("Matching bracket", "go to bracket, matching brace").menu("l m", "Place"),
         ask("jump-back", "Ctrl-O", "go back to before the last jump",
             |ui, ws| ui.jumps.go(ws, true))
+            .spare("Ctrl-Alt--")
             .label("Go back", "navigate back, jump back, previous location").menu("l b", "Place")
             .listed(MAIN),
         ask("jump-forward", "Alt-I", "go forward in the jump history",
@@ -149,11 +161,14 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.overlays.protected.open_announced(ws))
             .label("Answer a question", "").menu(", q", "Tools"),
         command("build", "Alt-B", "build the project", "Build")
+            .spare("Ctrl-Shift-B")
             .label("Build", "make, compile, run build task, build project").menu("m", "Code"),
         command("next-error", "Alt-.", "go to the next error or location", "NextError")
+            .spare("Alt-F8")
             .label("Next problem", "next error, next diagnostic, quickfix next")
             .menu("l n", "List"),
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError")
+            .spare("Shift-F8, Alt-Shift-F8")
             .label("Previous problem", "previous error, previous diagnostic").menu("l p", "List"),
     ]),
     ("Editing", &[
@@ -161,8 +176,10 @@ const TABLE: &[(&str, &[Row])] = &[
         call("complete", "Ctrl-Space, Insert", "complete a word or file name", complete)
             .label("Complete", "autocomplete, trigger suggest, intellisense, snippet")
             .when("text"),
-        text("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
-        text("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
+        text("newline", "Enter, Shift-Enter", "insert a line break", Edit::Newline)
+            .in_acme("Enter, Shift-Enter, Ctrl-J"),
+        text("tab", "Tab", "indent at the cursor, or indent the selected lines", Edit::Tab)
+            .in_acme("Tab, Ctrl-I"),
         text("delete-back", "Backspace, Shift-Backspace", "delete the previous character",
             Edit::Erase(Erase::Char)).in_acme("Backspace, Ctrl-H, Shift-Backspace"),
         text("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
@@ -202,6 +219,7 @@ const TABLE: &[(&str, &[Row])] = &[
         change("indent", "", "indent the lines", |cx| Ok(lines::indent(cx))),
         change("outdent", "Shift-Tab, Alt-Tab", "unindent the lines",
             |cx| Ok(typing::back_tab(cx)))
+            .spare("Ctrl-[")
             .label("Unindent the lines", "dedent"),
         change("move-line-up", "Ctrl-Up", "move the lines up", |cx| Ok(lines::shift(cx, true))),
         change("move-line-down", "Ctrl-Down", "move the lines down",
@@ -283,8 +301,10 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| folding::toggle(ws))
             .label("Toggle fold", "collapse, expand").menu("E z", "Change").when("text"),
         call("fold", "Alt-H F Left", "fold the block, then its parent", |_, ws| folding::fold(ws))
+            .spare("Ctrl-{")
             .label("Fold", "collapse"),
         call("unfold", "Alt-H F Right", "unfold the block", |_, ws| folding::unfold(ws))
+            .spare("Ctrl-}")
             .label("Unfold", ""),
         call("fold-all", "Alt-H F A", "fold all blocks", |_, ws| folding::fold_all(ws))
             .label("Fold all", "collapse all"),
@@ -295,12 +315,15 @@ const TABLE: &[(&str, &[Row])] = &[
         submenu("window-menu", "open the menu for panes", "Window", "w", "More"),
         command("windows", "Alt-W", "switch to an open window", "Windows")
             .in_terminal("Alt-Shift-W")
+            .spare("Alt-Shift-W")
             .label("Switch file", "buffers, buffer picker, open editors, tabs, switcher")
             .menu("b", "Find").listed(MAIN),
         call("previous-file", "Alt-Shift-L, Ctrl-^, Ctrl-Tab", "return to the last used file",
             |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L")
+            .spare("Ctrl-Shift-Tab")
             .label("Last used file", "alternate file").menu("F l", "Open"),
         call("recent-files", "Alt-Shift-R", "reopen a recent file", show_recent_files)
+            .spare("Ctrl-Shift-T")
             .label("Recent files", "open recent, oldfiles, reopen closed file").menu("o", "Find"),
         call("projects", "Alt-H R", "switch to another project, or any open file",
             |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) })
@@ -316,6 +339,7 @@ const TABLE: &[(&str, &[Row])] = &[
         command("new-window", "Alt-N", "open an empty window", "New")
             .label("New file", "new buffer, scratch, untitled").menu("F n", "Open"),
         command("close-window", "Alt-D", "close the window", "Del")
+            .spare("Ctrl-F4")
             .label("Close", "close file, close tab, close editor, close buffer")
             .menu("c | F c", "More").listed(MAIN_TAB),
         command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers")
@@ -326,6 +350,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Abort waiting program", "").menu("F x", ""),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E")
+            .spare("Ctrl-J, Ctrl-Shift-U")
             .label("Output", "toggle panel, show output").menu("j", "Show"),
         call("next-panel", "", "show the next panel of this side (Tab in a panel)",
             |_, ws| panes::next_panel(ws))
@@ -350,6 +375,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Only this pane", "unsplit all").menu("w o", "Split").when("split"),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F")
+            .spare("Alt-Shift-F")
             .label("Zoom", "maximize, full screen, zen mode").menu("w z", "Size").when("split"),
         call("wider", "Alt->", "make the pane wider",
             |_, ws| panes::resize_focused(ws, Axis::Right, true))
@@ -474,9 +500,11 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Change theme", "color theme, colour scheme, colorscheme, dark mode, light mode")
             .menu(", c", "View"),
         command("open-settings", "", "open settings.toml", "Settings")
+            .spare("Ctrl-,")
             .label("Edit settings", "preferences, configuration, options, config")
             .menu(", s", "Files"),
         command("manage-tools", "", "find, install and remove tools", "Tools")
+            .spare("Ctrl-Shift-X")
             .label("Install tools", "extensions, plugins, packages, marketplace, catalogue")
             .menu(", t", "Tools"),
         submenu("tools-menu", "open the menu of installed tools", "Other tools", "X", "More"),
@@ -484,6 +512,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")
             .in_terminal("Alt-Shift-S")
+            .spare("Alt-Shift-S")
             .label("Switch session", "").menu("F S", "Open"),
         call("take-over", "", "take over the session from another UI (a watcher's F2)",
             |_, ws| connection::take_over(ws)).in_acme("F2")
@@ -501,8 +530,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.clipboard.accept_offer(ws))
             .in_acme("F9").in_terminal("Shift-F9").reserved()
             .label("Allow a program to copy", ""),
-        call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
-            |_, ws| scroll::sideways::toggle(ws))
+        call("toggle-wrap", "Alt-H Z, Alt-Z", "wrap long lines, or cut them and scroll sideways",
+            |_, ws| scroll::sideways::toggle(ws)).in_acme("Alt-H Z")
             .label("Toggle word wrap", "soft wrap, line wrap").menu(", w", "View"),
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) })

@@ -723,7 +723,8 @@ impl Bindings {
         to: Keyboard,
         is_mapped: bool,
     ) -> Option<Lookup> {
-        key.is_control_character |= (key.is_ctrl('a') || key.is_ctrl('h'))
+        key.is_control_character |= matches!(key.code, Code::Char('a' | 'h' | 'i' | 'j'))
+            && key.ctrl
             && (ws.has_vim_keys() || win::has_program(ws, ws.command_view()));
         let tools = self.tool_layers(ws, to, is_mapped);
         let scope = self.scope(ws, to, &tools, is_mapped);
@@ -740,7 +741,8 @@ impl Bindings {
             if keys == [Key::new(Code::F(2))] && f2_takes_over(ws) {
                 return Some(Lookup::of(Input::Action(Action::TAKE_OVER)));
             }
-            tool_layer(ws.state()).lookup(keys)
+            let found = tool_layer(ws.state()).lookup(keys);
+            found.or_else(|| ctrl_shift_v(ws, keys, to).map(Lookup::of))
         });
         if to == Keyboard::Literal
             && !matches!(key.code, Code::Enter | Code::Tab)
@@ -825,6 +827,18 @@ fn unmapped(keys: &[Key]) -> Vec<Input> {
         }
     })
     .collect()
+}
+
+/// Ctrl-Shift-V previews a file, as in VS Code. It remains the terminals' key to paste in a field,
+/// and with the keys that do not follow VS Code.
+fn ctrl_shift_v(ws: &Workspace, keys: &[Key], to: Keyboard) -> Option<Input> {
+    if !matches!(keys, [key] if Input::Key(*key).is_key("Ctrl-Shift-V")) {
+        return None;
+    }
+    if ws.has_vim_keys() || ws.session.is_acme() || to == Keyboard::Overlay {
+        return Some(Input::Edit(Edit::Paste { selects: false }));
+    }
+    Some(Input::command("Preview"))
 }
 
 /// F2 takes over where it cannot rename: in a watcher, and in plain text beside another UI.

@@ -63,14 +63,14 @@ struct OpenStep {
 
 /// A kind of edit that is undone together with its repetitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Run {
+pub(super) enum Run {
     Typing,
     Erasing,
 }
 
 impl Run {
     /// Returns `None` for an edit that is an undo step of its own.
-    const fn of(edit: &Edit) -> Option<Self> {
+    pub(super) const fn of(edit: &Edit) -> Option<Self> {
         match edit {
             Edit::Type(_) | Edit::Tab | Edit::Newline => Some(Self::Typing),
             Edit::Erase(Erase::Char | Erase::Next) => Some(Self::Erasing),
@@ -472,10 +472,7 @@ pub(super) fn plan(
         Edit::Type(typed) => Ok(typing::type_text(cx, typed)),
         Edit::Newline => Ok(typing::newline(cx)),
         Edit::Tab => Ok(typing::tab(cx)),
-        Edit::Erase(Erase::Char) => Ok(typing::erase(cx, Extent::Previous)),
-        Edit::Erase(Erase::Next) => Ok(typing::erase(cx, Extent::Next)),
-        Edit::Erase(Erase::Word) => Ok(typing::erase(cx, Extent::PreviousWord)),
-        Edit::Erase(Erase::Line) => Ok(typing::erase(cx, Extent::LineStart)),
+        Edit::Erase(what) => Ok(typing::erase(cx, what.extent())),
         Edit::CopyOrLine { cuts: true } if !has_selection(cx) => Ok(lines::delete(cx)),
         Edit::Cut | Edit::CopyOrLine { cuts: true } => Ok(typing::erase(cx, Extent::Selection)),
         Edit::Paste { .. } if clip.text().is_empty() => return None,

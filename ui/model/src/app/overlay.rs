@@ -4,11 +4,12 @@ pub(super) mod assist;
 pub(super) mod canvas;
 mod copy_mode;
 pub(super) mod dialog;
+mod field;
 pub(super) mod fuzzy;
-pub(super) mod line;
 pub(super) mod popup;
 pub(super) mod prompt;
 pub(super) mod protected;
+mod recall;
 pub(super) mod search;
 pub(super) mod stack;
 pub(super) mod start;
@@ -71,6 +72,12 @@ pub(super) trait Overlay: Debug {
     /// Returns whether it is the command line or the search line of vim keys.
     fn is_vim_line(&self) -> bool {
         false
+    }
+
+    /// Returns what an input means while the overlay has the keyboard, if that overrides the
+    /// keymap. A macro records the result.
+    fn translate(&self, _ws: &Workspace, _input: &Input) -> Option<Input> {
+        None
     }
 
     /// Offers an input. `bound` is what the keymap has made of `raw`, or `None` for an unbound key.

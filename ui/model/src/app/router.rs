@@ -208,10 +208,9 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
-        let translated = if self.overlays.has_keyboard() {
-            None
-        } else {
-            Contents::translate(ws, input)
+        let translated = match self.overlays.focused() {
+            Some(overlay) => overlay.translate(ws, input),
+            None => Contents::translate(ws, input),
         };
         let input = translated.as_ref().unwrap_or(input);
         let (input, is_mapped) = match input {
@@ -403,15 +402,13 @@ impl Router {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(None) => {
                 self.vim.cancel();
-                if self.overlays.dialogs.is_open() {
-                    return Ok(());
-                }
-                return self.route(ws, tools::command_for_unbound(ws, raw));
+                return self.route_unbound(ws, raw);
             }
             Outcome::Left(Some(input)) => input,
         };
-        // A key that has closed the command line must not overtake an `Edit`.
+        // A key from the command line must not overtake an `Edit`, and waits only outside it.
         if self.awaits_edit() && input != Input::Action(Action::COMMAND_LINE) {
+            self.overlays.dismiss(ws);
             return self.route(ws, Some(Intent::Input(input)));
         }
         if was_searching {
@@ -459,6 +456,19 @@ impl Router {
             self.keys().note_step(ws, &step);
         }
         result
+    }
+
+    /// Says that a key does nothing, unless it belongs to a tool that is still starting.
+    fn route_unbound(&mut self, ws: &mut Workspace, input: &Input) -> Result {
+        let command = tools::command_for_unbound(ws, input);
+        // The keymap reports a letter that a mode does not type.
+        if command.is_none()
+            && let Input::Key(key) = input
+            && key.text().is_none()
+        {
+            ws.info(format!("{} is not bound", key.canonical()));
+        }
+        self.route(ws, command)
     }
 
     fn perform(&mut self, ws: &mut Workspace, action: Action) -> Result {
@@ -524,6 +534,7 @@ impl Router {
             return Ok(());
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, raw);
+        let mouse = self.pointer.resolve_alt_click(ws, mouse);
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }

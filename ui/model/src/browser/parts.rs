@@ -167,7 +167,7 @@ pub struct Dialog {
     /// How far keys have scrolled the text, and how far they can.
     pub(crate) scroll: [usize; 2],
     pub(crate) choices: Vec<Button>,
-    pub(crate) field: Option<Field>,
+    pub(crate) fields: Vec<Field>,
     pub(crate) list: Option<List>,
     pub(crate) preview: Option<Preview>,
     pub(crate) note: String,
@@ -193,15 +193,18 @@ pub(crate) enum Seat {
     Above,
 }
 
-/// A line of input.
+/// A text field.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Field {
     pub(crate) control: Token,
-    pub(crate) before: String,
-    pub(crate) after: String,
-    /// Whether the text before the cursor is selected.
-    pub(crate) is_selected: bool,
+    /// The words before it. The first field has the dialog's title instead.
+    pub(crate) label: String,
+    pub(crate) text: String,
+    /// The anchor and the head, in code points.
+    pub(crate) selection: [usize; 2],
+    /// Whether it has the keyboard.
+    pub(crate) is_active: bool,
     pub(crate) hint: String,
 }
 
@@ -266,17 +269,5 @@ impl Button {
     pub(crate) fn with_key(self, key: impl Into<String>) -> Self {
         let key = key.into();
         Self { key, ..self }
-    }
-}
-
-impl Field {
-    pub(crate) fn new(before: &str, after: &str) -> Self {
-        Self {
-            control: Control::Field.into(),
-            before: spelled(before),
-            after: spelled(after),
-            is_selected: false,
-            hint: String::new(),
-        }
     }
 }

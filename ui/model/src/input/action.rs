@@ -168,12 +168,14 @@ impl Action {
     pub(crate) const COMMAND_LINE: Self = Self("command-line");
     pub(crate) const COMPLETE: Self = Self("complete");
     pub(crate) const FIND: Self = Self("find");
+    pub(crate) const GO_TO_LINE: Self = Self("go-to-line");
     pub(crate) const HELP: Self = Self("help");
     pub(crate) const MENU: Self = Self("menu");
     pub(crate) const NEXT_MATCH: Self = Self("next-match");
     pub(crate) const PREVIOUS_MATCH: Self = Self("previous-match");
     pub(crate) const REDRAW: Self = Self("redraw");
     pub(crate) const REPLACE: Self = Self("replace");
+    pub(crate) const REPLACE_ALL: Self = Self("replace-all");
     pub(crate) const TAKE_OVER: Self = Self("take-over");
     pub(crate) const TOGGLE_REGEX: Self = Self("toggle-regex");
 }
@@ -194,6 +196,9 @@ pub struct Definition {
     pub terminal_keys: &'static str,
     /// The input that performs it.
     pub input: Input,
+    /// Internal: further keys, which yield to a tool's. Released tools may have taken them.
+    #[doc(hidden)]
+    pub spare_keys: &'static str,
     pub(crate) acme_keys: &'static str,
     pub(crate) tools: ToolUse,
     pub(crate) listing: Listing,

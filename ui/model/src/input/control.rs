@@ -19,10 +19,14 @@ pub(crate) enum Gesture {
     /// A request for the context menu.
     Menu,
     Close,
-    /// A click on a row's expander, or a sweep over a field.
+    /// A click on a row's expander.
     Toggle,
-    /// A drag to a cell or to a part of a scroll bar, or a click before a character of a field.
+    /// The second half of a double click on a row.
+    Enter,
+    /// A drag to a cell or to a part of a scroll bar.
     To(u16),
+    /// A selection in a field: its anchor and its head, in code points of the shown text.
+    Select(usize, usize),
     /// A click on a scroll bar, below its thumb or else above it.
     Page(bool),
 }
@@ -41,8 +45,8 @@ pub(crate) enum Control {
     CloseSaved(WindowId),
     /// The item with this index in an overlay's list, if it still has this label.
     Item(usize, String),
-    /// The line that has the keyboard.
-    Field,
+    /// The text field with this index, in the overlay that has the keyboard.
+    Field(usize),
     File(String),
     ScrollBar(WindowId),
     LeftEdge(WindowId),

@@ -1,5 +1,7 @@
 //! Operations at a view's selections. They are values, so they can wait in a queue and be repeated.
 
+use apex_core::editing::motion::Target;
+use apex_core::editing::typing::Extent;
 use apex_core::editing::vi::object::Object;
 use apex_core::editing::{Context, Plan, PlanError, Selections, vi};
 
@@ -169,6 +171,23 @@ pub enum Motion {
     End,
 }
 
+impl Motion {
+    /// Returns `None` for a vertical motion, which depends on the rows of a window.
+    pub(crate) const fn target(self) -> Option<Target> {
+        Some(match self {
+            Self::Left => Target::Left,
+            Self::Right => Target::Right,
+            Self::WordLeft => Target::WordLeft,
+            Self::WordRight => Target::WordRight,
+            Self::LineStart => Target::Home,
+            Self::LineEnd => Target::LineEnd,
+            Self::Start => Target::Start,
+            Self::End => Target::End,
+            Self::Up | Self::Down | Self::PageUp | Self::PageDown => return None,
+        })
+    }
+}
+
 /// What an erasing key takes away when nothing is selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Erase {
@@ -180,4 +199,15 @@ pub enum Erase {
     Line,
     /// The character after the cursor.
     Next,
+}
+
+impl Erase {
+    pub(crate) const fn extent(self) -> Extent {
+        match self {
+            Self::Char => Extent::Previous,
+            Self::Next => Extent::Next,
+            Self::Word => Extent::PreviousWord,
+            Self::Line => Extent::LineStart,
+        }
+    }
 }

@@ -166,12 +166,16 @@ impl Key {
         }
     }
 
-    /// Returns the forms to look the key up by. A character falls back to its binding without
-    /// Shift, unless it is a plain capital letter, which a mode must tell from the small one.
+    /// Returns the forms to look the key up by. Shift is optional only where it changes nothing: on
+    /// a typed space, and on a character that already shows it. Ctrl-Shift-X is not Ctrl-X.
     pub(crate) fn forms(self) -> impl Iterator<Item = Self> {
         let key = self.canonical();
-        let is_capital = key.text().is_some_and(|c| c.is_ascii_alphabetic());
-        let falls_back = key.shift && matches!(key.code, Code::Char(_)) && !is_capital;
+        let is_shift_optional = match key.code {
+            Code::Char(' ') => key.text().is_some(),
+            Code::Char(c) => !c.is_ascii_alphabetic(),
+            _ => false,
+        };
+        let falls_back = key.shift && is_shift_optional;
         let unshifted = Self {
             shift: false,
             ..key

@@ -1,8 +1,8 @@
 //! Keymaps: tables from sequences of keys to inputs.
 //!
 //! A keymap is a stack of layers: the keymaps of tools, the current mode, the user's bindings, the
-//! defaults, and the keys in tools' manifests. The first layer that knows a sequence decides what
-//! it does.
+//! defaults, the keys in tools' manifests, and the spare keys. The first layer that knows a
+//! sequence decides what it does.
 
 mod file;
 mod layer;
@@ -23,6 +23,7 @@ pub struct Keymap {
     actions: Vec<Definition>,
     standard: Defaults,
     acme: Defaults,
+    spare: Layer,
     is_acme: bool,
     user: file::Layers,
     vim: vim::BuiltIn,
@@ -70,6 +71,7 @@ impl Keymap {
         Self {
             standard: Defaults::new(&actions, |action| action.keys),
             acme: Defaults::new(&actions, |action| action.acme_keys),
+            spare: default_layer(&actions, |action| action.spare_keys),
             actions,
             ..Self::default()
         }
@@ -93,7 +95,7 @@ impl Keymap {
     pub fn load(&mut self, text: &str) -> Vec<Problem> {
         // A file means the same with either preset, and as it did before they differed.
         let mut defaults = self.acme.editor.clone();
-        let standard = self.standard.editor.iter();
+        let standard = self.standard.editor.iter().chain(self.spare.iter());
         defaults.extend(standard.filter(|it| !self.acme.editor.hides(it)).cloned());
         let (layers, problems) = file::parse(text, &self.actions, &defaults);
         self.vim = vim::BuiltIn::new(layers.leader);
@@ -116,10 +118,29 @@ impl Keymap {
     #[must_use]
     pub fn user_binding(&self, key: Key) -> Option<Vec<Input>> {
         let found = key.forms().find_map(|key| self.user.editor.lookup(&[key]));
-        Some(match found? {
-            Lookup::Bound(target) if target.switch.is_none() => target.inputs,
-            _ => vec![Input::Key(key)],
-        })
+        Some(
+            match found.or_else(|| self.user_capital(&[key.canonical()]))? {
+                Lookup::Bound(target) if target.switch.is_none() => target.inputs,
+                _ => vec![Input::Key(key)],
+            },
+        )
+    }
+
+    /// Returns the user's command for Alt-A, say, if the keys are Alt-Shift-A. In a file for the
+    /// first release, the capital letter in a name stood for Shift.
+    fn user_capital(&self, keys: &[Key]) -> Option<Lookup> {
+        let &[mut key] = keys else { return None };
+        let is_capital = key.alt && key.shift && !key.ctrl && matches!(key.code, Code::Char(_));
+        if !is_capital {
+            return None;
+        }
+
+        key.shift = false;
+        let found = self.user.editor.lookup(&[key])?;
+        match found.clone().into_input() {
+            Some(Input::Edit(edit)) if edit.changes_text() => None,
+            _ => Some(found),
+        }
     }
 
     /// Returns whether both keymaps have the same bindings of the user.
@@ -203,7 +224,7 @@ impl Keymap {
         self.user.terminal.lookup(&[key.canonical()]).is_some()
     }
 
-    /// Returns what `key` does after the keys `typed`. `tools` is asked last.
+    /// Returns what `key` does after the keys `typed`. `tools` is asked after the defaults.
     pub(crate) fn lookup(
         &self,
         scope: Scope<'_>,
@@ -228,7 +249,12 @@ impl Keymap {
             let keys = [typed, &[key]].concat();
             let mut layers = self.layers(scope, defaults);
             let found = layers.find_map(|layer| layer.lookup(&keys).filter(applies));
-            found.or_else(|| (!is_text && !is_terminal).then(|| tools(&keys))?)
+            if found.is_some() || is_text || is_terminal {
+                return found;
+            }
+            tools(&keys)
+                .or_else(|| self.user_capital(&keys))
+                .or_else(|| self.spare.lookup(&keys))
         });
         if !typed.is_empty() || is_terminal {
             return found;
@@ -309,7 +335,10 @@ impl Keymap {
         tools: &'a Layer,
         typed: &'a [Key],
     ) -> impl Iterator<Item = &'a Binding> {
-        let layers: Vec<_> = self.layers(scope, self.defaults()).chain([tools]).collect();
+        let mut layers: Vec<_> = self.layers(scope, self.defaults()).chain([tools]).collect();
+        if !matches!(scope, Scope::Terminal) {
+            layers.push(&self.spare);
+        }
         (0..layers.len()).flat_map(move |depth| {
             let above = layers[..depth].to_vec();
             layers[depth].iter().filter(move |binding| {
@@ -389,7 +418,10 @@ impl Keymap {
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.
     pub(crate) fn is_free_in_acme(&self, key: Key) -> bool {
-        matches!(key.code, Code::Char(_) | Code::F(10..)) && !self.is_bound_for_terminals(key)
+        // No program expects a Ctrl-Shift-V, which is how a browser pastes.
+        matches!(key.code, Code::Char(_) | Code::F(10..))
+            && !key.is_ctrl('V')
+            && !self.is_bound_for_terminals(key)
     }
 
     /// Lists the user's bindings, one per line.

@@ -3,6 +3,7 @@
 pub(crate) mod choice;
 pub(crate) mod cursor;
 pub(crate) mod dialog;
+pub(crate) mod field;
 pub(crate) mod keys;
 pub(crate) mod message;
 pub(crate) mod question;
@@ -61,7 +62,7 @@ fn cells(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
 }
 
-fn width_of(text: &str) -> u16 {
+pub(super) fn width_of(text: &str) -> u16 {
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return cells(text.len());
     }

@@ -1,45 +1,39 @@
 //! Painting of the prompt and of popups, on top of the windows.
 
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use unicode_width::UnicodeWidthStr as _;
 
+use super::floating::field::FieldView;
+use super::floating::{width_of, write};
 use super::grid::Grid;
-use super::scene::Entry;
+use crate::layout::Rect;
 use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
 
-/// Paints a line of input in the row of messages, scrolled to its cursor, whose cell it returns.
-pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
+/// The blank cells between a field and the next label.
+const GAP: u16 = 2;
+
+/// Paints fields with their labels, and then a hint, in the row of messages. The field with the
+/// index `active` gets the cursor.
+pub(crate) fn prompt(grid: &mut Grid, fields: &[(&str, FieldView<'_>)], active: usize, hint: &str) {
     let row = grid.message_row(0);
     grid.fill(row, Role::plain(Surface::Tag));
-    let area = row.after_first_column();
     let role = Role::plain(Surface::Status);
-    grid.fill(area, role);
-    let (before, after) = entry.text.split_at(entry.at);
-    let (before, after) = (spelled(before), spelled(after));
-    let mut hidden = before
-        .width()
-        .saturating_sub(usize::from(area.width).saturating_sub(1));
-    let shown = before.trim_start_matches(|c: char| {
-        let is_hidden = hidden > 0;
-        hidden = hidden.saturating_sub(c.width().unwrap_or(0));
-        is_hidden
-    });
-    let text = format!("{shown}{after}");
-    grid.words(area, &text, role);
-    let rest = area.indented(u16::try_from(text.width()).unwrap_or(u16::MAX));
-    let dim = grid.looks.over(role, "ui.status.hint");
-    grid.words(rest, &spelled(&entry.hint), dim);
-    let x = area.x + u16::try_from(shown.width()).unwrap_or(0);
-    area.contains(x, area.y).then_some((x, area.y))
-}
+    let mut rest = row.after_first_column();
+    grid.fill(rest, role);
 
-/// Shows a text that ends at the cursor as selected, but not before the column `left`.
-pub(crate) fn select_before_cursor(grid: &mut Grid, text: &str, left: u16) {
-    let Some((end, y)) = grid.cursor else { return };
-    let width = u16::try_from(spelled(text).width()).unwrap_or(u16::MAX);
-    for x in end.saturating_sub(width).max(left)..end {
-        grid.add_style(x, y, "ui.popup.selected");
+    for (index, (label, field)) in fields.iter().enumerate() {
+        rest = write(grid, rest, label, role, &[]);
+        if index + 1 == fields.len() {
+            rest = field.paint(grid, rest, role, index == active);
+        } else {
+            let width = width_of(field.text).saturating_add(1).min(rest.width / 2);
+            field.paint(grid, Rect { width, ..rest }, role, index == active);
+            rest = rest.indented(width + GAP);
+        }
     }
+
+    let dim = grid.looks.over(role, "ui.status.hint");
+    grid.words(rest, &spelled(hint), dim);
 }
 
 /// Paints items in columns beside the row of messages, on at most half of the screen.

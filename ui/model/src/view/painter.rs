@@ -7,6 +7,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::replica::node::decorations::Store;
 
 use super::expected::Expected;
+use super::floating::field::FieldView;
 use super::grid::Grid;
 use super::metrics::{shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
@@ -36,7 +37,8 @@ impl Painter<'_> {
         self.grid
             .fill(area.first_column(), Role::plain(Surface::Tag));
         if let Some(entry) = self.scene.entry {
-            self.grid.cursor = overlays::prompt(&mut self.grid, entry);
+            let field = FieldView::fixed(&entry.text, entry.at);
+            overlays::prompt(&mut self.grid, &[("", field)], 0, &entry.hint);
             self.grid.cursor_shape = 0;
             return;
         }

@@ -44,19 +44,17 @@ export class DialogView implements View<Dialog> {
   private readonly origin = add(this.header, "span", "origin");
   private readonly words = add(this.box, "div", "words");
   private readonly choices = add(this.box, "div", "choices");
-  private readonly field: FieldView;
+  private readonly fields: FieldView[] = [];
+  private readonly results = add(this.box, "div", "results");
   private readonly list: ListView;
   private readonly excerpt: HTMLElement;
   private readonly note: HTMLElement;
   private readonly buttons: HTMLElement;
 
   constructor(private readonly context: Context) {
-    this.field = new FieldView(context.report);
     this.list = new ListView(context.report);
-    this.box.append(this.field.element);
-    const results = add(this.box, "div", "results");
-    results.append(this.list.element);
-    this.excerpt = add(results, "div", "excerpt");
+    this.results.append(this.list.element);
+    this.excerpt = add(this.results, "div", "excerpt");
     const footer = add(this.box, "div", "footer");
     this.note = add(footer, "span", "note");
     this.buttons = add(footer, "div", "buttons");
@@ -87,7 +85,7 @@ export class DialogView implements View<Dialog> {
     if (isOutdated(this.excerpt, dialog.preview) && dialog.preview) this.preview(dialog.preview);
     setText(this.note, dialog.note);
     showButtons(this.buttons, dialog.buttons);
-    this.field.show(dialog.field);
+    this.showFields(dialog, box.ariaLabel);
     if (dialog.cell) this.placeAt(dialog.cell, dialog.seat === "above");
     const [position, end] = dialog.scroll;
     if (isOutdated(box, dialog.scroll) && end > 0) {
@@ -97,9 +95,19 @@ export class DialogView implements View<Dialog> {
   }
 
   remove(): void {
+    for (const field of this.fields) field.remove();
     this.list.remove();
     this.backdrop.remove();
     this.box.remove();
+  }
+
+  private showFields({ fields, list }: Dialog, name: string): void {
+    for (const extra of this.fields.splice(fields.length)) extra.remove();
+    fields.forEach((field, index) => {
+      const view = (this.fields[index] ??= new FieldView(this.context));
+      if (!view.element.isConnected) this.results.before(view.element);
+      view.show(field, name, list && this.list.element);
+    });
   }
 
   private preview({ path, lines, target }: Excerpt): void {

@@ -22,6 +22,7 @@ export function watchFocus(keyboard: Keyboard, report: Reporter): void {
   addEventListener("keydown", (event) => {
     const { target } = event;
     if (!(target instanceof HTMLElement) || MODIFIERS.includes(event.key)) return;
+    if (keyboard.isSource(target)) return;
     // The body gets the focus of a control that is removed.
     if (target !== document.body && !target.closest(".controls")) return;
     if (document.querySelector("dialog[open]") || isForBrowser(event, target)) return;

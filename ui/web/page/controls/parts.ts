@@ -5,7 +5,15 @@ import type { Area } from "../messages";
 /** The model's name for a control, which the page only returns. */
 export type Token = string;
 
-export type Gesture = "click" | "menu" | "close" | "toggle" | { to: number } | { page: boolean };
+export type Gesture =
+  | "click"
+  | "menu"
+  | "close"
+  | "toggle"
+  | "enter"
+  | { to: number }
+  | { select: [anchor: number, head: number] }
+  | { page: boolean };
 
 /** The length of a scroll bar. */
 export const WHOLE = 10_000;
@@ -53,9 +61,10 @@ export interface List {
 
 export interface Field {
   control: Token;
-  before: string;
-  after: string;
-  isSelected: boolean;
+  label: string;
+  text: string;
+  selection: [anchor: number, head: number];
+  isActive: boolean;
   hint: string;
 }
 
@@ -98,7 +107,7 @@ export interface Parts {
     text: Span[];
     scroll: [position: number, end: number];
     choices: Button[];
-    field: Field | null;
+    fields: Field[];
     list: List | null;
     preview: Excerpt | null;
     note: string;

@@ -12,6 +12,8 @@ export interface Target {
   canClose?: boolean;
   /** Whether the second half of a double click counts. By default, only on the same control. */
   repeats?: "always" | "never";
+  /** What that half means instead. */
+  second?: Gesture | undefined;
 }
 
 const targets = new WeakMap<Element, Target>();
@@ -53,8 +55,8 @@ export class Presses {
     addEventListener("mousedown", (event) => {
       const { target } = event;
       if (!(target instanceof Element) || !target.closest(".controls")) return;
-      // Documentation and questions can be selected and copied.
-      if (!target.closest(".words")) event.preventDefault();
+      // Fields, documentation and questions can be selected and copied.
+      if (!target.closest(".words, .field input")) event.preventDefault();
     });
     addEventListener("click", this.onClick);
     addEventListener("auxclick", ({ button }) => {
@@ -82,6 +84,7 @@ export class Presses {
     const hasMoved = last?.control !== target.control;
     const repeats = target.repeats ? target.repeats === "always" : !hasMoved;
     if (event.detail <= 1 || repeats) this.send(target, target.gesture ?? "click");
+    else if (target.second && event.detail === 2) this.send(last ?? target, target.second);
     else this.lastClick = last;
   };
 

@@ -1,6 +1,7 @@
 // Types and helpers that the views of all parts share.
 
 import { create } from "../dom";
+import type { Keyboard } from "../keyboard";
 import type { Area, Reporter } from "../messages";
 import type { Screen } from "../screen";
 import { styleClass } from "../styles";
@@ -8,6 +9,7 @@ import type { Span } from "./parts";
 
 export interface Context {
   screen: Screen;
+  keyboard: Keyboard;
   report: Reporter;
   /** The part's name, which it keeps from frame to frame. */
   name: string;

@@ -13,7 +13,11 @@ export class Tab {
 
   /** Returns the rows of the grid, and the words that only elements have. */
   async text(): Promise<string> {
-    return (await this.page.locator(TEXTS).allTextContents()).join("\n");
+    const texts = await this.page.locator(TEXTS).allTextContents();
+    const values = await this.page
+      .locator(".field input")
+      .evaluateAll((inputs: HTMLInputElement[]) => inputs.map((input) => input.value));
+    return [...texts, ...values].join("\n");
   }
 
   async waitFor(text: string): Promise<void> {

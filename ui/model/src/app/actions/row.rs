@@ -25,6 +25,7 @@ impl Row {
             group: "",
             help,
             keys,
+            spare_keys: "",
             acme_keys: keys,
             terminal_keys: "",
             input,
@@ -85,6 +86,12 @@ impl Row {
     /// Adds keys that perform the action in a comparison and in its list.
     pub(super) const fn in_comparison(mut self, key: Str, vim_keys: Str) -> Self {
         self.definition.listing.comparison_keys = Some([key, vim_keys]);
+        self
+    }
+
+    /// Adds keys that perform the action unless the preset or a tool has another use for them.
+    pub(super) const fn spare(mut self, keys: Str) -> Self {
+        self.definition.spare_keys = keys;
         self
     }
 

@@ -1,6 +1,6 @@
 //! Cursor motion. Only vertical motion is computed here, because it depends on the screen's rows.
 
-use apex_core::editing::motion::{self, Target};
+use apex_core::editing::motion;
 use apex_core::editing::{Context, Selection, Selections};
 use apex_core::text::Text;
 
@@ -20,7 +20,6 @@ pub(crate) fn go(
     let page = flow.page(height);
     // The line that a cursor moves to will have nothing concealed.
     flow.decor.active = None;
-    let to = |target| motion::go(cx, target, is_extending);
     let by_rows = |rows: i64| {
         let is_near =
             |a: &Selection, b: &Selection| b.head - a.head <= NEAR_COUNT * rows.unsigned_abs();
@@ -30,19 +29,12 @@ pub(crate) fn go(
             steps.next().unwrap_or((head, 0))
         })
     };
-    let moved = match motion {
-        Motion::Left => to(Target::Left),
-        Motion::Right => to(Target::Right),
-        Motion::WordLeft => to(Target::WordLeft),
-        Motion::WordRight => to(Target::WordRight),
-        Motion::LineStart => to(Target::Home),
-        Motion::LineEnd => to(Target::LineEnd),
-        Motion::Start => to(Target::Start),
-        Motion::End => to(Target::End),
-        Motion::Up => by_rows(-1),
-        Motion::Down => by_rows(1),
-        Motion::PageUp => by_rows(-page),
-        Motion::PageDown => by_rows(page),
+    let moved = match (motion.target(), motion) {
+        (Some(target), _) => motion::go(cx, target, is_extending),
+        (None, Motion::Up) => by_rows(-1),
+        (None, Motion::Down) => by_rows(1),
+        (None, Motion::PageUp) => by_rows(-page),
+        (None, _) => by_rows(page),
     };
     let is_forward = match motion {
         // Like any jump, this opens the fold that it ends in.

@@ -6,6 +6,7 @@ use apex_core::editing::{Selection, Selections, lines};
 use apex_core::exec::Invocation;
 use apex_core::exec::search::{swept, word_at};
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Kind;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
@@ -47,6 +48,8 @@ pub(crate) struct Pointer {
     first_row: Option<u16>,
     /// Whether the latest gesture began as a Ctrl-click that does not execute.
     is_ctrl_click: bool,
+    /// Whether the third button stands for the first with Alt.
+    is_alt_click: bool,
 }
 
 #[derive(Debug)]
@@ -191,6 +194,28 @@ impl Pointer {
             is_marked: false,
             ..mouse
         }
+    }
+
+    /// Makes Alt-click in a file add a cursor, except with the acme preset. As Look, it would select
+    /// another occurrence of the word, for the next key to replace.
+    pub(crate) fn resolve_alt_click(&mut self, ws: &Workspace, mouse: Mouse) -> Mouse {
+        if mouse.is_press() {
+            let is_in_file = match ws.geometry.target(mouse.x, mouse.y) {
+                Target::Text(view) => ws.buffer(view).map(Buffer::kind) == Some(BufferKind::File),
+                _ => false,
+            };
+            self.is_alt_click = mouse.kind == MouseKind::Down(Button::Third)
+                && mouse.is_marked
+                && is_in_file
+                && self.is_idle()
+                && !ws.session.is_acme();
+        }
+        let kind = match mouse.kind {
+            MouseKind::Down(Button::Third) if self.is_alt_click => MouseKind::Down(Button::First),
+            MouseKind::Up(Button::Third) if self.is_alt_click => MouseKind::Up(Button::First),
+            kind => kind,
+        };
+        Mouse { kind, ..mouse }
     }
 
     pub(crate) fn handle(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {

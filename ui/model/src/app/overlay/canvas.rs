@@ -2,14 +2,16 @@
 
 use crate::app::screen::sheet::Sheet;
 use crate::app::table::capitalized;
+use crate::app::workspace::Workspace;
 use crate::browser::parts::{Button, Dialog, Field, Group, Part, Row, Seat};
 use crate::input::control::{Command, Control};
 use crate::input::key::Key;
 use crate::layout::wrap::spelled;
+use crate::view::floating::field::FieldView;
 use crate::view::floating::keys::KeyHints;
 use crate::view::floating::{self, question, secret};
 use crate::view::grid::Grid;
-use crate::view::{Entry, overlays};
+use crate::view::overlays;
 
 pub(crate) enum Canvas<'a, 'b> {
     Cells(&'a mut Grid),
@@ -18,12 +20,12 @@ pub(crate) enum Canvas<'a, 'b> {
 
 /// A line of input in the row of messages.
 pub(crate) struct Line<'a> {
-    /// The words before the entry, if any.
-    pub(crate) label: &'a str,
-    /// `None` if keys only answer.
-    pub(crate) entry: Option<&'a Entry>,
-    /// The selected text, which ends at the cursor.
-    pub(crate) selected: &'a str,
+    /// The words that keys answer, if there are no fields.
+    pub(crate) question: &'a str,
+    /// The fields, each with the words before it.
+    pub(crate) fields: &'a [(&'a str, FieldView<'a>)],
+    /// The index of the field that has the keyboard.
+    pub(crate) active: usize,
     pub(crate) hint: &'a str,
     /// The keys, as a terminal names them after the hint, and as a page offers them.
     pub(crate) keys: &'a str,
@@ -31,28 +33,39 @@ pub(crate) struct Line<'a> {
 }
 
 impl Canvas<'_, '_> {
-    pub(crate) fn line(&mut self, line: &Line<'_>) {
+    pub(crate) fn line(&mut self, ws: &Workspace, line: &Line<'_>) {
+        // The line covers the place of messages, such as that a key has done nothing.
+        let hint = match ws.message.text.as_str() {
+            "" => line.hint.to_owned(),
+            message => format!("{}   {message}", line.hint.trim_end()),
+        };
         match self {
+            Self::Cells(grid) if line.fields.is_empty() => {
+                let keys = FieldView::fixed(line.keys, line.keys.len());
+                overlays::prompt(grid, &[(line.question, keys)], 0, &hint);
+            }
             Self::Cells(grid) => {
-                let (text, hint) = match line.entry {
-                    Some(entry) => (&*entry.text, [line.hint, line.keys].concat()),
-                    None => (line.keys, line.hint.into()),
-                };
-                let entry = Entry {
-                    text: [line.label, text].concat(),
-                    at: line.label.len() + line.entry.map_or(text.len(), |entry| entry.at),
-                    hint,
-                };
-                grid.cursor = overlays::prompt(grid, &entry);
-                grid.cursor_shape = 0;
-                overlays::select_before_cursor(grid, line.selected, 1);
+                overlays::prompt(grid, line.fields, line.active, &(hint + line.keys));
             }
             Self::Page(sheet) => {
+                let mut fields = Vec::new();
+                for (index, (label, view)) in line.fields.iter().enumerate() {
+                    fields.push(Field {
+                        control: Control::Field(index).into(),
+                        label: if index == 0 { "" } else { label.trim_end() }.into(),
+                        is_active: index == line.active,
+                        ..field(*view)
+                    });
+                }
+                let title = line
+                    .fields
+                    .first()
+                    .map_or(line.question, |(label, _)| label);
                 let dialog = Dialog {
                     seat: Seat::Line,
-                    title: line.label.trim_end().into(),
-                    field: line.entry.map(|entry| field(entry, line.selected)),
-                    note: spelled(line.hint.trim()),
+                    title: title.trim_end().into(),
+                    fields,
+                    note: spelled(hint.trim()),
                     buttons: (line.buttons)(),
                     ..Dialog::default()
                 };
@@ -107,7 +120,7 @@ impl Canvas<'_, '_> {
                     title: spelled(contents.title),
                     origin: spelled(contents.origin),
                     text: sheet.spans(contents.text, sheet.role(&["ui.popup"]), &[], &[]),
-                    field: Some(Field::new(contents.answer, "")),
+                    fields: vec![field(contents.answer)],
                     buttons: answers(contents.answers),
                     ..Dialog::default()
                 };
@@ -165,11 +178,16 @@ pub(super) fn action(label: &str, icon: &str, name: &str) -> Button {
     Button::new(label, Control::Answer(Command::action(name))).only_icon(icon)
 }
 
-pub(super) fn field(entry: &Entry, selected: &str) -> Field {
-    let (before, after) = entry.text.split_at(entry.at);
+/// Describes the only field of a dialog.
+pub(super) fn field(view: FieldView<'_>) -> Field {
+    let shown_before = |offset: usize| spelled(&view.text[..offset]).chars().count();
     Field {
-        is_selected: !selected.is_empty(),
-        ..Field::new(before, after)
+        control: Control::Field(0).into(),
+        label: String::new(),
+        text: spelled(view.text),
+        selection: [view.anchor, view.cursor].map(shown_before),
+        is_active: true,
+        hint: String::new(),
     }
 }
 

@@ -10,6 +10,7 @@ mod picker;
 mod preview;
 mod query;
 mod sources;
+mod stem;
 mod terms;
 mod unlisted;
 mod waiting;
@@ -27,6 +28,7 @@ use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};
 use self::sources::{Entries, Target};
 use super::canvas::Canvas;
+use super::field::stray::{self, Stray};
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::bindings::Bindings;
 use crate::app::failure::{Failure, Result, fail, miss};
@@ -46,7 +48,7 @@ use crate::app::workspace::task::Task;
 use crate::input::control::Control;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
-use crate::input::{Action, Edit, Input, Mouse, MouseKind};
+use crate::input::{Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 
 /// Where a dialog's items come from and where its result goes.
@@ -375,7 +377,7 @@ impl Dialogs {
         let closes = |input: &Input| {
             keymap
                 .resolve(input.clone())
-                .is_some_and(|bound| bound.is_cancel() || bound.is_click())
+                .is_some_and(|bound| dialog.is_closed_by(ws, &bound) || bound.is_click())
         };
         let index = held
             .typed()
@@ -403,31 +405,39 @@ impl Dialogs {
         };
         let is_own = matches!(
             input.control(),
-            Some((Control::Item(..) | Control::Field, _))
+            Some((Control::Item(..) | Control::Field(_), _))
         );
         let is_used = match bound {
-            Some(Input::Edit(Edit::Escape | Edit::Copy)) => true,
+            Some(input) if dialog.is_closed_by(cx.ws, input) => true,
             Some(&Input::Mouse(mouse)) if mouse.is_press() && is_outside(mouse) => true,
             Some(Input::Control(press)) if press.is_click() && !is_own => true,
             Some(input) if input.is_pointer() && is_waiting => return true,
-            Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
-            Some(Input::Command(name))
-                if matches!(
-                    kind_of(name),
-                    Kind::Exit | Kind::Palette | Kind::Windows | Kind::Sessions
-                ) =>
-            {
-                false
-            }
-            Some(Input::Action(Action::REDRAW)) => return false,
             _ => {
-                dialog.handle(cx, input, bound);
-                return true;
+                if dialog.handle(cx, input, bound) {
+                    return true;
+                }
+                // The dialog may be asking for the name to save under.
+                let bound = bound.filter(|bound| !bound.kind().saves());
+                match stray::judge(cx.ws, input, bound) {
+                    Stray::Ignored => return true,
+                    Stray::Passes => return false,
+                    Stray::Leaves => false,
+                }
             }
         };
         self.invited = None;
         self.cancel(cx.ws);
         is_used
+    }
+
+    pub(super) fn compose(&mut self, ws: &mut Workspace, text: &str) {
+        // A choice that waits for its items is for the query as it was.
+        if !self.is_waiting()
+            && let Some(dialog) = &mut self.open
+        {
+            dialog.picker.field.compose(text);
+            dialog.update_query(ws);
+        }
     }
 
     /// Does a slice of work, and acts on the user's choice once it is known.
@@ -632,6 +642,9 @@ impl Dialogs {
         let mut picker = Picker::new(options, shape, ws.now);
         picker.origin = tools::badge(ws, name);
         picker.is_prompt = is_prompt;
+        if is_prompt {
+            stem::select(ws, &mut picker.field);
+        }
         self.replace(ws, picker, Owner::Tool { tool, id });
     }
 
@@ -789,19 +802,39 @@ impl Dialog {
         self.owner = Owner::Lost;
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) {
-        let ws = &mut *cx.ws;
+    /// Ctrl-C cancels only for those who know it as an interrupt, and if it has nothing to copy.
+    fn is_closed_by(&self, ws: &Workspace, input: &Input) -> bool {
+        let interrupts = ws.has_vim_keys() || ws.session.is_acme();
+        match input {
+            Input::Edit(Edit::Escape) => true,
+            Input::Edit(Edit::Copy) => interrupts && self.picker.field.selected().is_empty(),
+            _ => false,
+        }
+    }
+
+    /// Returns whether the dialog has a use for an input.
+    fn handle(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
         let picker = &mut self.picker;
-        let now = ws.now;
-        let before = picker.generation;
         let is_alternate = matches!(input, Input::Key(key) if key.is_ctrl('e'));
         if is_alternate && !picker.options.alternate.is_empty() {
-            picker.take_step(Step::Alternate, now);
-        } else if let Some(rows) = list_motion(input) {
-            picker.take_step(Step::Move(rows), now);
-        } else if let Some(bound) = bound {
-            picker.handle(ws, bound, cx.clipboard.text());
+            picker.take_step(Step::Alternate, cx.ws.now);
+            return true;
         }
+        if let Some(rows) = list_motion(input) {
+            picker.take_step(Step::Move(rows), cx.ws.now);
+            return true;
+        }
+
+        let is_used = bound.is_some_and(|bound| picker.handle(cx, bound));
+        self.update_query(cx.ws);
+        is_used
+    }
+
+    /// Filters the list by the field's text, or has the tool do so.
+    fn update_query(&mut self, ws: &mut Workspace) {
+        let picker = &mut self.picker;
+        let before = picker.generation;
+        picker.follow_field(ws.now);
         if let Owner::Tool { tool, id } = self.owner
             && picker.generation != before
         {

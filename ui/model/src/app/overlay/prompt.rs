@@ -6,14 +6,16 @@ use apex_core::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::canvas::{Canvas, Line, answers};
+use super::field::Field;
+use super::field::stray::{self, Stray};
 use super::popup::Popup;
-use super::{Context, Overlay, Response, line};
+use super::recall::Recall;
+use super::{Context, Overlay, Response};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
-use crate::input::{Action, Edit, Erase, Input, Motion};
-use crate::view::Entry;
+use crate::input::{Action, Edit, Erase, Input};
 
 const HISTORY_COUNT_MAX: usize = 500;
 
@@ -37,11 +39,10 @@ impl History {
 
 #[derive(Debug, Default)]
 pub(crate) struct Prompt {
-    entry: Entry,
-    selected: line::Selected,
-    /// The lines that Up and Down recall, nearest last.
-    older: Vec<String>,
-    newer: Vec<String>,
+    field: Field,
+    recall: Recall,
+    /// The completions that are listed after the field.
+    hint: String,
     /// Whether it is the command line of vim keys, which shows a colon.
     is_vim: bool,
     cycle: Option<Cycle>,
@@ -57,53 +58,19 @@ struct Cycle {
 }
 
 impl Prompt {
-    pub(crate) const fn entry(&self) -> &Entry {
-        &self.entry
-    }
-
-    pub(crate) fn new(history: &History) -> Self {
+    pub(crate) fn with_text(history: &History, text: &str) -> Self {
         Self {
-            older: history.0.clone(),
+            field: Field::new(text),
+            recall: Recall::new(history.lines()),
             ..Self::default()
         }
     }
 
-    pub(crate) fn with_text(history: &History, text: &str) -> Self {
-        let mut prompt = Self::new(history);
-        prompt.entry.text = text.into();
-        prompt.entry.at = text.len();
-        prompt
-    }
-
     pub(crate) fn for_vim(history: &History, text: &str) -> Self {
-        Self {
-            is_vim: true,
-            ..Self::with_text(history, text)
-        }
-    }
-
-    pub(crate) fn selected(&self) -> &str {
-        self.selected.of(&self.entry)
-    }
-
-    fn recall(&mut self, is_older: bool) {
-        // vim recalls only the lines that start with what was typed.
-        let typed = self.newer.first().unwrap_or(&self.entry.text);
-        let prefix = if self.is_vim {
-            typed.clone()
-        } else {
-            String::new()
-        };
-        let (from, to) = if is_older {
-            (&mut self.older, &mut self.newer)
-        } else {
-            (&mut self.newer, &mut self.older)
-        };
-        let found = from.iter().rposition(|it| it.starts_with(&prefix));
-        for line in from.drain(found.unwrap_or(from.len())..).rev() {
-            self.entry.at = line.len();
-            to.push(std::mem::replace(&mut self.entry.text, line));
-        }
+        let mut prompt = Self::with_text(history, text);
+        prompt.is_vim = true;
+        prompt.recall.needs_prefix = true;
+        prompt
     }
 
     /// Returns whether Tab or Shift-Tab has put another completion into the line.
@@ -116,14 +83,13 @@ impl Prompt {
         } else {
             words.rotate_right(1);
         }
-        let entry = &mut self.entry;
-        entry.text.replace_range(*start..entry.at, &words[0]);
-        entry.at = *start + words[0].len();
+        let end = self.field.before_cursor().len();
+        self.field.replace(*start..end, &words[0]);
         true
     }
 
     fn begin_cycle(&mut self, start: usize, candidates: &[String]) {
-        let text = &self.entry.text;
+        let text = self.field.before_cursor();
         let is_shell = text[..start].contains('!');
         let word = |name: &String| {
             let mut word = argument(name);
@@ -133,7 +99,7 @@ impl Prompt {
             }
             word
         };
-        let typed = text[start..self.entry.at].to_owned();
+        let typed = text[start..].to_owned();
         let words = [typed].into_iter().chain(candidates.iter().map(word));
         let words = words.collect();
         self.cycle = Some(Cycle { start, words });
@@ -142,48 +108,51 @@ impl Prompt {
         self.cycle.take_if(|_| candidates.len() == 1);
     }
 
-    pub(crate) fn edit(&mut self, input: &Input, clipboard: &str) -> Response {
+    /// Returns `None` for an input that the command line has no use for.
+    fn edit(&mut self, cx: &mut Context<'_>, input: &Input) -> Option<Response> {
         if *input == Input::Edit(Edit::Tab) && self.step_cycle(true) {
-            return Response::Keep(None);
+            return Some(Response::Keep(None));
         }
         self.cycle = None;
-        self.entry.hint.clear();
-        let is_erased =
-            self.entry.text.is_empty() && *input == Input::Edit(Edit::Erase(Erase::Char));
-        if self.is_vim && (is_erased || *input == Input::Edit(Edit::Copy)) {
-            return Response::Close(None);
+        self.hint.clear();
+
+        if self.is_vim && cancels_vim_line(&self.field, input) {
+            return Some(Response::Close(None));
         }
-        if line::edit(&mut self.entry, &mut self.selected, input, clipboard) {
-            return Response::Keep(None);
+        if self.field.handle(cx, input) || self.recall.handle(&mut self.field, input) {
+            return Some(Response::Keep(None));
         }
-        match input {
+
+        let line = self.field.text();
+        Some(match input {
+            Input::Edit(Edit::Newline) if line.trim().is_empty() => Response::Close(None),
             // A blank at the end may be part of a replacement, or a key of `:normal`.
             Input::Edit(Edit::Newline) if self.is_vim => {
-                let line = Some(self.entry.text.clone()).filter(|line| !line.trim().is_empty());
-                return Response::Close(line.map(Intent::Ex));
+                Response::Close(Some(Intent::Ex(line.into())))
             }
-            Input::Edit(Edit::Newline) => {
-                let line = self.entry.text.trim();
-                return Response::Close((!line.is_empty()).then(|| Intent::Submit(line.into())));
-            }
+            Input::Edit(Edit::Newline) => Response::Close(Some(Intent::Submit(line.trim().into()))),
             Input::Edit(Edit::Tab) | Input::Action(Action::COMPLETE) => {
-                let before = self.entry.text[..self.entry.at].to_owned();
                 let intent = if self.is_vim {
                     Intent::CompleteEx
                 } else {
                     Intent::Complete
                 };
-                return Response::Keep(Some(intent(before)));
-            }
-            Input::Edit(Edit::Move(motion @ (Motion::Up | Motion::Down))) => {
-                self.recall(*motion == Motion::Up);
+                Response::Keep(Some(intent(self.field.before_cursor().into())))
             }
             Input::Edit(Edit::Escape) | Input::Action(Action::COMMAND_LINE) => {
-                return Response::Close(None);
+                Response::Close(None)
             }
-            _ => return Response::Dismiss,
-        }
-        Response::Keep(None)
+            _ => return None,
+        })
+    }
+}
+
+/// Returns whether an input is Ctrl-C with nothing to copy, or Backspace with nothing to delete.
+pub(super) fn cancels_vim_line(field: &Field, input: &Input) -> bool {
+    match input {
+        Input::Edit(Edit::Copy) => field.selected().is_empty(),
+        Input::Edit(Edit::Erase(Erase::Char)) => field.text().is_empty(),
+        _ => false,
     }
 }
 
@@ -197,21 +166,27 @@ impl Overlay for Prompt {
             self.step_cycle(false);
             return Response::Keep(None);
         }
-        match line::admit(cx.ws, bound) {
-            Some(input) => self.edit(input, cx.clipboard.text()),
-            None => Response::Keep(None),
+        if let Some(response) = bound.and_then(|input| self.edit(cx, input)) {
+            return response;
+        }
+        match stray::judge(cx.ws, raw, bound) {
+            Stray::Ignored => Response::Keep(None),
+            Stray::Passes => Response::Pass,
+            Stray::Leaves => Response::Dismiss,
         }
     }
 
-    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
-        canvas.line(&Line {
-            label: if self.is_vim { ":" } else { "" },
-            entry: Some(&self.entry),
-            selected: self.selected(),
-            hint: &self.entry.hint,
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        let label = if self.is_vim { ":" } else { "" };
+        let line = Line {
+            question: "",
+            fields: &[(label, self.field.view())],
+            active: 0,
+            hint: &self.hint,
             keys: "",
             buttons: &|| answers(&[("Enter", "run"), ("Esc", "cancel")]),
-        });
+        };
+        canvas.line(ws, &line);
     }
 
     fn suggest(
@@ -220,7 +195,7 @@ impl Overlay for Prompt {
         candidates: &[String],
         width: u16,
     ) -> Option<Box<dyn Overlay>> {
-        let (start, word) = name::last_word(&self.entry.text[..self.entry.at]);
+        let (start, word) = name::last_word(self.field.before_cursor());
         if word != typed {
             return None;
         }
@@ -232,10 +207,8 @@ impl Overlay for Prompt {
                 return None;
             }
         } else if common.len() > typed.len() || names.len() == 1 {
-            let entry = &mut self.entry;
-            let completed = argument(common);
-            entry.text.replace_range(start..entry.at, &completed);
-            entry.at = start + completed.len();
+            let end = self.field.before_cursor().len();
+            self.field.replace(start..end, &argument(common));
             return None;
         }
         let parent = split_path(typed).0;
@@ -244,11 +217,11 @@ impl Overlay for Prompt {
             .map(|name| name.strip_prefix(parent).unwrap_or(name).to_owned())
             .collect();
         let hint = format!("   {}", items.join(" "));
-        let is_too_wide = self.entry.text.width() + hint.width() >= usize::from(width);
+        let is_too_wide = self.field.text().width() + hint.width() >= usize::from(width);
         if is_too_wide && !items.is_empty() && !self.is_vim {
             return Some(Box::new(Popup { items }));
         }
-        self.entry.hint = hint;
+        self.hint = hint;
         None
     }
 }

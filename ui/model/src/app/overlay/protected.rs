@@ -15,6 +15,7 @@ use self::choice::ChoicePrompt;
 use self::hidden::Ending;
 use self::secret::SecretPrompt;
 use self::trust::TrustPrompt;
+use super::field::stray::{self, Stray};
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::failure::Result;
@@ -80,7 +81,9 @@ impl Protected {
         input: Input,
     ) -> Result<Outcome<Input>> {
         if self.overtakes_queue() {
-            return Ok(Outcome::Used(self.secret.on_arrival(ws, &input)));
+            let bound = cx.keymap.resolve(input.clone());
+            let attempt = self.secret.on_arrival(ws, &input, bound.as_ref());
+            return Ok(Outcome::Used(attempt));
         }
         if self.secret.is_open() {
             if cx.clipboard.is_awaited() && Ending::of(&input) == Some(Ending::Cancelled) {
@@ -102,6 +105,10 @@ impl Protected {
         }
         let may_be_two =
             cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);
+        if !may_be_two && self.trust.is_stray(&input) && is_ignored(ws, cx, &input) {
+            self.trust.has_ignored_key = true;
+            return Ok(Outcome::Used(None));
+        }
         if may_be_two || !self.trust.on_arrival(ws, &input) {
             return Ok(Outcome::Left(input));
         }
@@ -130,8 +137,13 @@ impl Protected {
             && let Some(input) = cx.gate.queue.pop_typed()
         {
             let bound = cx.keymap.resolve(input.clone());
-            if bound.is_none_or(|bound| bound.kind() != Kind::Paste) {
-                attempt = self.secret.on_arrival(ws, &input).or(attempt);
+            let is_paste = bound.as_ref().map(Input::kind) == Some(Kind::Paste)
+                || input.is_key("Ctrl-Shift-V");
+            if !is_paste {
+                attempt = self
+                    .secret
+                    .on_arrival(ws, &input, bound.as_ref())
+                    .or(attempt);
             } else if cx.clipboard.is_stale(ws) {
                 cx.clipboard.read(ws, &mut cx.gate.queue, Paste::Secret);
             } else {
@@ -142,9 +154,21 @@ impl Protected {
     }
 
     pub(crate) fn paste(&mut self, ws: &mut Workspace, clipboard: &Clipboard) {
-        self.secret
-            .on_arrival(ws, &Input::Edit(Edit::Insert(clipboard.text().into())));
+        let pasted = Input::Edit(Edit::Insert(clipboard.text().into()));
+        self.secret.on_arrival(ws, &pasted, Some(&pasted));
     }
+}
+
+/// Returns whether a stray key does nothing, instead of closing a question.
+fn is_ignored(ws: &Workspace, cx: &Arrival<'_>, input: &Input) -> bool {
+    let bound = cx.keymap.resolve(input.clone());
+    // In Normal mode, the colon opens the command line, and Alt may be an Esc before another key.
+    let is_normal_mode = ws.has_vim_keys() && !cx.is_alt_ambiguous;
+    let follows_escape = matches!(input, Input::Key(key) if key.may_follow_escape);
+    if is_normal_mode && (follows_escape || bound == Some(Input::typed(':'))) {
+        return false;
+    }
+    bound.is_none_or(|bound| stray::classify(ws, &bound) == Stray::Ignored)
 }
 
 impl Overlay for Protected {

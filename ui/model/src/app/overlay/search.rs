@@ -1,11 +1,13 @@
 //! The search bar: incremental search, next and previous match, and replace with confirmation.
 
 mod bar;
+mod fields;
 mod jump;
 mod matcher;
 mod motion;
 mod offset;
 mod pattern;
+mod position;
 mod replace;
 mod syntax;
 pub(crate) mod vim;
@@ -13,23 +15,25 @@ pub(crate) mod vim;
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use apex_core::editing::Selections;
 use apex_core::exec::search::word_at;
 use apex_core::ids::{Version, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
+use self::fields::{SearchField, SearchFields};
 use self::offset::Offset;
 pub(crate) use self::pattern::Pattern;
 use self::pattern::{SCAN_COUNT_MAX, Syntax};
+use self::position::Position;
 pub(crate) use self::replace::MATCH_COUNT_MAX;
-use self::replace::{Replace, ReplaceError};
+use self::replace::{Confirmation, Replace, ReplaceError};
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::intent::Intent;
 use crate::app::overlay::canvas::Canvas;
-use crate::app::overlay::prompt::{History, Prompt};
-use crate::app::overlay::{Context, Overlay, Presence, Response, line};
+use crate::app::overlay::field::stray::{self, Stray};
+use crate::app::overlay::prompt::History;
+use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
 use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::{NO_FOCUS, Workspace};
@@ -63,28 +67,34 @@ pub(crate) struct LastSearch {
 #[derive(Debug)]
 struct Bar {
     view: ViewId,
-    /// The selections and the origin that cancelling returns to.
-    start: (Anchor<Selections>, Anchor<u64>),
-    /// The first visible column that it returns to.
-    left: u64,
+    /// Where a new query is searched from, and where cancelling returns to.
+    start: Position,
     /// The selections that a replacement is limited to.
     scope: Option<Anchor<Vec<Span>>>,
     stage: Stage,
-    line: Prompt,
-    /// The query to use while the line is empty.
-    suggestion: String,
+    fields: SearchFields,
+    /// Whether Enter steps through the matches, and Esc stays at one. With the acme preset and in
+    /// copy mode, Enter accepts, Esc cancels, and Tab switches the syntax.
+    is_stepping: bool,
     /// The match count, or what is wrong with the query.
     note: String,
     /// Names syntax in the query or the replacement that may not do what the user expects.
     warning: Option<String>,
-    has_match: bool,
+    finding: Finding,
+}
+
+/// The result of the bar's query.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Finding {
+    NotSearched,
+    Match,
+    NoMatch,
 }
 
 #[derive(Debug)]
 enum Stage {
     Find,
-    ReplaceWhat,
-    ReplaceWith,
+    Replace,
     Confirm(Box<Replace>),
     /// The pattern of `/` or `?`.
     Motion {
@@ -102,8 +112,10 @@ enum Outcome {
     Close,
     /// It closes with a message.
     Ended(Result<String>),
-    /// It closes, and the input goes to the window.
-    Pass,
+    /// There was nothing to replace.
+    Missed,
+    /// It has no use for the input.
+    Unused,
     /// It closes, and the pattern of a motion is accepted or not.
     Searched(bool),
 }
@@ -139,22 +151,18 @@ impl Search {
         let is_scope = is_block || selections.len() > 1 && !selected.is_empty();
         self.bar = Some(Bar {
             view,
-            start: (
-                Anchor::new(revision, selections, Gravity::Left),
-                Anchor::new(revision, start.origin, Gravity::Left),
-            ),
-            left: ws.lefts.get(&view).copied().unwrap_or(0),
+            start: Position::of(ws, view).ok_or(Failure::Evident)?,
             scope: is_scope.then(|| Anchor::new(revision, selected, Gravity::Inward)),
             stage: if is_replace {
-                Stage::ReplaceWhat
+                Stage::Replace
             } else {
                 Stage::Find
             },
-            line: Prompt::new(&self.history),
-            suggestion,
+            fields: SearchFields::new(&suggestion, self.history.lines()),
+            is_stepping: !ws.session.is_acme() && ws.copying != Some(view),
             note: String::new(),
             warning: None,
-            has_match: false,
+            finding: Finding::NotSearched,
         });
         Ok(())
     }
@@ -217,32 +225,100 @@ impl Search {
 
     /// Closes the bar without a result.
     pub(crate) fn dismiss(&mut self, ws: &mut Workspace) {
-        self.take_input(ws, &Input::Edit(Edit::Escape), "");
+        if let Some(bar) = self.bar.take()
+            && ws.text(bar.view).is_some()
+        {
+            let outcome = self.close(ws, &bar);
+            self.conclude(ws, bar, Ok(outcome));
+        }
     }
 
-    fn take_input(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> Response {
-        let Some(mut bar) = self.bar.take() else {
-            return Response::Dismiss;
+    pub(super) fn compose(&mut self, ws: &mut Workspace, text: &str) {
+        let is_editing = |bar: &mut Bar| {
+            matches!(bar.stage, Stage::Find | Stage::Replace) && ws.text(bar.view).is_some()
         };
-        let outcome = match (&mut bar.stage, input) {
-            _ if ws.text(bar.view).is_none() => Ok(Outcome::Close),
-            (Stage::Confirm(replace), _) => self.confirm(ws, bar.view, replace, input),
-            (Stage::Motion { .. }, _) => Ok(self.edit_motion(ws, &mut bar, input, clipboard)),
-            (_, Input::Edit(Edit::Escape)) => {
-                self.restore(ws, &bar);
-                Ok(Outcome::Close)
+        if let Some(mut bar) = self.bar.take_if(is_editing) {
+            bar.fields.focused().compose(text);
+            self.after_edit(ws, &mut bar);
+            self.bar = Some(bar);
+        }
+    }
+
+    fn take_input(
+        &mut self,
+        cx: &mut Context<'_>,
+        bar: &mut Bar,
+        input: &Input,
+    ) -> Result<Outcome, ReplaceError> {
+        if *input == Input::Edit(Edit::Escape) {
+            return Ok(self.close(cx.ws, bar));
+        }
+        match bar.stage {
+            Stage::Confirm(_) => return self.confirm(cx.ws, bar, input),
+            Stage::Motion { .. } => return Ok(self.edit_motion(cx, bar, input)),
+            Stage::Replace => bar.fields.follow_click(input),
+            Stage::Find => {}
+        }
+
+        let before = bar.fields.focused().text().to_owned();
+        if !bar.fields.handle(cx, input) {
+            return self.operate(cx.ws, bar, input);
+        }
+        if bar.fields.focused().text() != before {
+            self.after_edit(cx.ws, bar);
+        }
+        Ok(Outcome::Keep)
+    }
+
+    /// Does what Esc does.
+    fn close(&mut self, ws: &mut Workspace, bar: &Bar) -> Outcome {
+        match &bar.stage {
+            Stage::Confirm(replace) => {
+                self.deselect(ws, bar.view);
+                Outcome::Ended(Ok(replace.summary()))
             }
-            (Stage::ReplaceWith, Input::Edit(Edit::Newline)) => self.start_replacing(ws, &mut bar),
-            (Stage::ReplaceWith, _) => {
-                let outcome = bar.edit(input, clipboard);
-                self.check_template(&mut bar);
-                Ok(outcome)
+            Stage::Motion { previous, .. } => {
+                self.pattern.clone_from(previous);
+                self.restore(ws, bar);
+                Outcome::Searched(false)
             }
-            _ => Ok(self.edit_query(ws, &mut bar, input, clipboard)),
-        };
+            Stage::Find | Stage::Replace if !bar.is_stepping => {
+                self.restore(ws, bar);
+                Outcome::Close
+            }
+            Stage::Find | Stage::Replace => {
+                self.clear_highlights();
+                match bar.finding {
+                    Finding::NotSearched => Outcome::Close,
+                    Finding::Match => {
+                        self.history.add(bar.query());
+                        Outcome::Ended(Ok(bar.note.clone()))
+                    }
+                    // A macro must not go on to edit where the search began.
+                    Finding::NoMatch => {
+                        Outcome::Ended(miss(format!("no match for {}", bar.query())))
+                    }
+                }
+            }
+        }
+    }
+
+    /// Keeps the bar or drops it, and tells the user why it has closed.
+    fn conclude(
+        &mut self,
+        ws: &mut Workspace,
+        bar: Bar,
+        outcome: Result<Outcome, ReplaceError>,
+    ) -> Response {
         match outcome {
-            Ok(Outcome::Keep) => self.bar = Some(bar),
+            Ok(Outcome::Keep | Outcome::Unused) => self.bar = Some(bar),
             Ok(Outcome::Close) => {}
+            // The bar stays, because the answers that were typed ahead are not text for the file.
+            Ok(Outcome::Missed) if bar.is_stepping => {
+                self.bar = Some(bar);
+                return Response::Fail(Failure::Evident);
+            }
+            Ok(Outcome::Missed) => return Response::Fail(Failure::Miss(bar.note)),
             Ok(Outcome::Ended(result)) => {
                 let warning = bar
                     .warning
@@ -253,7 +329,6 @@ impl Search {
                     Err(why) => return Response::Fail(Failure::Miss(format!("{why}{warning}"))),
                 }
             }
-            Ok(Outcome::Pass) => return Response::Dismiss,
             Ok(Outcome::Searched(is_accepted)) => {
                 return Response::Keep(Some(Intent::Searched(is_accepted)));
             }
@@ -265,39 +340,80 @@ impl Search {
         Response::Keep(None)
     }
 
-    fn edit_query(
+    /// Carries out a key that acts on the search, and not on the text of a field.
+    fn operate(
         &mut self,
         ws: &mut Workspace,
         bar: &mut Bar,
         input: &Input,
-        clipboard: &str,
-    ) -> Outcome {
+    ) -> Result<Outcome, ReplaceError> {
+        let is_replace = matches!(bar.stage, Stage::Replace);
+        let is_in_replacement = bar.fields.focus == SearchField::Replacement;
         match input {
-            Input::Edit(Edit::Newline) => return self.accept(ws, bar),
-            Input::Action(Action::REPLACE) => bar.stage = Stage::ReplaceWhat,
-            Input::Edit(Edit::Tab) | Input::Action(Action::TOGGLE_REGEX) => {
+            Input::Edit(Edit::Newline) if is_in_replacement => {
+                return self.start_replacing(ws, bar);
+            }
+            Input::Edit(Edit::Newline) if is_replace => {
+                if self.compile(ws, bar) {
+                    bar.fields.enter(SearchField::Replacement);
+                }
+            }
+            Input::Edit(Edit::Newline) if bar.is_stepping => self.step_in_bar(ws, bar, true),
+            Input::Edit(Edit::Newline) => return Ok(self.accept(ws, bar)),
+            Input::Edit(Edit::Tab) if is_replace => bar.fields.enter_other(),
+            Input::Action(Action::FIND) if bar.is_stepping => {
+                bar.stage = Stage::Find;
+                bar.fields.enter(SearchField::Query);
+            }
+            Input::Action(Action::FIND | Action::NEXT_MATCH) => self.step_in_bar(ws, bar, true),
+            Input::Action(Action::PREVIOUS_MATCH) => self.step_in_bar(ws, bar, false),
+            Input::Action(Action::REPLACE) => {
+                bar.stage = Stage::Replace;
+                bar.fields.enter(SearchField::Query);
+            }
+            Input::Action(Action::REPLACE_ALL) if is_replace => {
+                let started = self.start_replacing(ws, bar);
+                return match bar.stage {
+                    Stage::Confirm(_) => self.confirm(ws, bar, input),
+                    _ => started,
+                };
+            }
+            Input::Action(Action::TOGGLE_REGEX) => {
                 self.is_regex = !self.is_regex;
                 self.preview(ws, bar);
             }
-            Input::Action(Action::FIND)
-            | Input::Action(Action::NEXT_MATCH | Action::PREVIOUS_MATCH) => {
-                if self.compile(ws, bar) {
-                    ws.set_focus(bar.view);
-                    let note = self.step(ws, *input != Input::Action(Action::PREVIOUS_MATCH));
-                    bar.note = note.unwrap_or_else(|why| why.to_string());
-                    bar.has_match = true;
-                }
-            }
-            _ => {
-                let before = bar.line.entry().text.clone();
-                let outcome = bar.edit(input, clipboard);
-                if bar.line.entry().text != before {
-                    self.preview(ws, bar);
-                }
-                return outcome;
-            }
+            _ => return Ok(Outcome::Unused),
         }
-        Outcome::Keep
+        Ok(Outcome::Keep)
+    }
+
+    fn after_edit(&mut self, ws: &mut Workspace, bar: &mut Bar) {
+        match bar.fields.focus {
+            SearchField::Query => self.preview(ws, bar),
+            SearchField::Replacement => _ = self.check_template(bar),
+        }
+    }
+
+    fn step_in_bar(&mut self, ws: &mut Workspace, bar: &mut Bar, is_forward: bool) {
+        if !self.compile(ws, bar) {
+            return;
+        }
+        self.history.add(bar.query());
+        ws.set_focus(bar.view);
+
+        let note = self.step(ws, is_forward);
+        bar.finding = match note {
+            Ok(_) => Finding::Match,
+            Err(_) => Finding::NoMatch,
+        };
+        bar.note = note.unwrap_or_else(|why| why.to_string());
+
+        // A longer query refines this match, and does not return to the first one.
+        if bar.is_stepping
+            && let Some(here) = Position::of(ws, bar.view)
+        {
+            bar.start = here;
+        }
     }
 
     /// Makes the bar's query the current pattern. Returns false if it is empty or invalid.
@@ -323,10 +439,13 @@ impl Search {
     /// Selects the first match of what has been typed so far.
     fn preview(&mut self, ws: &mut Workspace, bar: &mut Bar) {
         self.restore(ws, bar);
-        bar.has_match = false;
+        bar.finding = match bar.query() {
+            "" => Finding::NotSearched,
+            _ => Finding::NoMatch,
+        };
         bar.note.clear();
         bar.warning = None;
-        if bar.line.entry().text.is_empty() || !self.compile(ws, bar) {
+        if !self.compile(ws, bar) {
             return;
         }
         let Some((pattern, buffer)) = self.pattern.as_ref().zip(ws.buffer(bar.view)) else {
@@ -335,8 +454,8 @@ impl Search {
         let text = buffer.text();
         let is_large = text.len() > SCAN_COUNT_MAX;
         let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
-        let dot = bar.start.0.get(ws.node()).primary().span();
-        let is_replace = matches!(bar.stage, Stage::ReplaceWhat);
+        let dot = bar.start.dot(ws);
+        let is_replace = matches!(bar.stage, Stage::Replace);
         let found = match (&bar.scope, ws.kind(bar.view)) {
             (Some(scope), _) if is_replace => pattern
                 .all_in(text, &scope.get(ws.node()), 1)
@@ -353,18 +472,14 @@ impl Search {
             Err(cancelled) => cancelled.into(),
         };
         if let Ok(Some(found)) = found {
-            bar.has_match = true;
+            bar.finding = Finding::Match;
             self.show(ws, bar.view, found);
         }
     }
 
     fn restore(&mut self, ws: &mut Workspace, bar: &Bar) {
         self.clear_highlights();
-        let (selections, origin) = &bar.start;
-        ws.set_selections(bar.view, selections.get(ws.node()));
-        ws.set_origin(bar.view, origin.get(ws.node()));
-        ws.outlines.restore(ws.session.node(), bar.view);
-        sideways::set(ws, bar.view, bar.left);
+        bar.start.restore(ws, bar.view);
     }
 
     /// Leaves no match selected, so that one answer too many cannot overwrite it.
@@ -382,12 +497,7 @@ impl Search {
         }
         self.history.add(bar.query());
         ws.set_focus(bar.view);
-        if matches!(bar.stage, Stage::ReplaceWhat) {
-            bar.stage = Stage::ReplaceWith;
-            bar.line = Prompt::new(&self.history);
-            return Outcome::Keep;
-        }
-        if bar.has_match {
+        if bar.finding == Finding::Match {
             return Outcome::Ended(Ok(bar.note.clone()));
         }
         Outcome::Ended(self.step(ws, true))
@@ -398,7 +508,7 @@ impl Search {
         let Some(pattern) = &self.pattern else {
             return true;
         };
-        let checked = pattern.check_template(&bar.line.entry().text);
+        let checked = pattern.check_template(bar.fields.replacement.text());
         let is_valid = checked.is_ok();
         bar.warning = checked
             .unwrap_or_else(Some)
@@ -411,9 +521,12 @@ impl Search {
         ws: &mut Workspace,
         bar: &mut Bar,
     ) -> Result<Outcome, ReplaceError> {
-        if !self.check_template(bar) {
+        if !self.compile(ws, bar) || !self.check_template(bar) {
             return Ok(Outcome::Keep);
         }
+        self.history.add(bar.query());
+        ws.set_focus(bar.view);
+
         let Some((pattern, buffer)) = self.pattern.as_ref().zip(ws.buffer(bar.view)) else {
             return Ok(Outcome::Close);
         };
@@ -421,14 +534,15 @@ impl Search {
             Some(scope) => scope.exact(ws.node()).ok_or(ReplaceError::Changed)?,
             None => vec![Span::new(0, buffer.text().len())],
         };
-        let template = bar.line.entry().text.clone();
+        let template = bar.fields.replacement.text().to_owned();
         let mut matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1)?;
         pattern.spare_labels(buffer, &mut matches, &template);
         let replace = Replace::new(ws, bar.view, matches, template)?;
         let Some(first) = replace.current(ws) else {
-            let result = miss(format!("no match for {}", pattern.query));
+            bar.note = format!("no match for {}", pattern.query);
+            bar.finding = Finding::NoMatch;
             self.deselect(ws, bar.view);
-            return Ok(Outcome::Ended(result));
+            return Ok(Outcome::Missed);
         };
         self.show(ws, bar.view, first);
         bar.stage = Stage::Confirm(Box::new(replace));
@@ -448,6 +562,7 @@ impl Search {
             let replace =
                 Replace::new(ws, bar.view, matches, template).map_err(|error| error.to_string())?;
             bar.stage = Stage::Confirm(replace.into());
+            bar.is_stepping = false;
             self.bar = Some(bar);
         }
         Ok(())
@@ -456,42 +571,42 @@ impl Search {
     fn confirm(
         &mut self,
         ws: &mut Workspace,
-        view: ViewId,
-        replace: &mut Replace,
+        bar: &mut Bar,
         input: &Input,
     ) -> Result<Outcome, ReplaceError> {
-        // How many matches to replace, and the outcome of an input that ends the questions.
-        let (count, end) = match input {
-            Input::Edit(Edit::Newline) => (Some(1), None),
-            Input::Edit(Edit::Type(answer)) => match answer.to_ascii_lowercase().as_str() {
-                "y" => (Some(1), None),
-                "n" => (Some(0), None),
-                "a" => (Some(usize::MAX), None),
-                "l" => (Some(1), Some(Outcome::Close)),
-                "q" => (None, Some(Outcome::Close)),
-                _ => return Ok(Outcome::Keep),
-            },
-            Input::Edit(Edit::Tab | Edit::Erase(_) | Edit::Insert(_) | Edit::Paste { .. }) => {
-                return Ok(Outcome::Keep);
-            }
-            Input::Edit(Edit::Escape) => (None, Some(Outcome::Close)),
-            _ => (None, Some(Outcome::Pass)),
+        let (Stage::Confirm(replace), Some(pattern)) = (&mut bar.stage, &self.pattern) else {
+            return Ok(Outcome::Unused);
         };
-        if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
+        let Some(answer) = Confirmation::of(ws, input) else {
+            return Ok(Outcome::Unused);
+        };
+
+        // Someone who presses Enter to step through the matches arrives here without a replacement.
+        let is_enter = bar.is_stepping && *input == Input::Edit(Edit::Newline);
+        if is_enter && bar.fields.replacement.text().is_empty() {
+            ws.info("the replacement is empty; y deletes");
+            return Ok(Outcome::Keep);
+        }
+
+        if let Some(count) = answer.replaced_count() {
             replace.decide(ws, pattern, count)?;
-            if end.is_none()
-                && let Some(next) = replace.current(ws)
-            {
-                self.show(ws, view, next);
-                return Ok(Outcome::Keep);
-            }
         }
-        self.deselect(ws, view);
-        if matches!(end, Some(Outcome::Pass)) {
-            ws.info(replace.summary());
-            return Ok(Outcome::Pass);
+        let goes_on = matches!(answer, Confirmation::Yes | Confirmation::No);
+        if goes_on && let Some(next) = replace.current(ws) {
+            self.show(ws, bar.view, next);
+            return Ok(Outcome::Keep);
         }
-        Ok(Outcome::Ended(Ok(replace.summary())))
+        if !is_enter {
+            return Ok(self.close(ws, bar));
+        }
+
+        // The bar stays, so that one Enter too many does not break a line.
+        bar.note = replace.summary();
+        bar.stage = Stage::Find;
+        bar.finding = Finding::NotSearched;
+        bar.fields.enter(SearchField::Query);
+        self.deselect(ws, bar.view);
+        Ok(Outcome::Keep)
     }
 
     /// Returns the matches to highlight in the visible part of a view.
@@ -527,36 +642,53 @@ impl Overlay for Search {
         Presence::Focused.when(self.is_open())
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
-        match line::admit(cx.ws, bound) {
-            _ if !self.is_open() => Response::Pass,
-            Some(input) => self.take_input(cx.ws, input, cx.clipboard.text()),
-            None => Response::Keep(None),
-        }
+    fn translate(&self, ws: &Workspace, input: &Input) -> Option<Input> {
+        bar::translate(ws, self.bar.as_ref()?, input)
     }
 
-    fn paint(&self, _ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        let Some(mut bar) = self.bar.take() else {
+            return Response::Pass;
+        };
+        if cx.ws.text(bar.view).is_none() {
+            return Response::Close(None);
+        }
+
+        let outcome = match bound {
+            Some(input) => self.take_input(cx, &mut bar, input),
+            None => Ok(Outcome::Unused),
+        };
+        if !matches!(outcome, Ok(Outcome::Unused)) {
+            return self.conclude(cx.ws, bar, outcome);
+        }
+
+        let stray = stray::judge(cx.ws, raw, bound);
+        if stray == Stray::Leaves {
+            // A command for which the user leaves a query acts on its match.
+            if matches!(bar.stage, Stage::Confirm(_) | Stage::Motion { .. }) {
+                self.bar = Some(bar);
+                self.dismiss(cx.ws);
+            }
+            return Response::Dismiss;
+        }
+        self.bar = Some(bar);
+        // Any input that reached vim keys would cancel the operator that waits for the pattern.
+        if stray == Stray::Passes && !self.is_vim_line() {
+            return Response::Pass;
+        }
+        Response::Keep(None)
+    }
+
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         if let Some(bar) = &self.bar {
-            bar::paint(bar, self.is_regex, canvas);
+            bar::paint(ws, bar, self.is_regex, canvas);
         }
     }
 }
 
 impl Bar {
     fn query(&self) -> &str {
-        let typed = &self.line.entry().text;
-        if typed.is_empty() {
-            &self.suggestion
-        } else {
-            typed
-        }
-    }
-
-    fn edit(&mut self, input: &Input, clipboard: &str) -> Outcome {
-        match self.line.edit(input, clipboard) {
-            Response::Keep(_) => Outcome::Keep,
-            _ => Outcome::Pass,
-        }
+        self.fields.query.text()
     }
 }
 

@@ -78,10 +78,26 @@ impl Overlays {
 
     /// Returns whether the keyboard is with the command line or the search line of vim keys.
     pub(crate) fn has_vim_line(&self) -> bool {
-        let focused = self
-            .layers()
-            .filter(|it| it.presence() == Presence::Focused);
-        focused.last().is_some_and(Overlay::is_vim_line)
+        self.focused().is_some_and(Overlay::is_vim_line)
+    }
+
+    /// Returns the overlay that has the keyboard.
+    pub(in crate::app) fn focused(&self) -> Option<&dyn Overlay> {
+        let is_focused = |layer: &&dyn Overlay| layer.presence() == Presence::Focused;
+        self.layers().filter(is_focused).last()
+    }
+
+    /// Searches or filters by the text that an input method is still composing.
+    pub(crate) fn compose(&mut self, ws: &mut Workspace, text: &str) {
+        let is_covered = !self.pushed.is_empty() || self.protected.presence() == Presence::Focused;
+        if is_covered {
+            return;
+        }
+        if self.dialogs.is_open() {
+            self.dialogs.compose(ws, text);
+        } else {
+            self.search.compose(ws, text);
+        }
     }
 
     /// Returns whether the keyboard is with an overlay that does not act on the focused window.

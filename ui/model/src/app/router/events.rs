@@ -75,6 +75,10 @@ impl Router {
                 Some(input) => self.handle(ws, Event::Input(input)),
                 None => ws.info(presses::CLOSED),
             },
+            // Behind held keys, the text could be meant for another field.
+            Event::Browser(BrowserEvent::Composing(text)) if !self.has_earlier_input() => {
+                self.overlays.compose(ws, &text);
+            }
             Event::Browser(BrowserEvent::Scrolled(list, first, count)) => {
                 let rows = first..first.saturating_add(count.min(SHOWN_ROW_COUNT_MAX));
                 ws.geometry.shown_rows.insert(list, rows);

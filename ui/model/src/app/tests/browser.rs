@@ -8,12 +8,12 @@ use crate::input::control::{Gesture, Press, Token};
 use crate::input::key::Code;
 
 impl World {
-    fn use_page(&mut self, ui: usize) {
+    pub(super) fn use_page(&mut self, ui: usize) {
         self.uis[ui].app.ws.geometry.is_browser = true;
         self.event(ui, Event::Due);
     }
 
-    fn parts(&mut self, ui: usize) -> Vec<Part> {
+    pub(super) fn parts(&mut self, ui: usize) -> Vec<Part> {
         let grid = self.uis[ui].app.frame();
         let parts = self.uis[ui].app.controls(&grid, &mut |_| 0);
         parts.into_iter().map(|(_, part)| part).collect()
@@ -56,7 +56,7 @@ impl World {
         lists.next_back().unwrap()
     }
 
-    fn gesture(&mut self, control: &Token, gesture: Gesture) {
+    pub(super) fn gesture(&mut self, control: &Token, gesture: Gesture) {
         // The page returns a control as JSON.
         let control = serde_json::from_value(serde_json::json!(control)).unwrap();
         let press = BrowserEvent::Pressed(Press(control, gesture));

@@ -282,7 +282,7 @@ fn a_click_and_a_search_find_text_that_is_only_in_the_draft() {
             }),
         );
     }
-    room.press(0, "_ Ctrl-F thr Enter #");
+    room.press(0, "_ Ctrl-F thr Esc #");
     assert_eq!(room.shown(0), "one _two #|ee");
     assert_eq!(room.finish(), "one _two #ee");
 }

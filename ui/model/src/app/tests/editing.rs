@@ -85,7 +85,10 @@ fn undo_steps_end_between_typing_erasing_pasting_and_moving() {
         ["type a\npaste b\ntype c", "x ab|"],
         ["type a\nkey Left\nkey Right\ntype b", "x a|"],
         ["type a\nb1 x a\nkey End\ntype b", "x a|"],
-        ["type a\nkey Ctrl-F\ntype x\nkey Esc\ntype b", "x a|"],
+        [
+            "type a\nkey Ctrl-F\ntype x\nkey Backspace\nkey Esc\ntype b",
+            "x a|",
+        ],
     ] {
         let script = format!("key Ctrl-C\nkey End\n{keys}\nkey Ctrl-Z");
         check("«x» ", &script, undone);

@@ -135,10 +135,14 @@ fn an_address_out_of_range_is_told() {
 
 #[test]
 fn find_searches_from_the_tag_and_comes_back() {
-    check("one two one|", "key Ctrl-F\ntype one\\n", "«one» two one");
     check(
         "one two one|",
-        "key Ctrl-F\ntype one\\n\nkey F6",
+        "key Ctrl-F\ntype one\nkey Esc",
+        "«one» two one",
+    );
+    check(
+        "one two one|",
+        "key Ctrl-F\ntype one\nkey Esc\nkey F6",
         "one two «one»",
     );
     check("one two|", "key Ctrl-F\nkey Esc\ntype x", "one twox|");

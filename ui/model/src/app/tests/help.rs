@@ -167,7 +167,7 @@ fn the_palette_lists_a_command_and_the_action_of_its_name_once() {
     for name in ["sessions", "undo", "paste", "next-error", "palette"] {
         world.act(0, &format!("key Alt-P\ntype {name}"));
         let screen = world.uis[0].app.grid().to_text().to_lowercase();
-        let label = format!("    {} ", name.replace('-', ""));
+        let label = format!("   {} ", name.replace('-', ""));
         assert_eq!(
             screen.replace('-', "").matches(&label).count(),
             1,
@@ -187,7 +187,7 @@ fn help_explains_commands_keys_settings_and_pages() {
         ("pickers", "\nPickers\n───"),
         ("building", "Lists of locations"),
         ("finding", "Replacing across files"),
-        ("search", "An empty search bar"),
+        ("search", "The bar is a text field"),
     ] {
         world.act(0, &format!("key F8\ntype Help {topic}\\n"));
         assert!(world.help().contains(expected), "{topic}: {}", world.help());

@@ -131,7 +131,7 @@ fn sequences_and_modes_do_what_the_file_says() {
         ("Alt-0 Shift-J Right", "ab|\ncd\n", "[move]"),
         ("Alt-0 Esc j", "aj|b\ncd\n", ""),
         ("Alt-0 Shift-A j", "abj|\ncd\n", ""),
-        ("Alt-0 t j Tab", "aj|b\ncd\n", "[table]"),
+        ("Alt-0 t j Tab", "aj|b\ncd\n", "Tab is not bound [table]"),
         ("Alt-0 Ctrl-G 2 Enter h", "ab|\ncd\n", "[move]"),
     ] {
         let (mut world, view) = with_keys(FIXTURE, "a|b\ncd\n");
@@ -288,9 +288,9 @@ fn the_standard_keys_follow_vs_code_and_the_acme_preset_keeps_its_own() {
         ("Ctrl-A", "select-all", Some("cursor-line-start")),
         ("Ctrl-H", "replace", Some("delete-back")),
         ("Ctrl-Shift-P", "palette", None),
-        ("Ctrl-Shift-F", "Grep", Some("find")),
-        ("Ctrl-Shift-O", "Symbols", Some("jump-back")),
-        ("Ctrl-Shift-E", "Tree", Some("cursor-line-end")),
+        ("Ctrl-Shift-F", "Grep", None),
+        ("Ctrl-Shift-O", "Symbols", None),
+        ("Ctrl-Shift-E", "Tree", None),
         ("F10", "cursor-line-start", Some("cursor-line-start")),
     ] {
         assert_eq!(meaning(&world, 0, name), Some(input(standard)), "{name}");

@@ -27,10 +27,10 @@ fn the_last_edit_is_repeated_at_the_selections() {
         ("|a\nb", "x y Ctrl-End Alt-' Alt-' Ctrl-Z", "xya\nbxy|"),
         ("|a\nb", "Ctrl-/ Ctrl-End Alt-'", "// a\n// b|"),
         ("a b c|", "Ctrl-W Alt-'", "a |"),
-        ("|a b", "x Ctrl-F b Enter Alt-'", "xa x|"),
+        ("|a b", "x Ctrl-F b Esc Alt-'", "xa x|"),
         ("|", "a n y Tab Left Right Alt-'", "ANYANY|"),
         ("|a", "Alt-'", "|a"),
-        ("|b a b", "Ctrl-F b Enter z Ctrl-N Alt-'", "z a z|"),
+        ("|b a b", "Ctrl-F b Esc z Ctrl-N Alt-'", "z a z|"),
     ] {
         let (mut world, view) = after("/t/f.rs", before, "");
         world.keys(keys);
@@ -50,7 +50,7 @@ fn a_macro_moves_by_whole_lines() {
 fn playing_a_macro_is_one_undo() {
     for (before, keys, expected) in [
         ("|a\nb\nc", "x End Enter y Right Delete", "xa\ny\nx\ny\n"),
-        ("|a k b k", "Ctrl-F k Enter z", "a z b z"),
+        ("|a k b k", "Ctrl-F k Esc z", "a z b z"),
         (
             "|ab",
             "x Alt-X Shift-E d i t Space , s / b / b b / Enter End",
@@ -99,7 +99,7 @@ fn a_macro_acts_at_every_selection() {
 
 #[test]
 fn a_failed_step_stops_the_macro() {
-    for keys in ["Ctrl-F k Enter z", "Ctrl-F k Enter Left Ctrl-N z"] {
+    for keys in ["Ctrl-F k Esc z", "Ctrl-F k Esc Left Ctrl-N z"] {
         let (mut world, _) = recorded("|a k b", keys);
         world.keys(PLAY);
         assert_eq!(

@@ -192,7 +192,7 @@ fn after_a_search_the_meaning_of_ctrl_n_waits_for_the_tool() {
         (vec![snippet("function")], "function| a b"),
     ] {
         let mut rig = Rig::new("|b a b");
-        rig.world.keys("Ctrl-F b Enter f u Ctrl-N Enter");
+        rig.world.keys("Ctrl-F b Esc f u Ctrl-N Enter");
         let request = rig.last_request().unwrap().id;
         rig.world.pass(3000);
         rig.send(Update::Completions {
@@ -410,7 +410,7 @@ fn the_window_picker_offers_the_previous_window_first() {
 fn ctrl_n_after_typing_selects_a_row_that_arrives_later() {
     let mut rig = Rig::new("| match");
     assert_eq!(
-        rig.act("key Ctrl-F\ntype match\\n\nkey Ctrl-Home\ntype f\nkey Ctrl-N"),
+        rig.act("key Ctrl-F\ntype match\nkey Esc\nkey Ctrl-Home\ntype f\nkey Ctrl-N"),
         "f| match"
     );
     rig.offer(snippet("function"));

@@ -137,7 +137,7 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
             .collect::<Vec<_>>()
             .join(" ")
     };
-    overlays.push(Prompt::new(&History::default()));
+    overlays.push(Prompt::with_text(&History::default(), ""));
     overlays.suggest("", &["alpha", "beta", "gamma"].map(String::from), 12);
     assert_eq!(painted(&overlays), "alpha and 2 more");
     press(&mut overlays, Input::typed('b'));

@@ -285,7 +285,7 @@ pub(super) fn viewed(source: &str) -> (World, ViewId) {
 fn a_viewer_moves_searches_copies_and_switches_windows() {
     let (mut world, view) = viewed("|one two\nthree\n");
     assert_eq!(world.status(1), "[read-only]");
-    world.act(1, "key Ctrl-F\ntype thr\nkey Enter\nkey Ctrl-C");
+    world.act(1, "key Ctrl-F\ntype thr\nkey Esc\nkey Ctrl-C");
     assert_eq!(world.shown(1, view), "one two\n«thr»ee\n");
     assert_eq!(world.uis[1].copied, "thr");
     world.input(1, Input::command(":1"));

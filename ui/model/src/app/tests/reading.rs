@@ -205,7 +205,7 @@ fn a_block_in_a_scrolled_view_keeps_its_columns_over_a_hidden_line() {
 }
 
 #[test]
-fn a_match_far_to_the_right_is_shown_and_cancelling_returns() {
+fn a_match_far_to_the_right_is_shown_and_an_empty_query_returns() {
     let line = format!("{}needle{ALPHABET}\n", "-".repeat(3000));
     let mut reader = Reader::unwrapped(&format!("|{line}{line}"));
     reader.act("key Ctrl-F\ntype needle");
@@ -213,7 +213,7 @@ fn a_match_far_to_the_right_is_shown_and_cancelling_returns() {
     let (x, y) = reader.world.find(0, "needlea");
     let below = reader.app().grid().row(y)[usize::from(x)];
     assert!(y == reader.area().y + 1 && matches!(below.role.mark, Mark::Noted(_)));
-    reader.act("key Esc");
+    reader.act("key Ctrl-U\nkey Esc");
     assert_eq!(reader.cursor(), Some((0, 0)));
 }
 

@@ -13,24 +13,29 @@ fn run(before: &str, script: &str) -> (World, ViewId) {
 #[test]
 fn searches_select_and_count_matches() {
     for [before, keys, after, status] in [
-        ["|x É é", "é\\n", "x «É» é", "1 of 2"],
-        ["|ab Ab", "Ab\\n", "ab «Ab»", "1 of 1"],
-        ["|ab a.", "a.\\n", "ab «a.»", "1 of 1"],
-        ["|Ab a.", "a\\S\\t\\n", "«Ab» a.", "1 of 2"],
-        ["|g g", "g\\n\nkey Ctrl-N", "g «g»", "2 of 2"],
-        ["|g g g", "g\\n\nkey Ctrl-B", "g g «g»", "3 of 3, wrapped"],
-        ["|a\nb", "\\t^\\n\nkey Ctrl-N", "a\n|b", "2 of 2"],
+        ["|x É é", "é", "x «É» é", "1 of 2"],
+        ["|ab Ab", "Ab", "ab «Ab»", "1 of 1"],
+        ["|ab a.", "a.", "ab «a.»", "1 of 1"],
+        ["|Ab a.", "a\\S\nkey Alt-R", "«Ab» a.", "1 of 2"],
+        ["|g g", "g\nkey Ctrl-N", "g «g»", "2 of 2"],
+        ["|g g g", "g\\n\\n", "g g «g»", "3 of 3"],
+        ["|g g g", "g\\n\\n\nkey Shift-Enter", "g «g» g", "2 of 3"],
+        ["|g g g", "g\nkey Ctrl-B", "g g «g»", "3 of 3, wrapped"],
+        ["|ab ac ab", "a\\nb", "ab ac «ab»", "2 of 2"],
+        ["|a a b", "a\\n\nkey Ctrl-F\ntype b", "a a «b»", "1 of 1"],
+        ["|a\nb", "^\nkey Alt-R\nkey Ctrl-N", "a\n|b", "2 of 2"],
         ["«a» a", "\\n", "a «a»", "2 of 2"],
         [
             "|x ก",
-            "ก\u{e35}👋🏾\nkey Backspace\nkey Backspace\nkey Enter",
+            "ก\u{e35}👋🏾\nkey Backspace\nkey Backspace",
             "x «ก»",
             "1 of 1",
         ],
-        ["a| b", "b\nkey Esc", "a| b", ""],
-        ["a| b", "bx\\n", "a| b", "no match for bx"],
+        ["a| b", "b\nkey Backspace", "a| b", ""],
+        ["a| b", "\\n\\n", "a| b", ""],
+        ["a| b", "bx\\n\\n", "a| b", "no match for bx"],
     ] {
-        let (world, view) = run(before, &format!("key Ctrl-F\ntype {keys}"));
+        let (world, view) = run(before, &format!("key Ctrl-F\ntype {keys}\nkey Esc"));
         assert_eq!(world.shown(0, view), after, "{keys}");
         assert_eq!(world.uis[0].app.ws.message.text, status, "{keys}");
         assert_eq!(world.text_of("/t/g"), None);
@@ -38,10 +43,49 @@ fn searches_select_and_count_matches() {
 }
 
 #[test]
+fn saving_leaves_the_keyboard_in_the_bar() {
+    let (world, view) = run("|ac ab", "key Ctrl-F\ntype a\nkey Ctrl-S\ntype b");
+    assert_eq!(world.disk["/t/f"], "ac ab");
+    assert_eq!(world.shown(0, view), "ac «ab»");
+}
+
+#[test]
+fn no_enter_too_many_changes_the_file() {
+    for [keys, after] in [
+        ["a\\n\\n\\n\\n\\n", "a a"],
+        ["a\\taa\\n\\n\\n\\n\\n\\n", "aa aa"],
+        ["z\\tb\\n\\na", "a a"],
+        ["a\\tb\nkey Ctrl-Alt-Enter", "b b"],
+    ] {
+        let (world, _) = run("|a a", &format!("key Ctrl-R\ntype {keys}"));
+        assert_eq!(world.text_of("/t/f").unwrap(), after, "{keys}");
+    }
+}
+
+#[test]
+fn the_acme_preset_switches_the_syntax_with_tab_and_returns_with_escape() {
+    let (mut world, view) = run("|a b", "");
+    world.use_acme_preset();
+    world.keys("Ctrl-R b Esc");
+    assert_eq!(world.shown(0, view), "|a b");
+    world.keys("Ctrl-R Tab . Enter x Enter a");
+    assert_eq!(world.text_of("/t/f").unwrap(), "xxx");
+}
+
+#[test]
+fn a_macro_steps_backwards_and_stops_without_a_match() {
+    let (mut world, _) = run("|a a", "");
+    world.keys("Alt-H q Ctrl-F a Shift-Enter Esc b Alt-H q");
+    assert_eq!(world.text_of("/t/f").unwrap(), "a b");
+    world.keys("Alt-H p Alt-H p");
+    assert_eq!(world.text_of("/t/f").unwrap(), "b b");
+}
+
+#[test]
 fn other_matches_are_highlighted_until_escape() {
-    let (mut world, _) = run("|qq1 qq2", "key Ctrl-F\ntype \\t(qq");
+    let (mut world, _) = run("|qq1 qq2", "key Ctrl-F\nkey Alt-R\ntype (qq");
     assert!(world.uis[0].app.grid().to_text().contains("unmatched ("));
-    for (script, expected) in [("type )\\n", true), ("key Esc", false)] {
+    for (script, expected) in [("type )", true), ("key Esc", false)] {
         world.act(0, script);
         let ((x, y), grid) = (world.find(0, "qq2"), world.uis[0].app.grid());
         let cells = &grid.row(y)[usize::from(x)..];
@@ -56,8 +100,16 @@ fn replacing_asks_wraps_once_and_is_one_undo() {
         ["a a |a a", "a\\naa\\nynyy", "aa aa aa a"],
         ["ab ab |ab ab", "ab\\n\\nya", "   "],
         ["|a a", "a\\n&\\1\\nyq", "&\\1 a"],
-        ["|a=1 b=2", "\\t(\\w)=(\\d)\\n\\2:\\1\\na", "1:a 2:b"],
-        ["a\r\n«b\r\nc\r\n»d", "\\t^\\n>\\na", "a\r\n>b\r\n>c\r\nd"],
+        [
+            "|a=1 b=2",
+            "\nkey Alt-R\ntype (\\w)=(\\d)\\n\\2:\\1\\na",
+            "1:a 2:b",
+        ],
+        [
+            "a\r\n«b\r\nc\r\n»d",
+            "\nkey Alt-R\ntype ^\\n>\\na",
+            "a\r\n>b\r\n>c\r\nd",
+        ],
     ] {
         let (mut world, _) = run(before, &format!("key Ctrl-R\ntype {keys}"));
         assert_eq!(world.text_of("/t/f").unwrap(), after, "{keys}");
@@ -74,7 +126,12 @@ fn replacing_acts_in_every_selection_and_nowhere_else() {
         ["|x x\n\nx", BLOCK, "x\\ny\\na", "y x\n\nx"],
         ["«x\né» x x\né", "key Ctrl-D", "x\\n\\nyy", "\né x \né"],
         ["«x» x x", "key Ctrl-D", "\\nyy\\na", "yy yy x"],
-        ["«x-»x-", "key Ctrl-D", "\\t\\b\\n.\\na", ".x.-.x.-"],
+        [
+            "«x-»x-",
+            "key Ctrl-D",
+            "\nkey Alt-R\ntype \\b\\n.\\na",
+            ".x.-.x.-",
+        ],
         ["|x\nx\nx", "key Ctrl-Alt-Down", "x\\ny\\na", "y\ny\ny"],
         ["«x\nx»\nx", "key Ctrl-F", "x\\ny\\na", "y\ny\nx"],
     ] {
@@ -104,7 +161,7 @@ fn replacing_continues_beside_other_edits_and_skips_a_changed_match() {
 
 /// Types a regular expression and a replacement into the bar, and answers "all".
 fn replace_all(world: &mut World, query: &str, template: &str) {
-    world.act(0, "key Ctrl-R\nkey Tab");
+    world.act(0, "key Ctrl-R\nkey Alt-R");
     for line in [query, template] {
         world.input(0, Input::Edit(Edit::Insert(line.into())));
         world.act(0, "key Enter");
@@ -179,7 +236,7 @@ fn a_setting_keeps_the_syntax_of_sam() {
 fn a_selection_is_searched_for_literally() {
     let (world, view) = run(
         "«a{2}» aa a{2}",
-        "key Ctrl-F\nkey Tab\nkey Esc\nkey Ctrl-F\nkey Enter",
+        "key Ctrl-F\nkey Ctrl-U\nkey Alt-R\nkey Esc\nkey Ctrl-F\nkey Enter",
     );
     assert_eq!(world.shown(0, view), "a{2} aa «a{2}»");
 }
@@ -188,7 +245,11 @@ fn a_selection_is_searched_for_literally() {
 fn cancelled_work_changes_nothing_and_says_so() {
     let source = format!("|{}b\n", "a long line\n".repeat(8000));
     for (keys, script, work) in [
-        ("apex", "key Ctrl-F\ntype b\\n\nkey Ctrl-N", "searching"),
+        (
+            "apex",
+            "key Ctrl-F\ntype b\nkey Esc\nkey Ctrl-N",
+            "searching",
+        ),
         ("apex", "key Ctrl-R\ntype a\\nx\\n", "searching"),
         ("apex", "key Ctrl-R\ntype a\\nx\\na", "replacing"),
         ("vim", "type d/b\\n", "searching"),

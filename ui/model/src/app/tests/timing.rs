@@ -29,7 +29,7 @@ const BUILT_IN: &[&str] = &[
     "<Alt-W>a.txt<Enter>*",
     "<Alt-3>*",
     "*<Ctrl-Z><Ctrl-Y>*",
-    "<Ctrl-F>line 2<Enter><End>*",
+    "<Ctrl-F>line 2<Enter><Esc><End>*",
     "<Alt-H><z>*",
 ];
 const OF_TOOL: &[&str] = &[

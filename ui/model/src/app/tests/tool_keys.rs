@@ -2,6 +2,7 @@
 
 mod comparisons;
 mod consoles;
+mod every_key;
 mod input;
 mod questions;
 mod results;

@@ -148,17 +148,14 @@ fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
 }
 
 #[test]
-fn typing_and_pasting_close_the_question_and_reach_the_file() {
-    for (script, text) in [
-        ("type y", "y|"),
-        ("type \\n", "\n|"),
-        ("paste Y", "Y|"),
-        ("key Esc", "|"),
-    ] {
+fn typing_and_pasting_neither_answer_nor_reach_the_file() {
+    for script in ["type y", "type \\n", "paste Y"] {
         let mut rig = Rig::new(&["Def"]);
         rig.act("key F12");
         rig.block("Def", undecided());
-        assert_eq!(rig.act(&format!("wait 400\n{script}\n{YES}")), text);
+        assert_eq!(rig.act(&format!("wait 400\n{script}")), "|");
+        assert!(rig.shows(TITLE) && rig.shows("not an answer"));
+        assert_eq!(rig.act(&format!("key Esc\n{YES}\ntype y")), "y|");
         assert!(!rig.shows(TITLE));
         assert_eq!(rig.decision(), None);
     }

@@ -37,13 +37,9 @@ impl Keys<'_> {
                     None
                 }
             },
-            // The usual meaning of these would close the line, and act on the text.
             (_, Code::Left) if shift => Some(Edit::Move(Motion::WordLeft)),
             (_, Code::Right) if shift => Some(Edit::Move(Motion::WordRight)),
             (_, Code::Enter) if ctrl => Some(Edit::Newline),
-            (_, Code::Up | Code::Down | Code::PageUp | Code::PageDown) if shift || ctrl => None,
-            (_, Code::Tab) if shift && !ctrl && !self.overlays.search.is_open() => return None,
-            (_, Code::Home | Code::End | Code::Tab | Code::Delete) if shift || ctrl => None,
             (_, Code::F(2..)) => None,
             _ => return None,
         };

@@ -385,7 +385,13 @@ impl<'a> Reader<'a> {
     fn default_binding(&self, name: &str) -> Result<Target, String> {
         let keys = Sequence::parse(name)?;
         let (last, typed) = (keys[keys.len() - 1], &keys[..keys.len() - 1]);
-        let mut forms = last.forms();
+        // Released files can name a default by its letter with a Shift too many.
+        let is_shortcut = matches!(last.code, Code::Char(_)) && last.text().is_none();
+        let unshifted = Key {
+            shift: false,
+            ..last
+        };
+        let mut forms = last.forms().chain(is_shortcut.then_some(unshifted));
         match forms.find_map(|key| self.defaults.lookup(&[typed, &[key]].concat())) {
             Some(Lookup::Bound(target)) => Ok(target),
             None if typed.is_empty() && last.text() == Some(' ') => Ok(Input::typed(' ').into()),

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay::Location;
 
+use super::field::FieldView;
 use super::{
     Row, Styles, cells, frame, inside, line, list, row_role, sign, tail, width_of, write,
     write_styled,
 };
 use crate::layout::{Rect, Size};
-use crate::view::Entry;
 use crate::view::grid::Grid;
 
 /// From this screen width on, the preview is beside the list instead of below it.
@@ -77,7 +77,7 @@ pub(crate) struct Contents<'a> {
     pub(crate) title: &'a str,
     pub(crate) origin: &'a str,
     pub(crate) footer: &'a str,
-    pub(crate) entry: &'a Entry,
+    pub(crate) field: FieldView<'a>,
     pub(crate) count: &'a str,
     pub(crate) rows: &'a [Row<'a>],
 }
@@ -90,17 +90,7 @@ pub(crate) fn paint(grid: &mut Grid, areas: Areas, contents: &Contents<'_>) {
     let width = top.width.saturating_sub(width_of(contents.count));
     write(grid, top.indented(width), contents.count, dim, &[]);
     let field = write(grid, Rect { width, ..top }, "> ", dim, &[]);
-    let (before, after) = contents.entry.text.split_at(contents.entry.at);
-    let rest = write(
-        grid,
-        field,
-        tail(before, field.width.saturating_sub(1)),
-        role,
-        &[],
-    );
-    write(grid, rest, after, role, &[]);
-    grid.cursor = field.contains(rest.x, rest.y).then_some((rest.x, rest.y));
-    grid.cursor_shape = 0;
+    contents.field.paint(grid, field, role, true);
     list(grid, areas.rows, contents.rows);
 }
 

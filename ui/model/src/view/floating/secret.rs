@@ -1,7 +1,8 @@
 //! A question of a tool or its program, which can have several lines, above the user's answer.
 
 use super::cursor::wrap_plain;
-use super::{frame, key_footer, line, sign, tail, write};
+use super::field::FieldView;
+use super::{frame, key_footer, line, sign, write};
 use crate::layout::Rect;
 use crate::view::grid::Grid;
 
@@ -14,7 +15,7 @@ pub(crate) struct Contents<'a> {
     pub(crate) title: &'a str,
     pub(crate) origin: &'a str,
     pub(crate) text: &'a str,
-    pub(crate) answer: &'a str,
+    pub(crate) answer: FieldView<'a>,
     /// Keys and their meanings.
     pub(crate) answers: &'a [(&'a str, &'a str)],
 }
@@ -43,7 +44,5 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
         write(grid, line(inside, y), text, plain, &[]);
     }
     let rest = write(grid, line(inside, last), "> ", plain, &[]);
-    let answer = tail(contents.answer, rest.width.saturating_sub(1));
-    let rest = write(grid, rest, answer, plain, &[]);
-    grid.cursor = Some((rest.x, rest.y));
+    contents.answer.paint(grid, rest, plain, true);
 }

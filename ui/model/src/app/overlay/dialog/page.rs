@@ -8,8 +8,8 @@ use crate::app::workspace::Workspace;
 use crate::browser::parts::{self, Dialog, Field, Seat};
 use crate::input::control::Control;
 use crate::layout::wrap::spelled;
-use crate::view::Entry;
 use crate::view::floating::dialog::Shape;
+use crate::view::floating::field::FieldView;
 
 /// The name of its list.
 pub(super) const LIST: &str = "matches";
@@ -19,8 +19,7 @@ pub(super) struct Contents<'a> {
     pub(super) title: &'a str,
     pub(super) origin: &'a str,
     pub(super) shape: Shape,
-    pub(super) entry: &'a Entry,
-    pub(super) selected: &'a str,
+    pub(super) field: FieldView<'a>,
     pub(super) count: String,
     pub(super) note: String,
     pub(super) answers: Vec<(&'a str, &'a str)>,
@@ -42,10 +41,10 @@ pub(super) fn describe(
         },
         title: spelled(contents.title),
         origin: spelled(contents.origin),
-        field: Some(Field {
+        fields: vec![Field {
             hint: contents.count.clone(),
-            ..canvas::field(contents.entry, contents.selected)
-        }),
+            ..canvas::field(contents.field)
+        }],
         list: (shape != Shape::Line).then(|| rows(ws, sheet, contents, list)),
         preview: (shape == Shape::ListAndPreview).then(|| excerpt(ws, sheet, preview)),
         note: spelled(&contents.note),
@@ -79,7 +78,7 @@ fn rows(
         label: spelled(contents.title),
         count,
         current,
-        reveal: format!("{current:?} {} {}", contents.title, contents.entry.text),
+        reveal: format!("{current:?} {} {}", contents.title, contents.field.text),
         rows,
         ..parts::List::default()
     }

@@ -10,7 +10,8 @@ use super::page;
 use super::preview::Preview;
 use super::unlisted::{self, Lookup};
 use crate::app::input::gate::CANCEL_KEY;
-use crate::app::overlay::line;
+use crate::app::overlay::Context;
+use crate::app::overlay::field::Field;
 use crate::app::screen::sheet::Sheet;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
@@ -19,7 +20,6 @@ use crate::input::{Button, Edit, Input, Motion, MouseKind};
 use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::floating::key_footer;
 use crate::view::grid::Grid;
-use crate::view::{Entry, overlays};
 
 /// After this long without typing, the user has seen the list and means the row that it shows.
 const REACTION_MS: u64 = 400;
@@ -65,8 +65,7 @@ pub(super) struct Picker {
     listed_generation: u64,
     is_complete: bool,
     shape: Shape,
-    entry: Entry,
-    selected: line::Selected,
+    pub(super) field: Field,
     typed_at: Millis,
     step: Option<Step>,
     /// Whether the step was taken on a list that the user had time to see.
@@ -79,17 +78,13 @@ impl Picker {
         if !options.is_live {
             list.filter(&options.query, &options.directory);
         }
+        let mut field = Field::new(&options.query);
+        // A directory is the start of an answer, not a suggestion.
+        if shape == Shape::Line && !options.query.ends_with('/') {
+            field.select_all();
+        }
         Self {
-            // A directory is the start of an answer, not a suggestion.
-            selected: match shape {
-                Shape::Line if !options.query.ends_with('/') => line::Selected::All,
-                _ => line::Selected::Nothing,
-            },
-            entry: Entry {
-                text: options.query.clone(),
-                at: options.query.len(),
-                hint: String::new(),
-            },
+            field,
             options,
             list,
             is_complete: shape == Shape::Line,
@@ -151,7 +146,13 @@ impl Picker {
         self.step.is_some()
     }
 
-    pub(super) fn handle(&mut self, ws: &Workspace, input: &Input, clipboard: &str) {
+    /// Returns whether the picker has a use for an input.
+    pub(super) fn handle(&mut self, cx: &mut Context<'_>, input: &Input) -> bool {
+        if self.field.handle(cx, input) {
+            return true;
+        }
+
+        let ws = &*cx.ws;
         let rows = self.areas(ws).rows;
         let page = ws
             .geometry
@@ -165,7 +166,8 @@ impl Picker {
             Input::Edit(Edit::Move(Motion::PageDown)) => Step::Move(page),
             Input::Edit(Edit::Move(Motion::PageUp)) => Step::Move(-page),
             Input::Mouse(mouse) if let MouseKind::Wheel(rows) = mouse.kind => {
-                return self.list.move_by(rows.signum().into());
+                self.list.move_by(rows.signum().into());
+                return true;
             }
             Input::Mouse(mouse)
                 if mouse.kind == MouseKind::Down(Button::First) && mouse.is_in(rows) =>
@@ -173,7 +175,7 @@ impl Picker {
                 let is_current = self.listed_generation == self.generation;
                 let is_selected = is_current && self.list.select_row(mouse.y - rows.y, rows.height);
                 if !is_selected {
-                    return;
+                    return true;
                 }
                 Step::Accept
             }
@@ -181,28 +183,29 @@ impl Picker {
                 let is_current = self.listed_generation == self.generation;
                 let is_selected = is_current && self.list.select_item(*index, label);
                 if !is_selected {
-                    return;
+                    return true;
                 }
                 Step::Accept
             }
-            _ => return self.edit(input, clipboard, ws.now),
+            _ => return input.is_pointer(),
         };
         self.take_step(step, ws.now);
+        true
     }
 
-    fn edit(&mut self, input: &Input, clipboard: &str, now: Millis) {
-        line::edit(&mut self.entry, &mut self.selected, input, clipboard);
-        if self.entry.text == self.options.query {
+    /// Makes the field's text the query, if it has changed.
+    pub(super) fn follow_field(&mut self, now: Millis) {
+        if self.field.text() == self.options.query {
             return;
         }
-        self.options.query.clone_from(&self.entry.text);
+        self.options.query = self.field.text().into();
         self.typed_at = now;
         if self.options.is_live {
             self.generation += 1;
             self.is_complete = false;
             self.status.clear();
         } else {
-            self.list.filter(&self.entry.text, &self.options.directory);
+            self.list.filter(self.field.text(), &self.options.directory);
             self.lookup = Lookup::Unsent;
         }
     }
@@ -268,7 +271,7 @@ impl Picker {
                         .selected()
                         .filter(|index| !self.list.is_unlisted(*index))
                         .and_then(|index| u32::try_from(index).ok()),
-                    query: self.entry.text.clone(),
+                    query: self.field.text().into(),
                     is_alternate: step == Step::Alternate,
                 });
             }
@@ -327,8 +330,7 @@ impl Picker {
             title: &self.options.title,
             origin: &self.origin,
             shape: self.shape,
-            entry: &self.entry,
-            selected: self.selected.of(&self.entry),
+            field: self.field.view(),
             count: self.count(),
             note: self.note().unwrap_or_default(),
             answers: waiting.map_or_else(|| self.answers(), |key| vec![(key, "cancel")]),
@@ -345,12 +347,11 @@ impl Picker {
             title: &self.options.title,
             origin: &self.origin,
             footer: &footer,
-            entry: &self.entry,
+            field: self.field.view(),
             count: &self.count(),
             rows: &self.list.rows(areas.rows.height),
         };
         dialog::paint(grid, areas, &contents);
-        overlays::select_before_cursor(grid, self.selected.of(&self.entry), areas.rows.x);
         let excerpt = self.preview.excerpt.as_ref();
         let path = ws.relative(excerpt.map_or("", |excerpt| &excerpt.location.path));
         let styles = &self.preview.colours.lines;

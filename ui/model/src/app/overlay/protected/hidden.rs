@@ -6,14 +6,17 @@ use std::fmt;
 
 use apex_core::bytes::Bytes;
 
+use crate::app::overlay::field::Field;
+use crate::app::workspace::Workspace;
 use crate::input::key::Code;
 use crate::input::{Edit, Input};
+use crate::view::floating::field::FieldView;
 
-/// Access tokens can be far longer than passwords.
-const LEN_MAX: usize = 8192;
+/// It does not reveal the length.
+const MASK: &str = "****";
 
 #[derive(Default)]
-pub(super) struct HiddenLine(String);
+pub(super) struct HiddenLine(Field);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ending {
@@ -34,36 +37,36 @@ impl Ending {
 }
 
 impl HiddenLine {
-    pub(super) fn edit(&mut self, input: &Input) {
-        match input {
-            Input::Edit(Edit::Type(text) | Edit::Insert(text)) => {
-                self.0.extend(text.lines().next());
-            }
-            Input::Key(key) => match key.code {
-                Code::Char('u') if key.ctrl => self.0.clear(),
-                Code::Backspace => _ = self.0.pop(),
-                _ => self.0.extend(key.text()),
-            },
-            _ => {}
+    /// Applies a bound input. Nothing is ever copied from the line.
+    pub(super) fn edit(&mut self, ws: &mut Workspace, input: &Input, is_echoed: bool) {
+        // Behind the mask, a moved cursor could not be seen.
+        let moves_cursor = input.is_pointer() || matches!(input, Input::Edit(Edit::Move(_)));
+        if is_echoed || !moves_cursor {
+            self.0.edit(ws, input);
         }
-        self.0.truncate(self.0.floor_char_boundary(LEN_MAX));
     }
 
-    pub(super) const fn is_empty(&self) -> bool {
-        self.0.is_empty()
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.text().is_empty()
     }
 
-    /// Returns the text, or a mask that does not reveal its length.
-    pub(super) fn shown(&self, is_echoed: bool) -> &str {
+    pub(super) fn shown(&self, is_echoed: bool) -> FieldView<'_> {
         if is_echoed || self.is_empty() {
-            &self.0
-        } else {
-            "****"
+            return self.0.view();
         }
+        let mut masked = FieldView::fixed(MASK, MASK.len());
+        if !self.0.selected().is_empty() {
+            masked.anchor = 0;
+        }
+        masked
     }
 
     pub(super) fn take(&mut self) -> Bytes {
-        std::mem::take(&mut self.0).into_bytes().into()
+        std::mem::take(&mut self.0)
+            .text()
+            .as_bytes()
+            .to_vec()
+            .into()
     }
 }
 

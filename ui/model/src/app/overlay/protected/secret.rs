@@ -222,8 +222,13 @@ impl SecretPrompt {
         }
     }
 
-    /// Takes an input from the front end. Returns the next attempt of a save.
-    pub(crate) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> Option<Intent> {
+    /// Takes an input from the front end, and what it is bound to. Returns a save's next attempt.
+    pub(crate) fn on_arrival(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        bound: Option<&Input>,
+    ) -> Option<Intent> {
         let open = self.open.as_mut()?;
         match (Ending::of(input), open.stage) {
             (Some(Ending::Entered), Stage::Asking) => return self.submit(ws),
@@ -239,7 +244,7 @@ impl SecretPrompt {
             (Some(Ending::Cancelled), _) | (Some(_), Stage::Withdrawn) => self.open = None,
             (Some(_), _) if !open.line.is_empty() => open.stage = Stage::AnsweredAhead,
             (Some(_), _) | (None, Stage::AnsweredAhead) => {}
-            (None, _) => open.line.edit(input),
+            (None, _) => open.line.edit(ws, bound?, open.is_echoed()),
         }
         None
     }
@@ -296,6 +301,15 @@ impl SecretPrompt {
 }
 
 impl Prompt {
+    fn is_echoed(&self) -> bool {
+        let is_public = match &self.requester {
+            Requester::Tool(_, question) => question.is_echoed,
+            Requester::Login(login) => login.is_echoed,
+            Requester::Sudo(..) => false,
+        };
+        is_public && self.stage == Stage::Asking
+    }
+
     fn paint_for_tool(
         &self,
         ws: &Workspace,
@@ -317,9 +331,7 @@ impl Prompt {
             title: name(ws, tool, question),
             origin: &tools::badge(ws, tools::name(ws, tool)),
             text,
-            answer: self
-                .line
-                .shown(question.is_echoed && self.stage == Stage::Asking),
+            answer: self.line.shown(self.is_echoed()),
             answers,
         };
         canvas.secret(&contents);
@@ -344,7 +356,7 @@ impl Prompt {
             title: &format!("Log in to {}", login.server),
             origin: "",
             text: text.trim_start(),
-            answer: (self.line).shown(login.is_echoed && self.stage == Stage::Asking),
+            answer: self.line.shown(self.is_echoed()),
             answers,
         };
         canvas.secret(&contents);

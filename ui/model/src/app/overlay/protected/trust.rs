@@ -3,7 +3,9 @@
 //!
 //! A yes can let the project run code as the user, so it must not be given by accident:
 //!
-//! 1. The question never takes the keyboard. Any other input closes it and has its usual effect.
+//! 1. A question that a tool raises never takes the keyboard: any other input closes it and has its
+//!    usual effect. One about the user's own command ignores stray keys as a field does, because a
+//!    `y` or an Enter would replace the selection.
 //! 2. The answers are not keys that type, and count only after the question has been visible.
 //! 3. They are read where input enters the UI, which held keys and macros do not pass again.
 
@@ -221,6 +223,8 @@ pub(crate) struct TrustPrompt {
     sent: Option<Sent>,
     /// The question that the menu has replaced, and whether no other key has arrived since.
     behind_menu: Option<(Question, bool)>,
+    /// Whether a key has done nothing since the question was asked.
+    pub(super) has_ignored_key: bool,
     /// The text that the user has just agreed to run.
     approved: Option<Command>,
     /// The topics that the user has been asked about. Only a command asks again.
@@ -232,6 +236,7 @@ pub(crate) struct TrustPrompt {
 impl TrustPrompt {
     pub(crate) fn ask(&mut self, question: Question) {
         self.question = Some(question);
+        self.has_ignored_key = false;
         self.stage = Stage::Hidden;
     }
 
@@ -290,6 +295,19 @@ impl TrustPrompt {
                 Stage::Answerable
             }
         };
+    }
+
+    /// Returns whether an input is a key that the question about the user's command has no use for.
+    pub(super) fn is_stray(&self, input: &Input) -> bool {
+        let has_command = |question: &Question| question.command.is_some();
+        let is_asking = self.is_shown() && self.question.as_ref().is_some_and(has_command);
+        let is_own = match *input {
+            Input::Key(key) => {
+                key.code == Code::Esc || answer_of(key).is_some() || input.is_key(MENU)
+            }
+            _ => input.is_pointer(),
+        };
+        is_asking && !is_own
     }
 
     /// Sees each input as it arrives from the front end. Returns whether it is used up.
@@ -416,7 +434,10 @@ impl TrustPrompt {
         let Some(asked) = &self.question else {
             return;
         };
-        let (title, short_title, detail) = asked.wording();
+        let (title, short_title, mut detail) = asked.wording();
+        if self.has_ignored_key && asked.command.is_some() {
+            detail = format!("(that key is not an answer) {detail}");
+        }
         // A page wraps the words, and has buttons.
         let (is_page, width) = (ws.geometry.is_browser, ws.geometry.size.width);
         let has_menu = ws.geometry.options.has_status_row && width >= MENU_SCREEN_WIDTH_MIN;

@@ -12,10 +12,12 @@ use super::pattern::{Pattern, Syntax};
 use super::vim::{self, Case};
 use super::{Bar, LastSearch, Outcome, Search, Stage, jump};
 use crate::app::failure::Result;
-use crate::app::overlay::prompt::Prompt;
+use crate::app::overlay;
+use crate::app::overlay::field::Field;
+use crate::app::overlay::prompt::cancels_vim_line;
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::Way;
-use crate::input::{Edit, Erase, Input};
+use crate::input::{Edit, Input};
 
 const CASE_SETTING: &str = "vim.ignore-case";
 const HIGHLIGHT_SETTING: &str = "vim.highlight-search";
@@ -54,7 +56,7 @@ impl Search {
                 from,
                 previous,
             };
-            bar.suggestion = String::new();
+            bar.fields.query = Field::default();
         }
         Ok(())
     }
@@ -226,10 +228,9 @@ impl Search {
     /// Offers an input to a bar that reads the pattern of a motion.
     pub(super) fn edit_motion(
         &mut self,
-        ws: &mut Workspace,
+        cx: &mut overlay::Context<'_>,
         bar: &mut Bar,
         input: &Input,
-        clipboard: &str,
     ) -> Outcome {
         let Stage::Motion {
             way,
@@ -237,39 +238,39 @@ impl Search {
             previous,
         } = &bar.stage
         else {
-            return Outcome::Pass;
+            return Outcome::Unused;
         };
         let way = *way;
-        let from = *from;
-        let typed = bar.line.entry().text.clone();
+        if cancels_vim_line(&bar.fields.query, input) {
+            return self.close(cx.ws, bar);
+        }
+        let is_enter = *input == Input::Edit(Edit::Newline);
+        if !is_enter && !bar.fields.handle(cx, input) {
+            return Outcome::Unused;
+        }
+
+        let ws = &mut *cx.ws;
+        let typed = bar.fields.query.text();
         self.pattern.clone_from(previous);
         self.restore(ws, bar);
-        match input {
-            Input::Edit(Edit::Escape | Edit::Copy) => return Outcome::Searched(false),
-            Input::Edit(Edit::Erase(Erase::Char)) if typed.is_empty() => {
-                return Outcome::Searched(false);
+        if is_enter {
+            let accepted = self
+                .use_typed(ws, typed, way)
+                .map_err(|error| ws.error(&error));
+            self.is_backward = way == Way::Back;
+            if !typed.is_empty() {
+                self.history.add(typed);
+                self.offset = accepted.as_ref().map_or(self.offset, |entry| entry.1);
             }
-            Input::Edit(Edit::Newline) => {
-                let accepted = self
-                    .use_typed(ws, &typed, way)
-                    .map_err(|error| ws.error(&error));
-                self.is_backward = way == Way::Back;
-                if !typed.is_empty() {
-                    self.history.add(&typed);
-                    self.offset = accepted.as_ref().map_or(self.offset, |entry| entry.1);
-                }
-                return Outcome::Searched(accepted.is_ok());
-            }
-            _ => match bar.edit(input, clipboard) {
-                Outcome::Pass => return Outcome::Pass,
-                _ => bar.note.clear(),
-            },
+            return Outcome::Searched(accepted.is_ok());
         }
-        if !bar.line.entry().text.is_empty()
-            && let Some(from) = from
+
+        bar.note.clear();
+        if !typed.is_empty()
+            && let Some(from) = *from
         {
             bar.note = self
-                .preview_motion(ws, (bar.view, &bar.line), from, way)
+                .preview_motion(ws, (bar.view, typed), from, way)
                 .unwrap_or_else(|why| why);
         }
         Outcome::Keep
@@ -294,11 +295,11 @@ impl Search {
     fn preview_motion(
         &mut self,
         ws: &mut Workspace,
-        (view, line): (ViewId, &Prompt),
+        (view, typed): (ViewId, &str),
         from: u64,
         way: Way,
     ) -> Result<String, String> {
-        let (pattern, _) = self.use_typed(ws, &line.entry().text, way)?;
+        let (pattern, _) = self.use_typed(ws, typed, way)?;
         let text = ws.text(view).ok_or_else(String::new)?.1.text();
         let found = if text.len() > super::SCAN_COUNT_MAX {
             let ahead = Span::new(from + 1, from + super::SCAN_COUNT_MAX);

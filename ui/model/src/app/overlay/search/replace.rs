@@ -14,6 +14,7 @@ use apex_core::text::{Span, Text};
 use super::pattern::Pattern;
 use crate::app::editor::splices;
 use crate::app::workspace::Workspace;
+use crate::input::{Action, Edit, Input};
 use crate::progress::Cancelled;
 
 pub(crate) const MATCH_COUNT_MAX: usize = 1_000_000;
@@ -30,6 +31,47 @@ pub(super) enum ReplaceError {
     Refused(String),
     #[error("replace cancelled; the remaining matches were not replaced")]
     Cancelled(#[from] Cancelled),
+}
+
+/// An answer to the question about a match.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Confirmation {
+    Yes,
+    No,
+    All,
+    /// Yes, and then quit.
+    Last,
+    Quit,
+}
+
+impl Confirmation {
+    pub(super) fn of(ws: &Workspace, input: &Input) -> Option<Self> {
+        Some(match input {
+            Input::Edit(Edit::Newline) => Self::Yes,
+            Input::Action(Action::NEXT_MATCH) => Self::No,
+            Input::Action(Action::REPLACE_ALL) => Self::All,
+            Input::Edit(Edit::Copy) if ws.has_vim_keys() => Self::Quit,
+            Input::Edit(Edit::Type(letter)) => match letter.to_ascii_lowercase().as_str() {
+                "y" => Self::Yes,
+                "n" => Self::No,
+                "a" => Self::All,
+                "l" => Self::Last,
+                "q" => Self::Quit,
+                _ => return None,
+            },
+            _ => return None,
+        })
+    }
+
+    /// Returns the count for [`Replace::decide`], unless the answer decides nothing.
+    pub(super) const fn replaced_count(self) -> Option<usize> {
+        match self {
+            Self::Yes | Self::Last => Some(1),
+            Self::No => Some(0),
+            Self::All => Some(usize::MAX),
+            Self::Quit => None,
+        }
+    }
 }
 
 #[derive(Debug)]

@@ -67,7 +67,7 @@ fn folding_again_closes_the_parent_and_unfolding_opens_one_level() {
 
 #[test]
 fn a_search_leaves_only_the_fold_of_its_accepted_match_open() {
-    for (keys, count) in [("n Esc", 1), ("p Enter", 1), ("n Enter", 0)] {
+    for (keys, count) in [("Backspace Esc", 1), ("p Esc", 1), ("n Esc", 0)] {
         let mut rig = Rig::folded();
         rig.keys("Ctrl-F o");
         assert!(rig.hidden().is_empty());

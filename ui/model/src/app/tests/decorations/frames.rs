@@ -55,7 +55,7 @@ fn every_frame_equals_one_painted_from_nothing() {
                     rig.world.set(key, dice.of(&values));
                 }
                 5 | 6 => rig.wheel(dice.of(&[-3, -1, 1, 3])),
-                7 => rig.act("key Ctrl-F\ntype b\\n"),
+                7 => rig.act("key Ctrl-F\ntype b\nkey Esc"),
                 8 => rig.world.act(1, &format!("key {}", dice.of(&keys))),
                 _ => rig.keys(dice.of(&keys)),
             }
