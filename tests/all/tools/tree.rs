@@ -4,6 +4,7 @@ use std::fs;
 use std::os::unix::fs::symlink;
 
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Home, Peer, Pty};
 
 use super::first_start::trust_for;
@@ -79,6 +80,18 @@ fn the_tree_follows_the_disk_and_git_and_opens_any_name() {
     wait_text(&editor, "src/deep/at-12:30", "!half past twelve\n");
     editor.ui.keys(&format!("{TREE}q"));
     editor.ui.wait_gone("next.txt");
+}
+
+#[test]
+fn a_click_shows_a_file_and_leaves_the_next_keys_to_the_tree() {
+    let mut editor = project(true);
+    editor.ui.keys(TREE);
+    let row = editor.ui.wait_for("next.txt");
+    editor.ui.click(Button::B1, row);
+    // Renaming selects the name without its extension.
+    editor.ui.keys("rlast\r");
+    wait_text(&editor, "src/last.txt", "the next file\n");
+    editor.ui.wait_for("the next file");
 }
 
 #[test]

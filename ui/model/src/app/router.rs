@@ -235,6 +235,9 @@ impl Router {
             return Ok(());
         }
 
+        if !input.is_pointer_motion() {
+            self.contents.rows.focus.on_input();
+        }
         if !self.awaits_edit() || input.is_pointer() {
             self.running.move_on(self.overlays.dialogs.is_open());
         }
@@ -563,7 +566,8 @@ impl Router {
         self.editor.reset();
         self.must_settle = true;
         let queue = &mut self.gate.queue;
-        let intent = presses::handle(ws, &self.bindings, queue, (control, gesture))?;
+        let row_focus = &mut self.contents.rows.focus;
+        let intent = presses::handle(ws, &self.bindings, queue, row_focus, (control, gesture))?;
         self.route(ws, intent)
     }
 

@@ -6,6 +6,7 @@ pub(super) mod gutter;
 pub(super) mod highlighting;
 pub(super) mod pins;
 pub(super) mod questions;
+pub(super) mod row_focus;
 pub(super) mod rows;
 pub(super) mod segments;
 pub(super) mod suggestions;

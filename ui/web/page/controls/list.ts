@@ -124,7 +124,9 @@ function fill(element: HTMLElement, row: Row, list: List): void {
   const isCurrent = row.index === list.current;
   const [level, position, size] = (list.isTree && row.place) || [1, row.index + 1, list.count];
   element.className = `entry ${styleClass(row.style)}${isCurrent ? " current" : ""}`;
-  bind(element, { control, hasMenu: list.hasMenu, repeats: "never" });
+  // Only the rows of a panel have a menu, and are still there after a click.
+  const second = list.hasMenu ? "enter" : undefined;
+  bind(element, { control, hasMenu: list.hasMenu, repeats: "never", second });
   Object.assign(element, {
     id: `${list.name}-${String(row.index)}`,
     role: list.isTree ? "treeitem" : "option",

@@ -9,6 +9,7 @@ use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Queue;
 use crate::app::intent::Intent;
 use crate::app::screen::file_row;
+use crate::app::tools::row_focus::RowFocus;
 use crate::app::tools::rows;
 use crate::app::windows::{panes, scroll};
 use crate::app::workspace::Workspace;
@@ -22,6 +23,7 @@ pub(crate) fn handle(
     ws: &mut Workspace,
     bindings: &Bindings,
     queue: &mut Queue,
+    row_focus: &mut RowFocus,
     (control, gesture): (&Control, Gesture),
 ) -> Result<Option<Intent>> {
     let open_menu =
@@ -35,16 +37,15 @@ pub(crate) fn handle(
             place.map_or(Ok(()), |place| go_to(ws, place))?;
             queue.cause(inputs);
         }
+        (_, Gesture::Enter) => row_focus.on_second_click(ws),
         (Control::Place(place), _) => {
             go_to(ws, *place)?;
             if gesture == Gesture::Menu {
                 open_menu(ws, Subject::Contents)?;
             } else if matches!(place, Place::Row(..)) && !ws.session.is_viewer() {
-                return Ok(rows::run(
-                    ws,
-                    ViewId::Body(place.window()),
-                    gesture == Gesture::Toggle,
-                ));
+                let list = ViewId::Body(place.window());
+                row_focus.on_click(ws, list);
+                return Ok(rows::run(ws, list, gesture == Gesture::Toggle));
             }
         }
         (Control::Close(window) | Control::CloseSaved(window), _)

@@ -74,11 +74,17 @@ impl Router {
             if self.startup.is_finished() {
                 self.observe_jumps(ws);
             }
-            let has_advanced = self.follow_row(ws) || self.advance(ws);
+            let has_advanced = self.return_to_list(ws) || self.follow_row(ws) || self.advance(ws);
             if !has_advanced {
                 return;
             }
         }
+    }
+
+    /// Returns whether a clicked row's list has taken the focus back, before any later key.
+    fn return_to_list(&mut self, ws: &mut Workspace) -> bool {
+        let has_ended = self.contents.rows.focus.is_clicked() && self.wait(ws, None).is_none();
+        has_ended && self.contents.rows.focus.restore(ws)
     }
 
     /// Goes on with whatever can change texts or open windows.

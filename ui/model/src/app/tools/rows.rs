@@ -10,6 +10,7 @@ use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::{Span, Text};
 
+use super::row_focus::RowFocus;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, Outcome};
 use crate::app::part::Part;
@@ -26,6 +27,7 @@ const GONE: &str = "the row that you clicked is gone";
 pub(crate) struct Rows {
     /// The last click that ran a command.
     last_click: Option<Click>,
+    pub(crate) focus: RowFocus,
     /// The visible panels at the last update.
     shown: BTreeMap<ViewId, Shown>,
     /// The panel whose follow command has yet to run for its current row.
@@ -113,6 +115,7 @@ impl Rows {
             is_repeat && click.time < last.time.after(DOUBLE_CLICK_MS)
         });
         if is_second {
+            self.focus.on_second_click(ws);
             return None;
         }
         let row = panel::row_at(text(ws, view)?, at.q0)?;
@@ -122,6 +125,7 @@ impl Rows {
         }
         let is_toggle = click.is_on_expander;
         self.last_click = Some(click);
+        self.focus.on_click(ws, view);
         run(ws, view, is_toggle)
     }
 }
