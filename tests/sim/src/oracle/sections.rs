@@ -46,12 +46,28 @@ pub(crate) fn initial(filler_count: usize) -> String {
     let section = |index| {
         let filler = (0..filler_count).map(move |line| format!("filler {line} after {index}\n"));
         let [head, foot] = frame(index);
-        [head, START.into(), foot].into_iter().chain(filler)
+        [head, spell(index, START), foot].into_iter().chain(filler)
     };
     [RELOADED, 0, COMMON, 1, 2, 3]
         .into_iter()
         .flat_map(section)
         .collect()
+}
+
+/// Returns a text as it is typed in a section. The common one has characters of its own, because
+/// text that seems to have moved there from another section would share its conflicts.
+pub(crate) fn spell(index: usize, text: &str) -> String {
+    if index != COMMON {
+        return text.into();
+    }
+    let respell = |c| match c {
+        '=' => ':',
+        '1' => '2',
+        ';' => '.',
+        '}' => ']',
+        other => other,
+    };
+    text.to_uppercase().chars().map(respell).collect()
 }
 
 /// Returns the bytes of a section.

@@ -80,6 +80,7 @@ impl World {
             Kind::Paste => (random.index(8), words(random, 4)),
             _ => (0, words(random, 1)),
         };
+        text = sections::spell(index, &text);
         let is_large = self.plan.seed.is_multiple_of(LARGE_EVERY) && file.len() < LARGE_LEN;
         if is_large && index != COMMON && process.client.is_disconnected() {
             text = ("x".repeat(1023) + "\n").repeat(LARGE_LEN / 1024);
