@@ -27,9 +27,13 @@ pub fn edits(
     };
     let mut edits = Vec::new();
     for (old, new) in own {
-        let overlaps =
-            |it: &Range<usize>| it.start < old.end && old.start < it.end || it.start == old.start;
-        if let Some((other, replaced)) = others.iter().find(|it| overlaps(&it.0)) {
+        let conflicts = |(other, replaced): &&Hunk| {
+            // A line that is added next to the other side's change can land in another block.
+            let keeps_lines = old.len() == new.len() && other.len() == replaced.len();
+            let is_adjacent = other.start == old.end || other.end == old.start;
+            other.start < old.end && old.start < other.end || is_adjacent && !keeps_lines
+        };
+        if let Some((other, replaced)) = others.iter().find(conflicts) {
             // The agent may have made it in another way already.
             if *other == old && part(&now, replaced) == part(&wanted, &new) {
                 continue;
@@ -167,11 +171,20 @@ mod tests {
             Ok(vec![Edit { line, old, new }])
         };
         assert_eq!(merge("a\nb\nc\n"), at(2));
-        assert_eq!(merge("x\ny\na\nB\nc\nz\n"), at(4));
+        assert_eq!(merge("x\ny\na\nB\nc\n"), at(4));
         assert_eq!(merge("b\nc\n"), at(1));
         assert_eq!(merge("a\nb\nC\n"), Ok(Vec::new()));
         assert_eq!(merge("x\na\nb\nc!\n"), Err(3));
         assert_eq!(merge("a\n"), Err(1));
+    }
+
+    #[test]
+    fn a_line_that_is_added_next_to_a_change_is_a_conflict() {
+        let known = "if a:\n  b\n";
+        let with_else = "if a:\n  B\nelse:\n  d\n";
+        let longer = "if a:\n  b\n  c\n";
+        assert_eq!(edits([known, with_else, longer], compare), Err(2));
+        assert_eq!(edits([known, longer, with_else], compare), Err(1));
     }
 
     #[test]
