@@ -25,5 +25,3 @@ pub mod stored;
 pub(super) mod stroke;
 #[cfg(test)]
 mod tests;
-
-pub use self::merge::blocks::clashing_blocks;

@@ -8,6 +8,7 @@ pub(crate) mod cautious;
 mod matcher;
 #[cfg(test)]
 mod tests;
+pub mod three_way;
 
 use alloc::vec::Vec;
 use core::ops::Range;

@@ -2,9 +2,9 @@
 //!
 //! "Ours" are the hunks of the patch and "theirs" are the changes. Both are splices of the base.
 
-pub(super) mod blocks;
-mod clashes;
 mod endings;
+mod late;
+mod ruling;
 mod side;
 mod words;
 
@@ -13,16 +13,15 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use self::clashes::Clashes;
-use self::side::Side;
+use self::late::Edited;
+use self::ruling::{Ruling, Verdict};
 use super::patch::Patch;
 use super::stroke::{self, Stroke};
 use crate::canary::{self, InputCanary};
 use crate::model::entry::BufferKind;
-use crate::protocol::v2::change::Joining;
 use crate::sort::Sort;
 use crate::text::conflict::Conflict;
-use crate::text::diff::cautious;
+use crate::text::diff::{self, cautious};
 use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text};
 
@@ -45,18 +44,8 @@ pub(in crate::replica) struct Merged {
 pub(in crate::replica) enum Timing {
     /// At once. Only overlaps conflict, because people who type together see the result.
     Live,
-    /// Only now. [Clashes](clashes) conflict too.
+    /// Only now. Edits that are merely [close to each other](late) conflict too.
     Late,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Verdict {
-    Keep,
-    /// The new text already is as the hunk wants it.
-    Needless,
-    /// It deletes text that is already deleted, together with more.
-    Covered,
-    Conflict,
 }
 
 struct Sides<'a> {
@@ -82,6 +71,53 @@ pub(in crate::replica) fn merge(
     kind: BufferKind,
     timing: Timing,
 ) -> Merged {
+    merge_converted(patch, now, name, kind, timing)
+        .unwrap_or_else(|| merge_hunks(patch, now, known, name, kind, timing))
+}
+
+/// If one side has converted the line endings, merges as if the text had always had the new ones.
+fn merge_converted(
+    patch: &Patch,
+    now: &Text,
+    name: &str,
+    kind: BufferKind,
+    timing: Timing,
+) -> Option<Merged> {
+    let mut shown = patch.edited();
+    let ending = endings::adopted(&patch.base, [now, &shown])?;
+    if *now == patch.base {
+        return None;
+    }
+
+    let mut theirs = now.clone();
+    let conversion = endings::convert(&mut theirs, ending);
+    let ours = endings::convert_patch(patch, ending)?;
+    let merged = merge_hunks(&ours, &theirs, None, name, kind, timing);
+
+    let mut result = Patch {
+        base: now.clone(),
+        strokes: vec![Stroke::new(conversion, patch.strokes.first()?.joining)],
+    };
+    result.strokes.extend(merged.strokes);
+    result.repack();
+
+    let shown_conversion = endings::convert(&mut shown, ending);
+    Some(Merged {
+        withdrawn: Vec::new(),
+        incoming: edit::compose(&shown_conversion, &diff::splices(&shown, &result.edited())),
+        strokes: result.strokes,
+        conflicts: merged.conflicts,
+    })
+}
+
+fn merge_hunks(
+    patch: &Patch,
+    now: &Text,
+    known: Option<Vec<Splice>>,
+    name: &str,
+    kind: BufferKind,
+    timing: Timing,
+) -> Merged {
     let base = &patch.base;
     let edited = patch.edited();
     let ours = stroke::hunks(&patch.strokes).splices(&edited);
@@ -97,18 +133,18 @@ pub(in crate::replica) fn merge(
             .collect(),
     };
     let sides = Sides { base, ours, theirs };
-    let clashes = (timing == Timing::Late && kind == BufferKind::File).then(|| Clashes {
-        ours: Side::new(base, &sides.ours, &edited),
-        theirs: Side::new(base, &sides.theirs, now),
-    });
-    let mut regions = sides.regions(&[]);
-    let mut verdicts: Vec<Verdict> = regions.iter().flat_map(|it| sides.judge(it)).collect();
-    if let Some(clashes) = &clashes {
-        regions = sides.regions(&sides.refuse(clashes, &mut verdicts));
+
+    let is_late = timing == Timing::Late && kind == BufferKind::File;
+    let mut ruling = if is_late && !sides.ours.is_empty() && !sides.theirs.is_empty() {
+        sides.rule_late(&edited, now)
+    } else {
+        Ruling::by_hunk(&sides.ours, sides.verdicts())
+    };
+    if canary::is_input_on(InputCanary::AllOrNothing) && !ruling.disputed.is_empty() {
+        ruling = Ruling::by_hunk(&sides.ours, vec![Verdict::Conflict; sides.ours.len()]);
     }
-    if canary::is_input_on(InputCanary::AllOrNothing) && verdicts.contains(&Verdict::Conflict) {
-        verdicts.fill(Verdict::Conflict);
-    }
+
+    let verdicts = &ruling.verdicts;
     let is_kept: Vec<bool> = verdicts.iter().map(|it| *it == Verdict::Keep).collect();
     let mut strokes = patch.with_hunks(&is_kept).strokes;
     strokes.retain(|it| !it.splices.is_empty());
@@ -123,30 +159,25 @@ pub(in crate::replica) fn merge(
     let withdrawn = hunks.clone().carry(&left_out).expect("hunks are disjoint");
     let kept = stroke::composed(&strokes);
     hunks.stick(|at| {
-        let order = clashes.as_ref().and_then(|it| it.comes_first(at));
+        let order = ruling.comes_first(at);
         order.or_else(|| sides.ends_line_before_new_ones(at).then_some(true))
     });
-    let mut incoming = hunks.carry(&sides.theirs).expect("no kept hunk overlaps");
+    let incoming = hunks.carry(&sides.theirs).expect("no kept hunk overlaps");
     stroke::place(&mut strokes, &hunks);
 
     let placed = stroke::composed(&strokes);
     let mut merged = now.clone();
     edit::apply(&mut merged, &placed);
-    let conversion = endings::conversion(base, now, &placed, &merged);
-    if !conversion.is_empty() {
-        edit::apply(&mut merged, &conversion);
-        incoming = edit::compose(&incoming, &conversion);
-        continue_last(&mut strokes, conversion);
-    }
     let mappings = [Mapping::new(&kept), Mapping::new(&incoming)];
     let map = |q, bias| mappings.iter().fold(q, |q, mapping| mapping.map(q, bias));
-    let is_conflict = |it: &&Region| verdicts[it.ours.clone()].contains(&Verdict::Conflict);
-    let conflicts = regions.iter().filter(is_conflict).map(|region| {
+    let regions = sides.disputed_regions(&ruling.disputed);
+    let conflicts = regions.iter().map(|region| {
         let at = Span::new(
             map(region.at.q0, Bias::Left),
             map(region.at.q1, Bias::Right),
         );
-        let mut conflict = describe(name, &merged, at, &sides.our_text(region));
+        let preferred = &ruling.preferred[touching(&ruling.preferred, region.at)];
+        let mut conflict = describe(name, &merged, at, &excerpt(base, region.at, preferred));
         if kind == BufferKind::Tag {
             // The rest of its one line is still there.
             let refused = region
@@ -166,18 +197,6 @@ pub(in crate::replica) fn merge(
     }
 }
 
-/// Adds an edit to the undo step of the last stroke.
-fn continue_last(strokes: &mut Vec<Stroke>, splices: Vec<Splice>) {
-    if let Some(last) = strokes.last() {
-        let joining = Joining {
-            is_continued: true,
-            ..last.joining
-        };
-        let steps = edit::steps(splices).into_iter();
-        strokes.extend(steps.map(|step| Stroke::new(step, joining)));
-    }
-}
-
 /// Describes every hunk of a patch that cannot be applied at all.
 pub(in crate::replica) fn reject(patch: &Patch, name: &str) -> Vec<Conflict> {
     let sides = Sides {
@@ -191,7 +210,41 @@ pub(in crate::replica) fn reject(patch: &Patch, name: &str) -> Vec<Conflict> {
 }
 
 impl Sides<'_> {
-    /// Returns the regions that have a hunk of ours. No two share a line or one of `units`.
+    /// Judges each of our hunks by what it overlaps.
+    fn verdicts(&self) -> Vec<Verdict> {
+        let mut regions = self.regions(&[]);
+        regions.retain(|region| !region.ours.is_empty());
+        regions
+            .iter()
+            .flat_map(|region| self.judge(region))
+            .collect()
+    }
+
+    fn rule_late(&self, edited: &Text, now: &Text) -> Ruling {
+        let ours = Edited {
+            splices: &self.ours,
+            text: edited,
+        };
+        let theirs = Edited {
+            splices: &self.theirs,
+            text: now,
+        };
+        late::rule(self.base, ours, theirs, self.verdicts())
+    }
+
+    fn disputed_regions(&self, disputed: &[Span]) -> Vec<Region> {
+        let mut starts = Vec::from_iter(disputed.iter().map(|at| at.q0));
+        starts.order();
+
+        let mut regions = self.regions(disputed);
+        regions.retain(|region| {
+            let next = starts.partition_point(|q| *q < region.at.q0);
+            starts.get(next).is_some_and(|q| *q <= region.at.q1)
+        });
+        regions
+    }
+
+    /// Returns the regions that have a splice. No two share a line or one of `units`.
     fn regions(&self, units: &[Span]) -> Vec<Region> {
         let splices = self.ours.iter().chain(&self.theirs);
         let spans = splices.map(|it| it.at).chain(units.iter().copied());
@@ -209,7 +262,7 @@ impl Sides<'_> {
             ours: touching(&self.ours, at),
             theirs: touching(&self.theirs, at),
         });
-        regions.filter(|it| !it.ours.is_empty()).collect()
+        regions.collect()
     }
 
     fn our_text(&self, region: &Region) -> String {
@@ -245,33 +298,6 @@ impl Sides<'_> {
         } else {
             Verdict::Keep
         }
-    }
-
-    /// Makes conflicts of the hunks that clash, and of those that are one unit with a conflict.
-    /// Returns the spans of those units.
-    fn refuse(&self, clashes: &Clashes<'_>, verdicts: &mut [Verdict]) -> Vec<Span> {
-        for index in clashes.find() {
-            let is_conflict = match verdicts[index] {
-                Verdict::Keep => true,
-                Verdict::Covered => clashes.is_partial(self.ours[index].at),
-                Verdict::Needless | Verdict::Conflict => false,
-            };
-            if is_conflict {
-                verdicts[index] = Verdict::Conflict;
-            }
-        }
-        let mut spans = Vec::new();
-        for unit in clashes.units() {
-            if let [first, .., last] = unit
-                && unit
-                    .iter()
-                    .any(|it| verdicts[it.index] == Verdict::Conflict)
-            {
-                verdicts[first.index..=last.index].fill(Verdict::Conflict);
-                spans.push(Span::new(first.at.q0, last.at.q1));
-            }
-        }
-        spans
     }
 
     /// Returns whether a change has the effect of a hunk.

@@ -50,45 +50,49 @@ fn check(ours: &str, theirs: &str, expected: &str, conflicts: &[(u64, &str, &str
 }
 
 #[test]
-fn edits_that_do_not_overlap_are_merged() {
-    for (ours, theirs, expected) in [
-        ("one two[|!] three", "[one|1] two [three|3]", "1 two! 3"),
-        ("a\n[b\n|]c\nd\n", "[a|A]\nb\nc\n[d|D]\n", "A\nc\nD\n"),
-        ("a[|;]\nb\n", "a[|\nnew]\nb\n", "a;\nnew\nb\n"),
+fn edits_with_an_unchanged_line_between_them_are_merged() {
+    for (one, other, expected) in [
         (
-            "a[|;]\r\nb\r\n",
-            "a[|\r\nnew]\r\nb\r\n",
-            "a;\r\nnew\r\nb\r\n",
-        ),
-        ("a\n[|// ]b\n", "a\n[|new\n]b\n", "a\nnew\n// b\n"),
-        ("a\n[|mine\n]b\nc\n", "a\n[b\n|]c\n", "a\nmine\nc\n"),
-        (
-            "今日は[|とても]良い天気",
-            "[今|明]日は良い[天気|日]",
-            "明日はとても良い日",
-        ),
-        ("abc[|-]def ghi", "abcdef [|x]ghi[|y]", "abc-def xghiy"),
-        ("f([1|3],2)\n", "f(1,[2|4])\n", "f(3,4)\n"),
-        ("[|// ]size = 1\n", "size[|s] = 1\n", "// sizes = 1\n"),
-        ("f(x[|, y])\n", "f(x[|s])\n", "f(xs, y)\n"),
-        ("a[|\nnew]\nb\n", "a[|;]\nb\n", "a;\nnew\nb\n"),
-        ("a\n[|new\n]b\n", "a\n[|// ]b\n", "a\nnew\n// b\n"),
-        (
-            "if a {\nb([|1]);\n}\n",
-            "[if a {\nb();\n}\n|if a {\n  b();\n}\n]",
-            "if a {\n  b(1);\n}\n",
-        ),
-        ("a[|!]\nb", "a\nb[|\n]", "a!\nb\n"),
-        (
-            "f(a) {\n[|x]\n}\ng\n",
-            "f(a[|, b]) {\n\n}\n[g|h]\n",
-            "f(a, b) {\nx\n}\nh\n",
+            "a\nb\n[c\n|]d\ne\n",
+            "[a|A]\nb\nc\nd\n[e|E]\n",
+            "A\nb\nd\nE\n",
         ),
         (
             "a\n}\n[|x]\n{\nb\n",
             "[a|A]\n}\n\n{\n[b|B]\n",
             "A\n}\nx\n{\nB\n",
         ),
+        ("a\n[|x\n]\nb\n", "a\n[|\ny]\nb\n", "a\nx\n\ny\nb\n"),
+        ("  [|x\n  ]a\n  b\n", "  a\n[  b\n|]", "  x\n  a\n"),
+    ] {
+        check(one, other, expected, &[]);
+        check(other, one, expected, &[]);
+    }
+}
+
+#[test]
+fn edits_within_lines_with_an_unchanged_word_between_them_are_merged() {
+    for (ours, theirs, expected) in [
+        (
+            "one and two[|!] or three",
+            "[one|1] and two or [three|3]",
+            "1 and two! or 3",
+        ),
+        (
+            "今日は[|とても]良い天気",
+            "[今|明]日は良い[天気|日]",
+            "明日はとても良い日",
+        ),
+        ("[|// ]size = 1\n", "size = [1|2]\n", "// size = 2\n"),
+        ("a = [1|3]\nb = 2\n", "a = 1\nb = [2|4]\n", "a = 3\nb = 4\n"),
+        ("[a|A] b [c|C] d e\n", "[a|A] b c d [e|E]\n", "A b C d E\n"),
+        (
+            "if a {\nb([|1]);\n}\n",
+            "[if a {\nb();\n}\n|if a {\n  b();\n}\n]",
+            "if a {\n  b(1);\n}\n",
+        ),
+        ("[|x ]a\n", "a\n[|b]", "x a\nb"),
+        ("a[|!]\nb", "a\nb[|\n]", "a!\nb\n"),
     ] {
         check(ours, theirs, expected, &[]);
     }
@@ -100,8 +104,7 @@ fn an_edit_that_both_have_made_is_made_once() {
         ("a[\nb|]\nc\n", "a\n[b\n|]c\n", "a\nc\n"),
         ("a[|\nb]\nc\n", "a\n[|b\n]c\n", "a\nb\nc\n"),
         ("[x y z|1 y 2]\n", "[x|1] y [z|2]\n", "1 y 2\n"),
-        ("a\n[b\n|]c\nd\n", "a\n[b\nc\n|]d\n", "a\nd\n"),
-        ("a [b |]c d\n", "a [b c |]d\n", "a d\n"),
+        ("a\n[b\n|]b\nb\nc\n", "a\nb\nb\n[b\n|]c\n", "a\nb\nb\nc\n"),
     ] {
         check(ours, theirs, expected, &[]);
     }
@@ -149,6 +152,100 @@ fn check_clash(one: &str, other: &str) {
             assert_eq!(merged.conflicts.len(), 1, "{case}");
         }
     }
+}
+
+#[test]
+fn edits_without_a_whole_word_between_them_conflict() {
+    for (one, other) in [
+        ("port:[| 8080]\n", "port:[| 9090]\n"),
+        ("dir = '[|/opt]'\n", "dir = '[|/usr]'\n"),
+        ("x = price[| + tax]\n", "x = price[|  # cents]\n"),
+        ("f([1|3], 2)\n", "f(1, [2|4])\n"),
+        ("[|// ]size = 1\n", "size[|s] = 1\n"),
+        ("v [1|2].5.0\n", "v 1.5.[0|1]\n"),
+        ("a [b |]c d\n", "a [b c |]d\n"),
+    ] {
+        check_clash(one, other);
+    }
+}
+
+#[test]
+fn lines_that_are_added_or_removed_next_to_a_change_conflict() {
+    for (one, other) in [
+        ("if a:\n  b[|\n  c]\nd\n", "if a:\n  b\n[|else:\n  e\n]d\n"),
+        ("a b[|\nnew]\nc\n", "[a|A] b\nc\n"),
+        ("a\r\n[|new\r\n]b c\r\n", "a\r\nb [c|C]\r\n"),
+        ("a\n[|new\n]b\nc\n", "a\n[b\n|]c\n"),
+        ("a\n[b\n|]c\nd\n", "a\n[b\nc\n|]d\n"),
+        ("a\n[b\n|]c\nd\n", "a\nb\n[c\n|]d\n"),
+        ("a[ |\n]b c d\n", "a b c [d|D]\n"),
+        ("a\n[b\n|]b\nb\nc\n", "a\nb\nb\nb\n[c|C]\n"),
+    ] {
+        check_clash(one, other);
+    }
+}
+
+#[test]
+fn a_move_applies_whole_or_not_at_all() {
+    let moved = "[f(1)\n|]a\nb\nc\nd\n[|f(1)\n]e\n";
+    check(
+        moved,
+        "f(1)\na\n[b|B]\nc\nd\ne\n",
+        "a\nB\nc\nd\nf(1)\ne\n",
+        &[],
+    );
+    check(moved, moved, "a\nb\nc\nd\nf(1)\ne\n", &[]);
+
+    for (one, other) in [
+        (moved, "f([1|2])\na\nb\nc\nd\ne\n"),
+        (moved, "f(1)\na\nb\nc\nd\n[|g\n]e\n"),
+        (moved, "[f(1)\n|]a\nb\nc\nd\ne\n"),
+        (moved, "[f(1)\n|]a\nb\n[|f(1)\n]c\nd\ne\n"),
+        (
+            "[unlock\ng\n|]a\nb\nc\n[|  unlock\n  h\n]",
+            "unlock\n[g|G]\na\nb\nc\n",
+        ),
+        ("}\na\n[}\n|]b\nc\nd\n[|}\n]", "}\n[a|A]\n}\nb\nc\nd\n"),
+        (
+            "[x|y] equals 1\na\nb\n[y|x] equals 1\n",
+            "x equals [1|2]\na\nb\ny equals 1\n",
+        ),
+        (
+            "f([size, |]a)\nb\ng(c[|, size])\n",
+            "f([size|len], a)\nb\ng(c)\n",
+        ),
+    ] {
+        check_clash(one, other);
+    }
+}
+
+#[test]
+fn the_conflict_of_a_move_has_both_ends_and_spares_the_changes_between_them() {
+    check(
+        "[f(1)\n|]a\nb\nc\nd\ne\n[|f(1)\n]z\n",
+        "f([1|2])\na\nb\n[c|C]\nd\ne\nz\n",
+        "f(2)\na\nb\nC\nd\ne\nz\n",
+        &[(1, "f(2)\na\nb\nC\nd\ne\nz", "a\nb\nC\nd\ne\nf(1)\nz")],
+    );
+}
+
+#[test]
+fn a_change_of_line_endings_conflicts_with_nothing() {
+    let to_crlf = "a[|\r]\nb[|\r]\nc[|\r]\n";
+    for (one, other, expected) in [
+        ("a\n[b\n|]c\n", to_crlf, "a\r\nc\r\n"),
+        ("a[\n| ]b\nc[|;\nd]\n", to_crlf, "a b\r\nc;\r\nd\r\n"),
+        ("[a\r\n|]b\r\nc\r\n", "a[\r|]\nb[\r|]\n[c\r|C]\n", "b\nC\n"),
+    ] {
+        check(one, other, expected, &[]);
+        check(other, one, expected, &[]);
+    }
+    check(
+        "[a|x]\nb\n",
+        "[a|y\r]\nb[|\r]\n",
+        "y\r\nb\r\n",
+        &[(1, "y\r", "x\r")],
+    );
 }
 
 #[test]

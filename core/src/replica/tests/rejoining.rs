@@ -124,14 +124,14 @@ fn windows_opened_and_closed_offline_reach_the_daemon() {
 
 #[test]
 fn a_takeover_during_a_disconnection_holds_and_the_tail_is_applied() {
-    let (mut world, ui, buffer, view) = with_text("a c");
+    let (mut world, ui, buffer, view) = with_text("a b c");
     world.cut(ui);
     world.type_text(ui, view, "12");
     let second = world.ui();
     world.prepend(second, view, "X");
     world.rejoin(ui);
     assert!(world.is_leading(second) && !world.is_leading(ui));
-    assert_eq!(world.text(buffer), "Xa c12");
+    assert_eq!(world.text(buffer), "Xa b c12");
     assert!(!world.client(ui).is_recovering());
     world.check();
 }
@@ -335,14 +335,14 @@ fn a_proposal_made_while_resuming_is_sent_once() {
 fn a_proposal_based_on_rejected_entries_is_stale() {
     // The UI learns of the takeover when it reconnects, or else after it has proposed.
     for is_cut in [false, true] {
-        let (mut world, ui, buffer, view) = with_text("a c");
+        let (mut world, ui, buffer, view) = with_text("a b c");
         world.freeze(ui);
         if is_cut {
             world.cut(ui);
         }
         world.type_text(ui, view, "12");
-        // Version 5 is "a c12" for this UI, and "XYa c" for everyone else.
-        let (id, message) = world.prepare(ui, edit(buffer, 5, (5, 5), "#"));
+        // Version 7 is "a b c12" for this UI, and "XYa b c" for everyone else.
+        let (id, message) = world.prepare(ui, edit(buffer, 7, (7, 7), "#"));
         if !is_cut {
             world.peer(ui).queue(message);
         }
@@ -354,23 +354,23 @@ fn a_proposal_based_on_rejected_entries_is_stale() {
             world.wake(ui);
         }
         assert!(matches!(world.refusal(ui, id), Refusal::Stale { .. }));
-        assert_eq!(world.text(buffer), "XYa c12");
+        assert_eq!(world.text(buffer), "XYa b c12");
         // Its versions are the daemon's again.
         let version = world.node(ui).state().buffer(buffer).unwrap().version();
-        let change = edit(buffer, version.raw(), (7, 7), "#");
+        let change = edit(buffer, version.raw(), (9, 9), "#");
         world.decide(ui, [change]).unwrap();
-        world.check_text(buffer, "XYa c12#");
+        world.check_text(buffer, "XYa b c12#");
     }
 }
 
 #[test]
 fn entries_of_another_leader_do_not_confirm_own_entries_with_the_same_numbers() {
-    let (mut world, ui, buffer, view) = with_text("a c");
+    let (mut world, ui, buffer, view) = with_text("a b c");
     world.cut(ui);
     world.type_text(ui, view, "123456789");
     let other = world.steal();
     // Fewer entries than the first UI has: confirming them would drop the start of its text.
     world.prepend(other, view, "XYZ");
     world.rejoin(ui);
-    world.check_text(buffer, "XYZa c123456789");
+    world.check_text(buffer, "XYZa b c123456789");
 }

@@ -44,12 +44,12 @@ fn entries_accepted_two_restarts_ago_are_not_a_tail() {
 #[test]
 fn a_former_leader_retains_its_typing_until_it_is_synced() {
     let (mut world, buffer, view) = paused();
-    world.type_and_run(UI, view, "cd");
-    assert_eq!(world.client(UI).unsynced_count(), 2);
+    world.type_and_run(UI, view, " cd");
+    assert_eq!(world.client(UI).unsynced_count(), 3);
     let second = world.ui();
     assert!(world.is_leading(second));
-    assert_eq!(world.client(UI).unsynced_count(), 2, "after the release");
-    world.type_and_run(second, view, " X");
+    assert_eq!(world.client(UI).unsynced_count(), 3, "after the release");
+    world.prepend(second, view, "X ");
     world.crash(Some(0));
     assert_eq!(world.text(buffer), "ab");
     let count = count_after(&mut world, &[second, TOOL, WATCHER, UI], "cd");

@@ -1,32 +1,72 @@
-//! Gives merged lines the line endings that their file has got since the base.
+//! Takes a change of line endings out of a merge, in which it would conflict with every edit.
 
 use alloc::vec::Vec;
 
-use crate::text::edit::{Mapping, Splice};
+use crate::replica::draft::patch::Patch;
+use crate::text::edit::{self, Splice};
 use crate::text::lines::LineEnding;
 use crate::text::{Span, Text};
 
-/// Returns the edit of `merged` that converts the lines which `ours` has added to `now`.
-pub(super) fn conversion(base: &Text, now: &Text, ours: &[Splice], merged: &Text) -> Vec<Splice> {
-    let Some(ending) = uniform(now).filter(|ending| uniform(base) != Some(*ending)) else {
-        return Vec::new();
-    };
-    let mapping = Mapping::new(ours);
+/// Returns the ending to which one of two versions has converted all lines of the base.
+pub(super) fn adopted(base: &Text, versions: [&Text; 2]) -> Option<LineEnding> {
+    if base.line_count() == 1 {
+        return None;
+    }
+    let mut endings = versions.into_iter().filter_map(uniform);
+    endings.find(|ending| uniform(base) != Some(*ending))
+}
+
+/// Gives all lines of a text one ending, and returns that edit.
+pub(super) fn convert(text: &mut Text, ending: LineEnding) -> Vec<Splice> {
     let mut splices = Vec::new();
-    let mut next_line = 0;
-    for at in (0..ours.len()).map(|index| mapping.inserted(index)) {
-        let end = (merged.line_of(at.q1) + 1).min(merged.line_count() - 1);
-        for line in merged.line_of(at.q0).max(next_line)..end {
-            let q = merged.line_start(line + 1) - 1;
-            match (ending, merged.is_inside_crlf(q)) {
-                (LineEnding::Crlf, false) => splices.push(Splice::new(Span::at(q), "\r")),
-                (LineEnding::Lf, true) => splices.push(Splice::new(Span::new(q - 1, q), "")),
-                (LineEnding::Crlf, true) | (LineEnding::Lf, false) => {}
+    for line in 1..text.line_count() {
+        let q = text.line_start(line) - 1;
+        match (ending, text.is_inside_crlf(q)) {
+            (LineEnding::Crlf, false) => splices.push(Splice::new(Span::at(q), "\r")),
+            (LineEnding::Lf, true) => splices.push(Splice::new(Span::new(q - 1, q), "")),
+            (LineEnding::Crlf, true) | (LineEnding::Lf, false) => {}
+        }
+    }
+    edit::apply(text, &splices);
+    splices
+}
+
+/// Returns a patch as if its text had always had an ending. A stray CR can make that impossible.
+pub(super) fn convert_patch(patch: &Patch, ending: LineEnding) -> Option<Patch> {
+    let mut converted = patch.clone();
+    convert(&mut converted.base, ending);
+
+    let mut old = patch.base.clone();
+    let mut new = converted.base.clone();
+    for stroke in &mut converted.strokes {
+        let original = core::mem::take(&mut stroke.splices);
+        for Splice { at, text } in &original {
+            let mut text = text.as_str();
+            if old.char_at(at.q1) == Some('\n') {
+                text = text.strip_suffix('\r').unwrap_or(text);
+            }
+            let at = Span::new(same_place(&old, at.q0, &new), same_place(&old, at.q1, &new));
+            if !at.is_empty() || !text.is_empty() {
+                stroke.splices.push(Splice::new(at, &*ending.convert(text)));
             }
         }
-        next_line = end;
+        edit::check_spans(&stroke.splices, new.len()).ok()?;
+        edit::apply(&mut old, &original);
+        edit::apply(&mut new, &stroke.splices);
     }
-    splices
+    converted
+        .strokes
+        .retain(|stroke| !stroke.splices.is_empty());
+
+    convert(&mut old, ending);
+    (old == new).then_some(converted)
+}
+
+/// Returns the position in `new` that has the line and column of `q` in `old`.
+fn same_place(old: &Text, q: u64, new: &Text) -> u64 {
+    let line = old.line_of(q);
+    let column = q - old.line_start(line) - u64::from(old.is_inside_crlf(q));
+    new.line_start(line) + column
 }
 
 /// Returns the ending of all lines of a text, if they have the same.

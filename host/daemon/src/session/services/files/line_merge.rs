@@ -1,12 +1,6 @@
-//! Merges two versions of a text by whole lines.
-//!
-//! Changes to the same or adjacent lines conflict. So do lines that are added to a block which the
-//! other side has indented, even if other lines come between.
+//! Merges two versions of a text by whole lines, and puts markers around the conflicts.
 
-use std::collections::VecDeque;
-use std::ops::Range;
-
-use apex_core::replica::draft::clashing_blocks;
+use apex_core::text::diff::three_way::{Resolution, chunks};
 use apex_core::text::diff::{ChangedLines, changed_lines};
 
 #[derive(Debug, Default)]
@@ -29,76 +23,22 @@ impl Merged {
     }
 }
 
-/// One version's changes to the base, which are passed in order.
-struct Side {
-    ahead: VecDeque<ChangedLines>,
-    last: ChangedLines,
-}
-
-impl Side {
-    fn new(changes: Vec<ChangedLines>) -> Self {
-        Self {
-            ahead: changes.into(),
-            last: ChangedLines::default(),
-        }
-    }
-
-    fn next_start(&self) -> Option<usize> {
-        self.ahead.front().map(|it| it.old.start)
-    }
-
-    /// Passes the next change if it touches a region of the base, and extends the region over it.
-    fn join(&mut self, region: &mut Range<usize>) -> bool {
-        let Some(next) = self.ahead.pop_front_if(|it| it.old.start <= region.end) else {
-            return false;
-        };
-        region.end = region.end.max(next.old.end);
-        self.last = next;
-        true
-    }
-
-    /// Maps an offset of the base that is between the last change and the next.
-    const fn map(&self, offset: usize) -> usize {
-        self.last.new.end + (offset - self.last.old.end)
-    }
-}
-
 pub(super) fn three_way(base: &str, ours: &str, theirs: &str) -> Merged {
-    let our_changes = changed_lines(base, ours);
-    let their_changes = changed_lines(base, theirs);
-    let blocks = clashing_blocks(base, [(ours, &our_changes), (theirs, &their_changes)]);
-    let mut blocks = VecDeque::from(blocks);
-    let mut our_side = Side::new(our_changes);
-    let mut their_side = Side::new(their_changes);
     let mut merged = Merged::default();
-    let mut region = 0..0;
-    while let Some(start) = our_side
-        .next_start()
-        .into_iter()
-        .chain(their_side.next_start())
-        .min()
-    {
-        merged.text.push_str(&base[region.end..start]);
-        let our_start = our_side.map(start);
-        let their_start = their_side.map(start);
-        region = start..start;
-        while our_side.join(&mut region) || their_side.join(&mut region) {
-            while let Some(block) = blocks.pop_front_if(|block| block.start <= region.end) {
-                region.end = region.end.max(block.end);
+    let mut end = 0;
+    for chunk in chunks(base, ours, theirs) {
+        merged.text.push_str(&base[end..chunk.base.start]);
+        end = chunk.base.end;
+
+        match chunk.resolution {
+            Resolution::Ours | Resolution::Same => merged.text.push_str(&ours[chunk.ours]),
+            Resolution::Theirs => merged.text.push_str(&theirs[chunk.theirs]),
+            Resolution::Conflict => {
+                merged.push_conflict(chunk.ours.start, &ours[chunk.ours], &theirs[chunk.theirs]);
             }
         }
-        let base = &base[region.clone()];
-        let ours = &ours[our_start..our_side.map(region.end)];
-        let theirs = &theirs[their_start..their_side.map(region.end)];
-        if theirs == base || theirs == ours {
-            merged.text.push_str(ours);
-        } else if ours == base {
-            merged.text.push_str(theirs);
-        } else {
-            merged.push_conflict(our_start, ours, theirs);
-        }
     }
-    merged.text.push_str(&base[region.end..]);
+    merged.text.push_str(&base[end..]);
     merged
 }
 
@@ -151,6 +91,21 @@ mod tests {
         let added = base.replace("end", "  b()\nend");
         assert_eq!(three_way(base, &indented, &added).conflicts, [10]);
         assert_eq!(three_way(base, &added, &indented).conflicts, [10]);
+    }
+
+    #[test]
+    fn both_ends_of_a_move_that_conflicts_are_marked() {
+        let base = "f(1)\na\nb\nc\nd\n";
+        let moved = "a\nb\nc\nd\nf(1)\n";
+        let expected = "<<<<<<< buffer\n=======\nf(2)\n>>>>>>> disk\na\nb\nc\nd\n\
+            <<<<<<< buffer\nf(1)\n=======\n>>>>>>> disk\n";
+        assert_eq!(
+            three_way(base, moved, &base.replace('1', "2")).text,
+            expected
+        );
+
+        let elsewhere = "a\nb\nf(1)\nc\nd\n";
+        assert_eq!(three_way(base, moved, elsewhere).conflicts.len(), 2);
     }
 
     #[test]

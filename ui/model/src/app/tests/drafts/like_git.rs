@@ -97,6 +97,35 @@ fn wherever_git_merges_cleanly_the_text_is_the_same() {
     assert!(clean_count > SEED_COUNT / 6, "{clean_count}");
 }
 
+#[test]
+fn added_and_deleted_lines_conflict_exactly_where_they_do_in_git() {
+    let base: String = (0..LINE_COUNT).map(line).collect();
+    let mut conflict_count = 0;
+    for (seed, (away, way)) in (0..SEED_COUNT / 3).zip(returns().cycle()) {
+        let mut random = Dice(seed);
+        let of_lines = (random.below(REACH), random.below(4));
+        let of_any_kind = (random.below(REACH), random.below(8));
+        let mut changes = [of_lines, of_any_kind];
+        changes.rotate_left(random.below(2));
+
+        let mut room = Room::new(&format!("|{base}"), &[0, 0]);
+        room.world.cut(away);
+        let ours = room.change_lines(away, &changes[..1]);
+        let theirs = room.change_lines(1 - away, &changes[1..]);
+        room.return_after(away, "", way);
+
+        let expected = merge_file([&ours, &base, &theirs]);
+        conflict_count += u64::from(expected.is_none());
+        assert_eq!(
+            room.recovered().is_some(),
+            expected.is_none(),
+            "seed {seed}"
+        );
+        assert_eq!(room.text(), expected.unwrap_or(theirs), "seed {seed}");
+    }
+    assert!(conflict_count > SEED_COUNT / 18, "{conflict_count}");
+}
+
 const SOURCES: [&str; 4] = [
     include_str!("../../../../../../tests/data/templates/probe.c"),
     include_str!("../../../../../../tests/data/templates/probe.go"),

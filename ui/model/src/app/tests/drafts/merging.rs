@@ -80,20 +80,20 @@ impl Room {
 #[test]
 fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
     for (away, way) in returns() {
-        let mut room = Room::new(LINES, &[0, 0]);
+        let mut room = Room::new(&LINES.replace("two", "\ntwo"), &[0, 0]);
         room.world.cut(away);
         room.press(
             away,
-            "End a Down End Left c Down Down End Backspace Down End e",
+            "End a Down Down End Left c Down Down End Backspace Down End e",
         );
-        let ui = room.return_after(away, "Down Shift-Down Delete", way);
+        let ui = room.return_after(away, "Down Down Shift-Down Delete", way);
         assert_eq!(
             room.text(),
-            "one 1a\nthree 3\nfour \nfive 5e\n",
+            "one 1a\n\nthree 3\nfour \nfive 5e\n",
             "{away} {way:?}"
         );
         let recovered = room.recovered().unwrap();
-        let block = "/t/f.rs:2\n<<<<<<< current\nthree 3\n=======\ntwo c2\nthree 3\n>>>>>>>";
+        let block = "/t/f.rs:3\n<<<<<<< current\nthree 3\n=======\ntwo c2\nthree 3\n>>>>>>>";
         assert!(recovered.contains(block), "{recovered}");
         assert!(room.world.status(ui).contains("+Recovered"));
         if ui == away {
@@ -111,9 +111,48 @@ fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
         room.world.act(ui, "key F8\ntype Reapply\\n");
         assert_eq!(
             room.text(),
-            "one 1a\ntwo c2\nthree 3\nfour \nfive 5\n",
+            "one 1a\n\ntwo c2\nthree 3\nfour \nfive 5\n",
             "{away} {way:?}"
         );
+    }
+}
+
+#[test]
+fn a_move_that_conflicts_is_left_out_and_reapplied_whole() {
+    for (away, way) in returns() {
+        let mut room = Room::new(LINES, &[0, 0]);
+        room.world.cut(away);
+        room.press(away, "Shift-Down Delete Ctrl-End");
+        room.input(away, Input::Edit(Edit::Insert("one 1\n".into())));
+        let ui = room.return_after(away, "x Down Down End y", way);
+        assert_eq!(room.text(), "xone 1\ntwo 2\nthree 3y\nfour 4\nfive 5\n");
+
+        for _ in 0..2 {
+            room.world.act(ui, "key F8\ntype Reapply\\n");
+        }
+        assert_eq!(room.text(), "two 2\nthree 3y\nfour 4\nfive 5\none 1\n");
+    }
+}
+
+#[test]
+fn two_insertions_at_one_place_conflict_although_an_earlier_key_was_under_way() {
+    for (away, way) in returns() {
+        for has_arrived in [true, false] {
+            let mut room = Room::new(LINES, &[0, 0]);
+            if has_arrived {
+                room.press_unacknowledged(away, "x");
+            } else {
+                room.press(away, "x");
+                room.world.sent(away);
+            }
+            room.world.cut(away);
+            room.press(away, "Down Down End Space 8080");
+            room.return_after(away, "Down Down End Space 9090", way);
+
+            let expected = "xone 1\ntwo 2\nthree 3 9090\nfour 4\nfive 5\n";
+            assert_eq!(room.text(), expected, "{away} {way:?} {has_arrived}");
+            assert!(room.recovered().unwrap().contains("three 3 8080"));
+        }
     }
 }
 
@@ -133,7 +172,7 @@ fn a_paste_that_is_larger_than_a_frame_is_merged_or_recovered_whole() {
             if conflicts {
                 "Shift-Down Delete"
             } else {
-                "Down x"
+                "Down Down x"
             },
             way,
         );
@@ -142,7 +181,7 @@ fn a_paste_that_is_larger_than_a_frame_is_merged_or_recovered_whole() {
             conflicts.then_some(true)
         );
         assert_eq!(
-            room.text().starts_with(&format!("{typed}xtwo")),
+            room.text().starts_with(&format!("{typed}two 2\nxthree")),
             !conflicts,
             "{away} {way:?}"
         );
@@ -188,10 +227,10 @@ fn a_change_to_crlf_is_not_split() {
             splices,
         }]);
         room.world.pass(GRACE_UI_MS / 2);
-        room.return_after(away, "x", way);
-        let expected = "xone 1a\r\ntwo 2\r\nthree 3\r\nfour 4\r\nfive 5\r\n";
+        room.return_after(away, "x Space", way);
+        let expected = "x one 1a\r\ntwo 2\r\nthree 3four 4\r\nfive 5\r\n";
         assert_eq!(room.text(), expected, "{away} {way:?}");
-        assert!(room.recovered().unwrap().contains("three 3four 4"));
+        assert_eq!(room.recovered(), None);
     }
 }
 
