@@ -91,6 +91,7 @@ fn edits_within_lines_with_an_unchanged_word_between_them_are_merged() {
             "[if a {\nb();\n}\n|if a {\n  b();\n}\n]",
             "if a {\n  b(1);\n}\n",
         ),
+        ("a\nb[|x]\nc\n", "a[|z]\nb\nc[|z]\n", "az\nbx\ncz\n"),
         ("[|x ]a\n", "a\n[|b]", "x a\nb"),
         ("a[|!]\nb", "a\nb[|\n]", "a!\nb\n"),
     ] {

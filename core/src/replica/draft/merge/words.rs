@@ -5,10 +5,17 @@ use super::side::Alteration;
 use crate::editing::word::is_word;
 use crate::text::Text;
 
-/// Returns whether a whole word lies between two alterations, and neither of them adds to it.
+/// Returns whether a word that neither has changed lies between two alterations.
 pub(super) fn separate(base: &Text, left: &Alteration<'_>, right: &Alteration<'_>) -> bool {
     let from = left.splice.at.q1;
     let to = right.splice.at.q0;
+
+    // Edits of different lines cannot blend, so a part of a word is enough. People who type in
+    // neighbouring lines when the daemon restarts may have no more than that between them.
+    if base.line_of(from) < base.line_of(to) {
+        return (from..to).any(|q| base.char_at(q).is_some_and(is_word));
+    }
+
     let starts_word = |q: u64| {
         base.char_at(q).is_some_and(is_word)
             && !is_inside(base, q)
