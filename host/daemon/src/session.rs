@@ -269,6 +269,7 @@ impl Session {
             Origin::Restored(file, journal) => {
                 self.versions.history.recover(*journal);
                 self.files.restore(ctx);
+                self.files.recover_saves(ctx.state()).await;
                 self.files.clean_up(ctx);
                 self.journal.continue_at(file);
             }

@@ -7,3 +7,5 @@ pub mod files;
 pub(crate) mod history;
 
 pub mod journal;
+
+pub(crate) mod receipts;

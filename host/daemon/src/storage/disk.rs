@@ -271,6 +271,11 @@ pub fn digest(path: &Path) -> Result<Digest, DiskError> {
     Ok(digest.expect("nothing stopped the reading"))
 }
 
+/// Returns whether a path leads to a readable regular file with this digest.
+pub(crate) fn has_digest(path: &Path, expected: Digest) -> bool {
+    path.is_file() && digest(path).is_ok_and(|found| found == expected)
+}
+
 /// Replaces a file's contents. After an error it has its old contents.
 ///
 /// # Errors

@@ -32,6 +32,7 @@ use apex_core::ids::{AttachmentId, BufferId, Millis, ProposalId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Outcome;
+use apex_core::model::state::State;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::FileRequest;
 use apex_core::protocol::v2::extension::agent::AgentRequest;
@@ -62,6 +63,7 @@ use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::path_of;
 use crate::storage::history::History;
+use crate::storage::receipts::Receipts;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -112,12 +114,24 @@ impl Files {
     ) -> Self {
         let mailbox = mailbox.map(|work| Event(Box::new(work)));
         let backups = journals_dir.with_file_name("backups");
+        let receipts = Receipts::new(journals_dir.join(ctx.authority.session().to_string()));
         Self {
-            tracker: Tracker::new(mailbox.map(Work::Load), known),
+            tracker: Tracker::new(mailbox.map(Work::Load), known.clone()),
             opens: Opens::new(mailbox.map(Work::Open)),
             reloads: Reloads::new(mailbox.map(Work::Reload)),
-            saves: Saves::new(mailbox.map(Work::Save), backups.clone(), history.clone()),
-            worker: Worker::new(mailbox.map(Work::Worker), daemon, history.clone(), backups),
+            saves: Saves::new(
+                mailbox.map(Work::Save),
+                backups.clone(),
+                receipts,
+                history.clone(),
+            ),
+            worker: Worker::new(
+                mailbox.map(Work::Worker),
+                daemon,
+                history.clone(),
+                backups,
+                known,
+            ),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             history: history.clone(),
@@ -131,13 +145,21 @@ impl Files {
         self.opens.windowless.find_orphans(ctx);
     }
 
+    /// Finds the saves that the previous daemon wrote but did not log. This must end before a tool
+    /// can look at their files.
+    pub(in crate::session) async fn recover_saves(&mut self, state: &State) {
+        self.saves.recover(state.clone(), &mut self.tracker).await;
+    }
+
     /// Removes the temporary files of saves that a crash interrupted, and reports their backups.
     pub(in crate::session) fn clean_up(&mut self, ctx: &Context) {
         self.saves.clean_up(ctx.state().clone());
     }
 
-    /// Reports the loads that [`Self::restore`] found unfinished, now that the session can change.
-    pub(in crate::session) fn journal_started(&self, ctx: &mut Context) {
+    /// Logs the recovered saves and reports the unfinished loads, now that the session can change.
+    pub(in crate::session) fn journal_started(&mut self, ctx: &mut Context) {
+        self.saves.log_recovered(ctx);
+
         let orphans = &self.opens.windowless.orphans;
         self.tracker.loader.report_incomplete(ctx, orphans);
     }
@@ -374,6 +396,7 @@ impl Files {
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
         self.authors.note(records, ctx.now());
         self.tracker.published(records, ctx.state());
+        self.saves.published(records, ctx.state());
     }
 
     /// Starts whatever the latest step has made possible.

@@ -43,13 +43,19 @@ pub(super) fn rename(session: &Session, names: Names) -> Result<(), ErrorMessage
             buffer: id,
             name: name.clone(),
         });
-        if let Some(saved) = buffer.saved().filter(|_| lookup::has_file(buffer)) {
+
+        // The latest save may not have reached the log yet.
+        let mut known = session.known.get(id, buffer.name());
+        if known.is_none() && lookup::has_file(buffer) {
+            known = lookup::logged(buffer);
+        }
+        if let Some(known) = known {
             let version = buffer.version().next();
             changes.push(onto(
                 id,
                 version,
                 !buffer.is_modified(),
-                (name, saved.digest),
+                (name, known.digest),
             ));
         }
     }

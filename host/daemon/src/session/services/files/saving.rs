@@ -10,9 +10,10 @@ mod prepared;
 use std::collections::{BTreeSet, VecDeque};
 use std::path::PathBuf;
 
-use apex_core::ids::{BufferId, Millis};
+use apex_core::ids::{BufferId, Millis, Shard};
+use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, SaveCause, Saved};
+use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause, Saved};
 use apex_core::model::format::Eol;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
@@ -30,9 +31,11 @@ use crate::channels::reply::Reply;
 use crate::config::PUT_WAIT_MS;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
-use crate::storage::disk::{Written, backup, sudo, temporary};
+use crate::storage::disk::{Stamp, backup, sudo, temporary};
 use crate::storage::files::{Known, paths};
 use crate::storage::history::History;
+use crate::storage::receipts::Receipts;
+use crate::tasks;
 
 #[derive(Debug)]
 pub(super) enum Event {
@@ -51,10 +54,20 @@ pub(super) struct Saves {
     queue: VecDeque<Prepared>,
     writing: BTreeSet<BufferId>,
     history: History,
+    receipts: Receipts,
+    /// The buffers that may have a receipt.
+    receipted: BTreeSet<BufferId>,
+    /// The previous daemon's saves that have yet to be proposed to their leaders.
+    recovered: Vec<(BufferId, Saved)>,
 }
 
 impl Saves {
-    pub(super) fn new(mailbox: Mailbox<Event>, backups: PathBuf, history: History) -> Self {
+    pub(super) fn new(
+        mailbox: Mailbox<Event>,
+        backups: PathBuf,
+        receipts: Receipts,
+        history: History,
+    ) -> Self {
         Self {
             mailbox,
             backups,
@@ -63,6 +76,9 @@ impl Saves {
             queue: VecDeque::new(),
             writing: BTreeSet::new(),
             history,
+            receipts,
+            receipted: BTreeSet::new(),
+            recovered: Vec::new(),
         }
     }
 
@@ -167,6 +183,8 @@ impl Saves {
             backups: self.backups.clone(),
             sudo: save.request.sudo.take(),
             history: self.history.clone(),
+            receipts: self.receipts.clone(),
+            cause: save.request.cause,
         };
         tracker.known.begin_write(id);
         self.writing.insert(id);
@@ -191,8 +209,8 @@ impl Saves {
                 .saved(id, save.buffer.clone(), save.name.clone());
         }
         // Recorded first, so that the buffer is clean by the time the command finishes.
-        if let Ok(Done::OwnFile { written, eol }) = result {
-            record(ctx, tracker, save, written, *eol);
+        if let Ok(Done::OwnFile { saved, stamp, eol }) = result {
+            record(ctx, tracker, save, saved, *stamp, *eol);
         }
         if save.name == save.buffer.name() && UNWRITABLE.get(&save.buffer) != save.obstacle {
             let change = Change::set(id, save.request.version, UNWRITABLE.replace(save.obstacle));
@@ -201,7 +219,52 @@ impl Saves {
         answer(ctx, save, result.as_ref().err());
         self.writing.remove(&id);
         tracker.known.end_write(id);
+        self.receipted.insert(id);
+        self.drop_obsolete_receipt(ctx.state(), id);
         matches!(result, Ok(Done::OwnFile { .. })).then_some(id)
+    }
+
+    pub(super) fn published(&mut self, records: &[SharedRecord], state: &State) {
+        for record in records {
+            if let (Op::Meta(MetaOp::ShardDel(Shard::Buffer(id))), _)
+            | (Op::Buffer(BufferOp::Setting { .. }), Shard::Buffer(id)) =
+                (&record.entry.op, &record.shard)
+            {
+                self.drop_obsolete_receipt(state, *id);
+            }
+        }
+    }
+
+    /// Removes a buffer's receipt if it was closed or has become private.
+    fn drop_obsolete_receipt(&mut self, state: &State, id: BufferId) {
+        if state.buffer(id).is_none_or(Buffer::is_private) && self.receipted.remove(&id) {
+            let receipts = self.receipts.clone();
+            tasks::spawn_blocking(move || receipts.remove(id));
+        }
+    }
+
+    /// Tells the tracker about the saves that a restored session's logs lack.
+    pub(super) async fn recover(&mut self, state: State, tracker: &mut Tracker) {
+        let receipts = self.receipts.clone();
+        let recovered = tasks::run_blocking(move || receipts.recover(&state)).await;
+        self.recovered = recovered.unwrap_or_default();
+
+        for (id, saved) in &self.recovered {
+            let known = Known {
+                digest: saved.digest,
+                stamp: None,
+            };
+            tracker.set_file(*id, saved.path.clone(), known);
+            self.receipted.insert(*id);
+        }
+    }
+
+    pub(super) fn log_recovered(&mut self, ctx: &mut Context) {
+        for (id, saved) in self.recovered.drain(..) {
+            if let Some(buffer) = ctx.state().buffer(id).cloned() {
+                log(ctx, id, &buffer, saved, None);
+            }
+        }
     }
 
     pub(super) fn clean_up(&self, state: State) {
@@ -232,29 +295,32 @@ fn record(
     ctx: &mut Context,
     tracker: &mut Tracker,
     save: &Prepared,
-    written: &Written,
+    saved: &Saved,
+    stamp: Stamp,
     eol: Option<Eol>,
 ) {
-    let (buffer, version) = (save.request.buffer, save.request.version);
-    let name = save.buffer.name();
-    let (digest, stamp) = (written.digest, Some(written.stamp));
-    tracker.set_file(buffer, name.into(), Known { digest, stamp });
-    tracker.set_merge_base(buffer, save.buffer.text());
-    let saved = Saved {
-        version,
-        content: save.buffer.content(),
-        digest,
-        path: name.into(),
-        cause: save.request.cause,
+    let id = save.request.buffer;
+    let known = Known {
+        digest: saved.digest,
+        stamp: Some(stamp),
     };
+    tracker.set_file(id, saved.path.clone(), known);
+    tracker.set_merge_base(id, save.buffer.text());
+
+    log(ctx, id, &save.buffer, saved.clone(), eol);
+}
+
+/// Asks a buffer's leader to log a save.
+fn log(ctx: &mut Context, id: BufferId, buffer: &Buffer, saved: Saved, eol: Option<Eol>) {
+    let base = buffer.version();
     let mut changes = Vec::new();
-    if let Some(eol) = eol.filter(|eol| eol.setting() != EOL.get(&save.buffer)) {
-        changes.push(Change::set(buffer, version, EOL.replace(eol.setting())));
+    if let Some(eol) = eol.filter(|eol| eol.setting() != EOL.get(buffer)) {
+        changes.push(Change::set(id, base, EOL.replace(eol.setting())));
     }
-    if LATEST_MERGE.get(&save.buffer).is_some() {
-        changes.push(Change::set(buffer, version, LATEST_MERGE.clear()));
+    if LATEST_MERGE.get(buffer).is_some() {
+        changes.push(Change::set(id, base, LATEST_MERGE.clear()));
     }
-    changes.push(Change::Saved { buffer, saved });
+    changes.push(Change::Saved { buffer: id, saved });
     ctx.propose_then(changes, Then::Log("recording a Put"));
 }
 

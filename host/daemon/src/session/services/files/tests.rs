@@ -1,5 +1,7 @@
 //! Drives the service alone, in a session that the daemon leads.
 
+mod own_saves;
+
 use apex_core::ids::Shard;
 use apex_core::limits::GRACE_UI_MS;
 use apex_core::model::entry::{AttachmentKind, BufferOp, SaveCause};

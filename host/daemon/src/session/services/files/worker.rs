@@ -21,6 +21,7 @@ use crate::mailbox::Mailbox;
 use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::Known;
+use crate::storage::files::known::KnownFiles;
 use crate::storage::history::History;
 
 type Result<T> = std::result::Result<T, ErrorMessage>;
@@ -52,6 +53,7 @@ pub(in crate::session) struct Session {
     mailbox: Mailbox<Event>,
     pub(super) history: History,
     pub(super) backups: PathBuf,
+    pub(super) known: KnownFiles,
     pub(super) requester: AttachmentId,
 }
 
@@ -107,12 +109,14 @@ impl Worker {
         daemon: DaemonHandle,
         history: History,
         backups: PathBuf,
+        known: KnownFiles,
     ) -> Self {
         Self {
             session: Session {
                 mailbox,
                 history,
                 backups,
+                known,
                 requester: AttachmentId::default(),
             },
             daemon,

@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard};
 use apex_core::bytes::Bytes;
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, Saved};
+use apex_core::model::entry::{BufferKind, SaveCause, Saved};
 use apex_core::model::format::{self, Eol, EolCounts};
 use apex_core::model::records::LATEST_MERGE;
 use apex_core::model::state::State;
@@ -22,9 +22,13 @@ use crate::lock::lock;
 use crate::session::services::files::{lookup, merge_mark};
 use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
-use crate::storage::disk::{self, DiskError, Written};
+use crate::storage::disk::{self, Digest, DiskError, Stamp};
 use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
 use crate::storage::history::History;
+use crate::storage::receipts::{Receipt, Receipts};
+
+/// The bytes that are hashed together. A text's own pieces are too short for BLAKE3 to use SIMD.
+const HASH_BATCH_LEN: usize = 1 << 18;
 
 /// One write.
 pub(super) struct Job {
@@ -44,12 +48,18 @@ pub(super) struct Job {
     /// The password, for a save through `sudo`.
     pub(super) sudo: Option<Bytes>,
     pub(super) history: History,
+    pub(super) receipts: Receipts,
+    pub(super) cause: SaveCause,
 }
 
 /// A successful write.
 #[derive(Debug)]
 pub(in crate::session) enum Done {
-    OwnFile { written: Written, eol: Option<Eol> },
+    OwnFile {
+        saved: Saved,
+        stamp: Stamp,
+        eol: Option<Eol>,
+    },
     OtherFile,
 }
 
@@ -141,12 +151,18 @@ impl Job {
             Some(at) => Text::from(self.buffer.text().slice(at).as_str()),
         };
         let encoded = self.encode(&text)?;
+        let digest = digest_of(&text, encoded.as_deref());
+
         let _turn = wait_for_turn(&path);
         if !self.is_forced {
             if is_own && let Some(other) = lookup::rival(&self.state, self.id) {
                 return Err(JobError::AlreadyOpen(other.into()));
             }
-            files::guard(&path, self.known_at(&canonical).filter(|_| is_own).as_ref())?;
+            if is_own {
+                self.guard_own_file(&path, &canonical, digest)?;
+            } else {
+                files::guard(&path, None)?;
+            }
             if is_own && merge_mark::is_undone(&self.buffer) && path.exists() {
                 return Err(JobError::Unmerged);
             }
@@ -161,6 +177,14 @@ impl Job {
         if may_be_unseen && !is_private && canonical.is_file() {
             self.history.preserve(&canonical, "overwritten");
         }
+
+        // A private text could be guessed from its digest.
+        let has_receipt = is_own && !is_private;
+        let receipt = self.receipt(digest);
+        if has_receipt {
+            self.receipts.announce(self.id, &receipt);
+        }
+
         let backups = (!is_private).then_some(self.backups.as_path());
         let pieces: Box<dyn Iterator<Item = Vec<u8>>> = match encoded {
             Some(bytes) => Box::new(std::iter::once(bytes)),
@@ -170,11 +194,46 @@ impl Job {
             Some(password) => sudo::save(&canonical, pieces, backups, password)?,
             None => save(&path, pieces, backups)?,
         };
+        if has_receipt {
+            self.receipts.confirm(self.id);
+        }
+
         if !is_own {
             return Ok(Done::OtherFile);
         }
-        let eol = EolCounts::of(&text).majority();
-        Ok(Done::OwnFile { written, eol })
+        Ok(Done::OwnFile {
+            saved: receipt.saved,
+            stamp: written.stamp,
+            eol: EolCounts::of(&text).majority(),
+        })
+    }
+
+    /// Checks that writing the contents with the digest `new` loses no change on disk.
+    fn guard_own_file(&self, path: &Path, canonical: &Path, new: Digest) -> Result<(), GuardError> {
+        let verdict = files::guard(path, self.known_at(canonical).as_ref());
+
+        // A save that is repeated without a receipt finds its own text.
+        let is_unknown = matches!(
+            verdict,
+            Err(GuardError::Changed { .. } | GuardError::Exists(_))
+        );
+        if is_unknown && disk::has_digest(path, new) {
+            return Ok(());
+        }
+        verdict
+    }
+
+    fn receipt(&self, digest: Digest) -> Receipt {
+        Receipt {
+            saved: Saved {
+                version: self.buffer.version(),
+                content: self.buffer.content(),
+                digest,
+                path: self.buffer.name().into(),
+                cause: self.cause,
+            },
+            previous: self.buffer.saved().cloned(),
+        }
     }
 
     /// Falls back on the log after a restart, or after a rename to another path of the same file.
@@ -261,6 +320,24 @@ impl Job {
         missing.into_iter().for_each(disk::sync_dir);
         Ok(())
     }
+}
+
+/// Returns the digest of the file that a text becomes. `encoded` has its bytes unless it is UTF-8.
+fn digest_of(text: &Text, encoded: Option<&[u8]>) -> Digest {
+    if let Some(bytes) = encoded {
+        return blake3::hash(bytes).into();
+    }
+
+    let mut hasher = blake3::Hasher::new();
+    let mut batch = Vec::new();
+    for piece in text.byte_pieces() {
+        batch.extend(piece);
+        if batch.len() >= HASH_BATCH_LEN {
+            hasher.update(&batch);
+            batch.clear();
+        }
+    }
+    hasher.update(&batch).finalize().into()
 }
 
 /// Serialises writes to one inode, across sessions. Otherwise two buffers on hard links of a file
