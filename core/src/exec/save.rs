@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::ids::{BufferId, Version};
+use crate::ids::BufferId;
 use crate::model::buffer::Buffer;
 use crate::model::entry::SaveCause;
 use crate::model::state::State;
@@ -23,8 +23,6 @@ pub(crate) struct Save {
     pub(super) fenced_count: u8,
     /// The text of the first of those attempts.
     pub(super) fenced_text: Option<Text>,
-    /// The latest version that was sent without an answer. It may have been written.
-    pub(super) unanswered: Option<Version>,
     /// The file as the user knew it.
     digest: Option<[u8; 32]>,
 }
@@ -42,7 +40,6 @@ impl Save {
             is_deferred: false,
             fenced_count: 0,
             fenced_text: None,
-            unanswered: None,
             digest: found.and_then(Buffer::saved).map(|saved| saved.digest),
         }
     }
@@ -62,16 +59,16 @@ impl Save {
         }
     }
 
-    /// Returns whether it must not be carried out, because the file was reloaded or saved by
-    /// someone else while it waited. The daemon notices any other change to the file.
+    /// Returns whether it must not be carried out, because another program's change was
+    /// loaded while it waited. The daemon notices any other change to the file.
+    ///
+    /// A save in the meantime is no such change: whoever asked for it, it wrote this buffer.
     pub(super) fn is_outdated(&self, buffer: &Buffer) -> bool {
         let has_waited = self.is_deferred || self.fenced_count > 0;
         let is_guarded = has_waited && !self.is_forced && self.path.is_none();
         is_guarded
             && buffer.saved().is_some_and(|saved| {
-                let is_own =
-                    saved.cause != SaveCause::Load && Some(saved.version) <= self.unanswered;
-                Some(saved.digest) != self.digest && !is_own
+                saved.cause == SaveCause::Load && Some(saved.digest) != self.digest
             })
     }
 }

@@ -115,7 +115,6 @@ fn defer(cx: &mut Context<'_>, mut save: Save) {
     let is_same = |it: &mut Save| it.buffer == save.buffer && it.path == save.path;
     if let Some(earlier) = saves.extract_if(.., is_same).next() {
         save.is_forced |= earlier.is_forced;
-        save.unanswered = save.unanswered.max(earlier.unanswered);
     }
     save.is_deferred = true;
     saves.push(save);
@@ -234,7 +233,6 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             Ok(_) => return Ok(()),
             // A tool asks for one version only.
             Err(_) if must_defer(cx) && cause != SaveCause::Tool => {
-                save.unanswered = Some(version);
                 defer(cx, save);
                 return Ok(());
             }

@@ -49,6 +49,7 @@ mod reapply;
 mod reflow;
 mod reloads;
 mod rows;
+mod saving;
 mod screens;
 mod script;
 mod scrolling;
@@ -537,12 +538,14 @@ impl World {
             let words = format!("{file} changed on disk since it was read");
             return Err(ErrorMessage::new(ErrorCode::ChangedOnDisk, words));
         }
+        let mut digest = [0; 32];
+        digest[..4].copy_from_slice(&crc32fast::hash(text.as_bytes()).to_le_bytes());
         self.disk.insert(file.clone(), text);
         if path.is_none() {
             let saved = Saved {
                 version,
                 content,
-                digest: [0; 32],
+                digest,
                 path: file,
                 cause,
             };

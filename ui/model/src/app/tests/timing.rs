@@ -224,6 +224,7 @@ fn check_stalls(seed: u64) -> bool {
         "seed {seed}: {script}\n{:?}\n{actual:?}\n{expected:?}",
         network.errors
     );
+    assert!(!case.contains("changed on disk"), "{case}");
     let is_refused = actual != expected;
     assert!(!is_refused || !network.errors.is_empty(), "{case}");
     // Keys go on after a hung tool. Any other failure refuses all that was typed ahead.
