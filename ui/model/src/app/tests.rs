@@ -58,6 +58,7 @@ mod sharing;
 mod sides;
 mod slow;
 mod snippets;
+mod starting;
 mod terminals;
 mod themes;
 mod timing;

@@ -60,9 +60,10 @@ impl Router {
         let watched = editor::rewrites::watch(ws, &message);
         let events = receive(ws, message);
         self.editor.after_message(ws, watched);
-        // The user's own command may have closed it.
+        // The user's own command may have closed it, or keys may be meant for another window.
         if let Some(focused) = focused
             && !self.running.awaits_tool()
+            && !self.startup.awaits_file()
         {
             focused.report_if_closed(ws, &mut self.gate);
         }

@@ -81,6 +81,13 @@ impl Startup {
         self.is_finished
     }
 
+    /// Returns whether keys are meant for a file on the command line that has yet to be shown.
+    pub(crate) const fn awaits_file(&self) -> bool {
+        let has_unopened = !self.opening.files.is_empty() || self.opening.comparison.is_some();
+        let is_opening = self.ended_count < self.opened_count;
+        !self.is_finished && self.shown.is_empty() && (has_unopened || is_opening)
+    }
+
     /// Stops waiting for the files.
     pub(crate) const fn abandon(&mut self) {
         self.is_finished = true;
@@ -274,7 +281,9 @@ impl Startup {
         error: Option<&str>,
     ) {
         self.ended_count += 1;
-        self.shown.extend(view);
+        // Another UI may have closed the window while its address was awaited.
+        self.shown
+            .extend(view.filter(|view| ws.text(*view).is_some()));
         self.error = error.map(Into::into).or(self.error.take());
         if self.opening.waits {
             // The buffer's name may differ from the argument if the file is open through a link.
