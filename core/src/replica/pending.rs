@@ -255,6 +255,17 @@ impl<T: Task> Pending<T> {
         }
     }
 
+    /// Internal: returns the length of the private text that is on its way to be recovered.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn private_unplaced_len(&self, client: &Client) -> usize {
+        let recoveries = client.recoveries().chain(&self.diverted);
+        recoveries
+            .filter(|recovery| recovery.is_private && recovery.kind != RecoveryKind::Output)
+            .map(|recovery| recovery.text.len())
+            .sum()
+    }
+
     fn public_recoveries<'a>(&'a self, client: &'a Client) -> impl Iterator<Item = &'a Recovery> {
         let recoveries = client.recoveries().chain(&self.diverted);
         recoveries.filter(|recovery| !recovery.is_private)
