@@ -2,10 +2,12 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::overlays::Item;
-use apex_sdk::{Call, Error, Event, ExitStatus, prompts, session};
+use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session, tasks};
 
 use super::drafts::Drafts;
 use super::signing;
@@ -16,6 +18,9 @@ use crate::program::{self, Program};
 use crate::recording::{Reach, Recording, Risk};
 use crate::repository::Repository;
 use crate::top_row::TopRow;
+
+/// How long keys wait for git and its hooks. After five seconds, the tool would count as hung.
+const KEYS_WAIT: Duration = Duration::from_secs(4);
 
 /// The result of a command is a line for the user.
 pub type Outcome<T = String> = Result<T, Stop>;
@@ -236,7 +241,16 @@ impl Context<'_> {
             program::can_commit(&change.git) && signing::prepare(self.call, self.at).await?;
         let notice = self.call.is_interactive().then_some(activity);
         self.shared.top_row.borrow_mut().notify(notice);
-        let ended = change.run(signs.then_some(self.call)).await;
+
+        let mut running = pin!(change.run(signs.then_some(self.call)));
+        let ended = if let Some(ended) = tasks::timeout(KEYS_WAIT, running.as_mut()).await {
+            ended
+        } else {
+            // It fails only for a script or an older UI, whose keys do not wait.
+            input::release_keys(self.call.call).ok();
+            running.await
+        };
+
         self.shared.top_row.borrow_mut().notify(None);
         Ok(ended?)
     }
