@@ -18,7 +18,6 @@ use apex_core::sort::Sort;
 
 use self::tool_keymaps::{Offer, ToolKeymaps};
 use self::window_keys::WindowKeys;
-use super::input::gate::CANCEL_KEY;
 use super::intent::is_listing;
 use super::table::{Row, Table, capitalized};
 use super::workspace::geometry::catalog::is_help;
@@ -33,6 +32,10 @@ use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, VimInput, Word};
 use crate::input::{Action, Edit, Input, MouseKind};
 use crate::view::floating::keys::{Hint, KeyHints};
+
+/// Cancels a wait, or acknowledges a refusal. Esc and Ctrl-C cannot, because people type them
+/// ahead, and an Alt key can be Esc and a letter.
+pub(crate) const CANCEL_KEY: &str = "Shift-F2";
 
 /// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
 /// for the start of a mapping.

@@ -33,8 +33,8 @@ use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::bindings::Bindings;
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::input::gate::CANCEL_KEY;
-use crate::app::input::pending;
 use crate::app::input::queue::{self, Queue};
+use crate::app::input::{pending, secrets};
 use crate::app::intent::Intent;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
@@ -98,6 +98,8 @@ pub(crate) struct Dialogs {
     pub(crate) answered: Option<AttachmentId>,
     /// The tool that the user's last input went to, and the id of that command once it is sent.
     invited: Option<(String, Option<RequestId>)>,
+    /// Whether the user has picked a window, until the router has seen that.
+    pub(crate) has_shown_window: bool,
     /// The session to attach to after leaving this one.
     pub(crate) next_session: Option<String>,
 }
@@ -117,6 +119,8 @@ impl Dialogs {
             Owner::Expected { command, .. } => command.target(ws).secrecy,
             Owner::Tool { .. } if picker.is_prompt => Secrecy::Secret,
             Owner::Tool { .. } if picker.origin.is_empty() => Secrecy::Plain,
+            Owner::Files | Owner::Themes => Secrecy::Plain,
+            Owner::Lost if !secrets::is_any_open(ws) => Secrecy::Plain,
             // The choice can be a terminal, or lead to a question for a password.
             _ => Secrecy::Private,
         };
@@ -564,8 +568,11 @@ impl Dialogs {
             }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => {
                 windows::show_in_project(ws, *id);
+                self.has_shown_window = true;
             }
-            Some(Target::Window(_)) => return fail("that window has been closed"),
+            Some(Target::Window(_)) => {
+                return Err(Failure::Nowhere("that window has been closed".into()));
+            }
             Some(Target::Run(command)) => return Ok(Some(Intent::Run(command.clone()))),
             Some(Target::Project(root)) => windows::show_project(ws, root),
             Some(Target::Session(name)) => {
