@@ -31,9 +31,9 @@ mod tools;
 
 mod table;
 
-mod input;
-
 mod bindings;
+
+mod input;
 
 mod editor;
 
@@ -435,7 +435,8 @@ impl App {
     }
 
     pub(crate) fn is_at_risk(&self) -> bool {
-        self.ws.session.is_attached() && self.unconfirmed().is_at_risk()
+        self.ws.session.is_attached()
+            && (self.unconfirmed().is_at_risk() || self.router.holds_private_text(&self.ws))
     }
 
     pub(crate) fn must_ask_before_leaving(&self) -> bool {

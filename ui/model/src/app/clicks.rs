@@ -13,6 +13,7 @@ use super::failure::Result;
 use super::intent::{Intent, Outcome};
 use super::screen::file_row;
 use super::screen::hotspots::{Hotspot, Hotspots};
+use super::target;
 use super::tools::rows;
 use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
@@ -38,13 +39,21 @@ pub(super) enum Hit {
 }
 
 impl Hit {
-    /// Returns whether the window that was clicked is no longer under the pointer.
-    pub(super) fn is_gone(&self, ws: &Workspace, mouse: Mouse) -> bool {
+    /// Returns the window that was clicked, if it is no longer under the pointer.
+    pub(super) fn missed_target(&self, ws: &Workspace, mouse: Mouse) -> Option<target::Target> {
         let Self::Spot(Hotspot::Window(id)) = self else {
-            return false;
+            return None;
         };
         let window = ws.geometry.visible.window(*id);
-        window.is_none_or(|(_, _, window)| !mouse.is_in(window.area))
+        if window.is_some_and(|(_, _, window)| mouse.is_in(window.area)) {
+            return None;
+        }
+
+        Some(match ws.state().window(*id) {
+            Some(_) => ws.target_in(ViewId::Body(*id)),
+            // It may have been a terminal.
+            None => target::Target::file("a window that was clicked", true),
+        })
     }
 }
 

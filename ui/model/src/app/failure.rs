@@ -17,6 +17,9 @@ pub(crate) enum Failure {
     /// There was nothing to act on.
     #[error("{0}")]
     Miss(String),
+    /// A jump had no place to go to.
+    #[error("{0}")]
+    Nowhere(String),
     #[error("{0}")]
     Error(String),
     /// The lead has been requested. A key is pressed again when it has arrived.

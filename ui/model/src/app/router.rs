@@ -1,5 +1,6 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
+mod detour;
 mod events;
 mod held;
 mod messages;
@@ -56,7 +57,6 @@ use super::sync::lead::Lead;
 use super::sync::overdue::Overdue;
 use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
-use super::target::Target;
 use super::terminal::views::TerminalViews;
 use super::terminal::win;
 use super::vim::Vim;
@@ -409,6 +409,9 @@ impl Router {
             }
             Outcome::Left(Some(input)) => input,
         };
+        if let Some(result) = self.intercept_in_detour(ws, &input) {
+            return result;
+        }
         // A key from the command line must not overtake an `Edit`, and waits only outside it.
         if self.awaits_edit() && input != Input::Action(Action::COMMAND_LINE) {
             self.overlays.dismiss(ws);
@@ -526,8 +529,9 @@ impl Router {
 
     fn route_mouse(&mut self, ws: &mut Workspace, raw: Mouse) -> Result {
         let hit = raw.is_press().then(|| self.clicks.take(raw));
-        if self.pointer.is_idle() && hit.as_ref().is_some_and(|hit| hit.is_gone(ws, raw)) {
-            let target = Target::file("a window that was clicked", true);
+        if self.pointer.is_idle()
+            && let Some(target) = hit.as_ref().and_then(|hit| hit.missed_target(ws, raw))
+        {
             let keymap = &self.bindings.keymap;
             self.gate
                 .refuse_if_typed_ahead(ws, keymap, target, CLICK_MISSED);
@@ -597,7 +601,7 @@ impl Router {
             }
             Intent::Run(invocation) => self.run(ws, invocation)?,
             Intent::Approved(invocation) => {
-                self.gate.acknowledge(ws, &self.bindings.keymap);
+                self.gate.acknowledge(ws, &self.bindings);
                 ws.clear_message();
                 self.commands.engine.approve();
                 self.run(ws, invocation)?;

@@ -219,8 +219,7 @@ impl ToolCommand {
     /// Returns what the keys after it are meant for. A tool that is not bundled may be about to ask
     /// for a password.
     pub(super) fn target(&self, ws: &Workspace) -> Target {
-        let is_bundled = badge(ws, &self.tool).is_empty()
-            || commands::bundled_tool(self.name()) == Some(&self.tool);
+        let is_bundled = self.is_bundled(ws);
         let has_dialog = self.opens_dialog(ws);
         if self.is_bare(ws, Effect::Menu) || has_dialog && !is_bundled {
             return Target::program();
@@ -233,6 +232,15 @@ impl ToolCommand {
             target.secrecy = target.secrecy.max(Secrecy::Private);
         }
         target
+    }
+
+    pub(super) fn is_bundled(&self, ws: &Workspace) -> bool {
+        badge(ws, &self.tool).is_empty() || commands::bundled_tool(self.name()) == Some(&self.tool)
+    }
+
+    /// Returns whether going somewhere is all that it does. With arguments, it may do other work.
+    pub(super) fn only_jumps(&self, ws: &Workspace) -> bool {
+        self.is_bare(ws, Effect::Jump) || self.is_bare(ws, Effect::Definition)
     }
 
     pub(super) fn is_motion(&self, ws: &Workspace) -> bool {

@@ -7,10 +7,10 @@ use apex_core::exec::Engine;
 use apex_core::ids::Shard;
 
 use super::commands::running::{Awaited, Goal};
-use super::input::pending;
 use super::input::wait::{Manner, Wait};
+use super::input::{pending, secrets};
 use super::router::Router;
-use super::target::Target;
+use super::target::{Secrecy, Target};
 use super::terminal::win;
 use super::vim::needs::{lacks_end, searches};
 use super::windows::placeholders;
@@ -47,7 +47,7 @@ pub(super) const TABLE: &[Wait<Router>] = &[
     Wait {
         reason: |_| "the clipboard",
         holds: |ui, _, _| ui.clipboard.is_awaited(),
-        target: |ui, _| ui.overlays.has_keyboard().then(Target::program),
+        target: target_of_paste,
         cancel: |ui, ws| {
             ui.clipboard.cancel();
             ui.resume_paste(ws);
@@ -115,8 +115,15 @@ pub(super) const TABLE: &[Wait<Router>] = &[
     Wait {
         reason: |_| "the completion",
         holds: |ui, _, _| ui.completer.is_awaited(),
-        // The rest of a command line can set a secret variable, or start a terminal.
-        target: |_, _| Some(Target::file("the command line", true)),
+        target: |ui, ws| {
+            let leads_to_secret = if ui.overlays.has_vim_line() {
+                secrets::follows_ex(ws, &ui.completer.line)
+            } else {
+                secrets::follows_command(ws, &ui.completer.line)
+            };
+            let is_private = leads_to_secret || ws.target().secrecy != Secrecy::Plain;
+            Some(Target::file("the command line", is_private))
+        },
         cancel: |ui, _| ui.completer.cancel(),
         ..Wait::PLAIN
     },
@@ -146,6 +153,19 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         ..Wait::PLAIN
     },
 ];
+
+fn target_of_paste(ui: &Router, ws: &Workspace) -> Option<Target> {
+    let overlays = &ui.overlays;
+    if overlays.protected.secret.is_open() {
+        return Some(Target::program());
+    }
+
+    // The pasted text can be any command.
+    let command_line = overlays
+        .is_modal()
+        .then(|| Target::file("the command line", true));
+    overlays.dialogs.target(ws, &ui.gate.queue).or(command_line)
+}
 
 /// Returns the target of the last command that keys wait for.
 fn target_of_commands(ui: &Router, ws: &Workspace) -> Option<Target> {

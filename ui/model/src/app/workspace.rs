@@ -372,7 +372,10 @@ impl Workspace {
 
     /// Returns the focused view, as the target of keys.
     pub(super) fn target(&self) -> Target {
-        let view = self.command_view();
+        self.target_in(self.command_view())
+    }
+
+    pub(super) fn target_in(&self, view: ViewId) -> Target {
         let state = self.state();
         let mode = view
             .window()

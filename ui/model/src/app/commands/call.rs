@@ -41,6 +41,8 @@ pub(crate) struct Call {
     /// The selections from before its undo step.
     pub(crate) before: Selections,
 
+    /// The file that a jump has to leave or move in, until the tool has asked for that.
+    pub(super) departure: Option<ViewId>,
     pub(super) progress: Progress,
     pub(crate) request: RequestId,
     /// Each with the proposal that it waits for.
@@ -55,8 +57,9 @@ pub(crate) struct Call {
 pub(crate) enum IfHung {
     /// They are for its menu or dialog, and wait until the user cancels.
     Wait,
-    /// They are for its window, its mode or the place that it goes to.
-    Refuse,
+    /// They are for its window, its mode or the place that it goes to. They go on waiting, because
+    /// it may only be slow. If there are none, the user is free to type.
+    Hold,
     /// They are for the text, and so is the key that its keymap has taken.
     Type(Option<Key>),
 }
@@ -96,10 +99,16 @@ impl Call {
         let view = exec.view.window().map(ViewId::Body);
         let body = view.and_then(|view| Some((view, ws.text(view)?)));
         let is_output = body.is_some_and(|(_, (_, it, _))| it.kind() == BufferKind::Scratch);
+        let is_file = body.is_some_and(|(_, (_, buffer, _))| buffer.kind() == BufferKind::File);
+        let departure = if is_file && command.only_jumps(ws) {
+            view
+        } else {
+            None
+        };
         let if_hung = if bindings.expects_menu_key || command.opens_dialog(ws) {
             IfHung::Wait
         } else if is_output || command.jumps(ws) || bindings.tools.mode_label(ws).is_some() {
-            IfHung::Refuse
+            IfHung::Hold
         } else {
             IfHung::Type(bindings.tool_key)
         };
@@ -124,6 +133,7 @@ impl Call {
             if_hung,
             body,
             before,
+            departure,
             progress: Progress::Sent,
             request,
             steps: VecDeque::new(),
@@ -136,7 +146,7 @@ impl Call {
     pub(crate) const fn strands_keys(&self, are_held: bool) -> bool {
         match self.if_hung {
             IfHung::Wait => are_held,
-            IfHung::Refuse => are_held || self.jumps,
+            IfHung::Hold => are_held || self.jumps,
             IfHung::Type(_) => false,
         }
     }
@@ -165,6 +175,7 @@ impl Call {
                 };
             }
             ServerMessage::Propose(proposal) if proposal.author == self.tool => {
+                self.departure = None;
                 // Another UI can take the lease first, and a snapshot delays the decision.
                 if !ws.session.has_company() && !ws.session.client.is_recovering() {
                     self.reached = self.reached.max(Some(proposal.id));
@@ -191,6 +202,7 @@ impl Call {
                 step,
             } if *request == self.request => self.steps.push_back((*after, step.clone())),
             ToUi::Decided(tool, id) if *tool == self.tool => {
+                self.departure = None;
                 self.reached = self.reached.max(Some(*id));
             }
             _ => {}
@@ -234,6 +246,12 @@ impl Call {
         }
         if *step == Step::Finish {
             self.progress = Progress::Finished;
+        }
+        if matches!(
+            step,
+            Step::Select(_) | Step::Action(_) | Step::Move(_) | Step::Mode(_) | Step::PassKey
+        ) {
+            self.departure = None;
         }
         Some(self.steps.pop_front()?.1)
     }

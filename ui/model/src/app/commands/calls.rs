@@ -57,7 +57,7 @@ impl Calls<'_> {
                 {
                     latest.request = Some(*request);
                     if latest.is_motion && row.command.if_hung != IfHung::Wait {
-                        row.command.if_hung = IfHung::Refuse;
+                        row.command.if_hung = IfHung::Hold;
                     }
                 }
             }
@@ -118,9 +118,12 @@ impl Calls<'_> {
                 let cause = format!("{} was interrupted", row.command.command.name());
                 let dialog = self.keys.overlays.dialogs.target(ws, &self.keys.gate.queue);
                 self.keys.overlays.dialogs.stop_waiting(ws);
-                self.keys
-                    .gate
-                    .refuse(ws, dialog.unwrap_or(row.command.keys_target), &cause);
+
+                let target = dialog.unwrap_or(row.command.keys_target);
+                match stopped {
+                    Some(_) => self.keys.gate.refuse(ws, target, &cause),
+                    None => self.keys.gate.refuse_while_offline(ws, target, &cause),
+                }
             }
         }
     }
@@ -140,8 +143,32 @@ impl Calls<'_> {
         }
     }
 
+    /// Refuses the keys behind a finished call if it is a jump that has gone nowhere. For a tool,
+    /// finding no place need not be a failure.
+    pub(crate) fn check_jump(&mut self, ws: &Workspace, index: usize) {
+        let call = &self.running.calls[index].command;
+        let has_stayed = call.departure.is_some_and(|view| ws.focus == Some(view));
+        // Another tool's command may be running in its place.
+        let has_successor = index + 1 < self.running.calls.len()
+            || self.running.holding(self.keys.engine).next().is_some()
+            || pending::may_move_focus(ws)
+            || self.keys.overlays.dialogs.is_open();
+
+        if has_stayed && !has_successor {
+            let cause = format!("{} found no place to go to", call.command.name());
+            let target = call.keys_target.clone();
+            let keys = &mut self.keys;
+            keys.gate
+                .refuse_if_typed_ahead(ws, &keys.bindings.keymap, target, &cause);
+        }
+    }
+
     /// Refuses the keys that were meant for something that a command has failed to show.
     pub(crate) fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
+        if let Goal::Location(target) = &goal {
+            self.keys.gate.note_missed_jump(ws, target.clone(), cause);
+        }
+
         match goal {
             Goal::Tool { .. } if self.keys.overlays.dialogs.is_open() => {
                 self.keys.overlays.dialogs.on_refused(cause);
@@ -155,7 +182,7 @@ impl Calls<'_> {
             } => {
                 let keys = &mut self.keys;
                 if ws.session.is_offline() {
-                    keys.gate.refuse(ws, target, cause);
+                    keys.gate.refuse_while_offline(ws, target, cause);
                 } else {
                     keys.gate
                         .refuse_if_typed_ahead(ws, &keys.bindings.keymap, target, cause);

@@ -11,8 +11,9 @@ use apex_core::text::name;
 use super::call::{Call, IfHung, Progress};
 use super::interaction::{Interaction, Outcome, Readers};
 use super::obstacles::Obstacles;
-use crate::app::input::pending;
+use crate::app::bindings::Bindings;
 use crate::app::input::queue::Step;
+use crate::app::input::{pending, secrets};
 use crate::app::intent::opening;
 use crate::app::part::Part;
 use crate::app::target::{Secrecy, Target};
@@ -161,6 +162,17 @@ impl Running {
         self.call().is_some()
     }
 
+    pub(crate) fn awaits_hung_tool(&self) -> bool {
+        self.call()
+            .is_some_and(|call| call.progress == Progress::Hung)
+    }
+
+    /// Returns whether a tool is still working on the user's last input, perhaps in the background.
+    pub(crate) fn has_current_call(&self) -> bool {
+        let mut calls = self.calls.iter();
+        calls.any(|row| matches!(row.interest, Interest::Awaited | Interest::Released))
+    }
+
     pub(crate) fn wait(&self, engine: &Engine) -> Option<Awaited> {
         let is_computing = || engine.is_cancellable() && engine.awaited_shards().next().is_none();
         match self.holding(engine).next() {
@@ -225,11 +237,13 @@ impl Running {
         calls.find_map(|(index, row)| Some((index, row.command.next_step(ws)?)))
     }
 
-    /// Stops waiting for a command whose tool has turned out to be hung, and returns it.
-    pub(crate) fn take_hung(&mut self, ws: &mut Workspace) -> Option<&Call> {
+    /// Stops waiting for a command whose tool has turned out to be hung, and returns it. Keys that
+    /// are meant for the command's result go on waiting.
+    pub(crate) fn take_hung(&mut self, ws: &mut Workspace, are_keys_held: bool) -> Option<&Call> {
         let row = self.calls.iter_mut().find(|row| row.awaited().is_some())?;
         row.command.check(ws);
-        if row.command.progress != Progress::Hung {
+        let must_hold = are_keys_held && row.command.if_hung == IfHung::Hold;
+        if row.command.progress != Progress::Hung || must_hold {
             return None;
         }
         row.interest = Interest::Released;
@@ -307,30 +321,46 @@ impl Goal {
 }
 
 /// Returns where keys are meant to go if a step of a binding or a macro precedes them.
-pub(crate) fn target_after(ws: &Workspace, mut target: Target, step: &Step) -> Target {
-    match step {
+pub(crate) fn target_after(
+    ws: &Workspace,
+    bindings: &Bindings,
+    mut target: Target,
+    step: &Step,
+) -> Target {
+    let leads_to_secret = match step {
         Step::Repeat(steps, _) => {
-            return steps
-                .iter()
-                .fold(target, |target, step| target_after(ws, target, step));
+            return steps.iter().fold(target, |target, step| {
+                target_after(ws, bindings, target, step)
+            });
         }
         Step::Run(invocation) if let Goal::Window(next) = Goal::of(ws, invocation) => {
             target.name = next.name;
             target.secrecy = target.secrecy.max(next.secrecy);
+            false
         }
+        Step::Run(invocation) => match tools::command_line(ws, invocation) {
+            Some((_, line)) => secrets::follows_command(ws, &line),
+            None => matches!(invocation, Invocation::Tool { .. }),
+        },
         Step::Input(Input::Vim(VimInput(Token::Command(command)))) => match &command.verb {
             Verb::Open(path, _) => {
-                return target_after(ws, target, &Step::Run(opening(path.clone(), String::new())));
+                let open = Step::Run(opening(path.clone(), String::new()));
+                return target_after(ws, bindings, target, &open);
             }
-            Verb::Ex(line) if line.is_empty() => {}
-            Verb::Ex(_) | Verb::Act(Act::Play) => {
-                target.secrecy = target.secrecy.max(Secrecy::Private);
-            }
-            _ => {}
+            Verb::Ex(line) => secrets::follows_ex(ws, line),
+            Verb::Act(Act::Play) => true,
+            _ => false,
         },
-        Step::Input(Input::Edit(_)) | Step::Assist(_) | Step::Barrier => {}
-        // It could lead to a terminal.
-        _ => target.secrecy = target.secrecy.max(Secrecy::Private),
+        Step::Input(input) if !matches!(input, Input::Key(_)) => {
+            secrets::follows_input(ws, bindings, input)
+        }
+        Step::Assist(_) | Step::Barrier | Step::Capture(..) => false,
+        // Its meaning is not known before its turn.
+        _ => true,
+    };
+
+    if leads_to_secret {
+        target.secrecy = target.secrecy.max(Secrecy::Private);
     }
     target
 }

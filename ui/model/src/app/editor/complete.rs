@@ -23,6 +23,8 @@ const LISTED_COUNT_MAX: usize = 200;
 #[derive(Debug, Default)]
 pub(crate) struct Completer {
     lookup: Option<Lookup>,
+    /// The last command line that needed a listing.
+    pub(crate) line: String,
 }
 
 /// A directory listing that the daemon is sending.
@@ -72,6 +74,7 @@ impl Completer {
             return Ok(Some(Intent::Suggest { typed, candidates }));
         }
         ws.require_connection()?;
+        self.line = line.into();
         self.list_in(ws, directory, typed, None);
         Ok(None)
     }

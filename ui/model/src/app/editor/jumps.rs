@@ -13,7 +13,7 @@ use apex_core::sam::address::user as address;
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
-use crate::app::failure::{Result, miss};
+use crate::app::failure::{Failure, Result};
 use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::windows::uncover_rows;
@@ -143,7 +143,7 @@ impl Jumps {
             }
         }
         let which = if is_back { "earlier" } else { "later" };
-        miss(format!("no {which} position"))
+        Err(Failure::Nowhere(format!("no {which} position")))
     }
 }
 

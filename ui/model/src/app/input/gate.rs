@@ -1,7 +1,8 @@
 //! Holds input while its target is unknown, so that its effect does not depend on timing.
 //!
 //! Held input is replayed when its target is ready. If the target is not reached, that input and
-//! all that follows is refused until the user acknowledges, and its text is kept.
+//! all that follows is refused until the user acknowledges or chooses another place, and its text
+//! is kept.
 
 use apex_core::exec::{Kind, OFFLINE};
 use apex_core::ids::{Millis, ViewId};
@@ -9,17 +10,16 @@ use apex_core::ids::{Millis, ViewId};
 use super::queue::Queue;
 use super::transcript::{Letters, Transcript};
 use super::wait::Manner;
+use crate::app::bindings::Bindings;
+pub(crate) use crate::app::bindings::CANCEL_KEY;
 use crate::app::failure::{Failure, Result};
 use crate::app::part::Part;
 use crate::app::target::Target;
 use crate::app::workspace::Workspace;
-use crate::input::Input;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
-
-/// Cancels a wait, or acknowledges a refusal. Esc and Ctrl-C cannot, because people type them
-/// ahead, and an Alt key can be Esc and a letter.
-pub(crate) const CANCEL_KEY: &str = "Shift-F2";
+use crate::input::{Edit, Input, Motion};
 
 const INPUT_COUNT_MAX: usize = 1 << 16;
 /// How long a wait goes unannounced.
@@ -49,6 +49,15 @@ struct Refusal {
     transcript: Transcript,
     /// When the transcript's text is shown.
     due: Option<Millis>,
+    /// Whether it is only a precaution while the UI is offline, and has taken no key so far.
+    ends_online: bool,
+}
+
+/// A refusal that is set aside while the user chooses where to go.
+#[derive(Debug)]
+struct Suspension {
+    refusal: Refusal,
+    focus: Option<ViewId>,
 }
 
 #[derive(Debug, Default)]
@@ -57,6 +66,11 @@ pub(crate) struct Gate {
     /// The meaning of the first held letter.
     pub(crate) letters: Letters,
     refusal: Option<Refusal>,
+    suspension: Option<Suspension>,
+    /// The target and the error of a jump that has failed, until the next key.
+    missed_jump: Option<(Target, String)>,
+    /// Whether the last input was a plain click. Its user is watching the screen.
+    has_clicked: bool,
     /// The view that the held input is for, during a wait in place.
     aim: Option<(ViewId, Target)>,
     /// The start of the current wait.
@@ -146,7 +160,12 @@ impl Gate {
     }
 
     /// Returns the text that is held for a target, or has been refused and not yet shown.
-    pub(crate) fn transcript(&self, keymap: &Keymap, target: Target) -> Transcript {
+    pub(crate) fn transcript(
+        &self,
+        ws: &Workspace,
+        bindings: &Bindings,
+        target: Target,
+    ) -> Transcript {
         let refused = self
             .refusal
             .as_ref()
@@ -154,7 +173,7 @@ impl Gate {
         let mut transcript = refused.unwrap_or_else(|| Transcript::new(target, self.letters));
         self.queue
             .typed()
-            .for_each(|input| transcript.push(keymap, input));
+            .for_each(|input| transcript.push(ws, bindings, input));
         transcript
     }
 
@@ -193,6 +212,10 @@ impl Gate {
         match result {
             Ok(()) => return,
             Err(Failure::Unreached(target, cause)) => self.refuse(ws, target, &cause),
+            Err(Failure::Nowhere(cause)) => {
+                self.note_missed_jump(ws, ws.target(), &cause);
+                ws.report(Failure::Miss(cause));
+            }
             Err(failure) => ws.report(failure),
         }
         if is_awaited {
@@ -207,13 +230,80 @@ impl Gate {
         if ws.session.is_viewer() {
             return self.queue.drop_typed();
         }
+
+        self.suspension = None;
+        self.missed_jump = None;
         self.refusal.get_or_insert_with(|| Refusal {
             // The message can outlast the outage.
             cause: cause.replace(OFFLINE, "not done, because apexd was disconnected"),
             fate: String::new(),
             transcript: Transcript::new(target, self.letters),
             due: Some(ws.now),
+            ends_online: false,
         });
+    }
+
+    /// Like [`Self::refuse`] for a command that needs the lost connection. It may fail at once, so
+    /// the keys that follow it need not have been held.
+    pub(crate) fn refuse_while_offline(&mut self, ws: &Workspace, target: Target, cause: &str) {
+        if self.is_refusing() || self.is_suspended() || self.has_presses() {
+            return self.refuse(ws, target, cause);
+        }
+        if self.has_clicked {
+            return;
+        }
+
+        self.refuse(ws, target, cause);
+        if let Some(refusal) = &mut self.refusal {
+            refusal.ends_online = true;
+        }
+    }
+
+    pub(crate) fn on_reconnected(&mut self) {
+        self.refusal.take_if(|refusal| refusal.ends_online);
+    }
+
+    /// Notes a jump that can fail before any key has been held. The next key shows whether the
+    /// user has noticed.
+    pub(crate) fn note_missed_jump(&mut self, ws: &Workspace, target: Target, cause: &str) {
+        // In vim, a motion that meets the end of its list leaves the next command to run.
+        if !ws.has_vim_keys() && !self.has_clicked {
+            self.missed_jump = Some((target, cause.into()));
+        }
+    }
+
+    /// Sees a typed input in its turn. Refuses it if it is an edit after a failed jump.
+    pub(crate) fn screen(
+        &mut self,
+        ws: &Workspace,
+        keymap: &Keymap,
+        input: Input,
+    ) -> Option<Input> {
+        if input.is_pointer_motion() {
+            return Some(input);
+        }
+        let is_ctrl_click = matches!(input, Input::Mouse(mouse) if mouse.is_marked);
+        self.has_clicked = input.is_click() && !is_ctrl_click;
+
+        let Some((target, cause)) = self.missed_jump.take() else {
+            return Some(input);
+        };
+        match keymap.resolve(input.clone()) {
+            Some(Input::Edit(edit))
+                if edit.changes_text() && ws.kind(ws.command_view()) == WindowKind::File =>
+            {
+                self.queue.retype(vec![input]);
+                self.refuse(ws, target, &cause);
+                self.await_pause(ws.now);
+                return None;
+            }
+            // People press these without looking.
+            Some(Input::Edit(Edit::Move(Motion::LineStart | Motion::LineEnd))) => {
+                self.missed_jump = Some((target, cause));
+            }
+            _ => {}
+        }
+        Some(input)
     }
 
     /// Like [`Self::refuse`] after a routine failure, which matters only if the user has typed on.
@@ -257,14 +347,15 @@ impl Gate {
     pub(crate) fn admit_refused(
         &mut self,
         ws: &mut Workspace,
-        keymap: &Keymap,
+        bindings: &Bindings,
         input: Input,
     ) -> Verdict {
+        let keymap = &bindings.keymap;
         match keymap.resolve(input.clone()) {
-            _ if is_cancel_key(keymap, &input) => self.acknowledge(ws, keymap),
+            _ if is_cancel_key(keymap, &input) => self.acknowledge(ws, bindings),
             Some(bound) if bound.is_pointer() => {
                 if bound.is_click() {
-                    self.acknowledge(ws, keymap);
+                    self.acknowledge(ws, bindings);
                 }
                 if !is_on_message(ws, &bound) {
                     return Verdict::Pass(input);
@@ -273,25 +364,38 @@ impl Gate {
             Some(bound) if bound.kind() == Kind::Exit => return Verdict::Exit,
             _ => {
                 self.hold(ws, input);
-                if let Some(refusal) = &mut self.refusal {
-                    refusal.due = Some(ws.now.after(PAUSE_MS));
-                }
+                self.await_pause(ws.now);
             }
         }
         Verdict::Held
     }
 
+    /// Keeps refused text in one entry for as long as the user goes on typing.
+    fn await_pause(&mut self, now: Millis) {
+        if let Some(refusal) = &mut self.refusal {
+            refusal.due = Some(now.after(PAUSE_MS));
+        }
+    }
+
     /// Ends a refusal.
-    pub(crate) fn acknowledge(&mut self, ws: &mut Workspace, keymap: &Keymap) {
-        self.collect(ws, keymap);
-        if let Some(mut refusal) = self.refusal.take() {
-            refusal.transcript.recover(ws);
+    pub(crate) fn acknowledge(&mut self, ws: &mut Workspace, bindings: &Bindings) {
+        self.recover(ws, bindings);
+        self.suspension = None;
+        if let Some(refusal) = self.refusal.take() {
             ws.info(refusal.fate + &refusal.cause);
         }
     }
 
+    /// Shows the refused text without waiting for a pause.
+    pub(crate) fn recover(&mut self, ws: &mut Workspace, bindings: &Bindings) {
+        self.collect(ws, bindings);
+        if let Some(refusal) = &mut self.refusal {
+            refusal.transcript.recover(ws);
+        }
+    }
+
     /// Takes refused input out of the queue, and shows its text when that is due.
-    pub(crate) fn collect(&mut self, ws: &mut Workspace, keymap: &Keymap) {
+    pub(crate) fn collect(&mut self, ws: &mut Workspace, bindings: &Bindings) {
         // The keys for a comparison are meant for the one that replaces it.
         if let Some((view, target)) = self.aim.take()
             && ws.focus != Some(view)
@@ -307,7 +411,8 @@ impl Gate {
             return;
         };
         while let Some(input) = self.queue.pop_typed() {
-            refusal.transcript.push(keymap, &input);
+            refusal.transcript.push(ws, bindings, &input);
+            refusal.ends_online = false;
             match refusal.transcript.window() {
                 Some(window) => refusal.fate = format!("typed text moved to {window}; "),
                 None if refusal.fate.is_empty() => refusal.fate = "keys discarded; ".into(),
@@ -320,6 +425,36 @@ impl Gate {
             .is_some()
         {
             refusal.transcript.recover(ws);
+        }
+    }
+}
+
+/// Input while the user chooses another target.
+impl Gate {
+    pub(crate) fn suspend(&mut self, ws: &mut Workspace, bindings: &Bindings) {
+        self.recover(ws, bindings);
+        self.suspension = self.refusal.take().map(|refusal| Suspension {
+            refusal,
+            focus: ws.focus,
+        });
+    }
+
+    pub(crate) const fn is_suspended(&self) -> bool {
+        self.suspension.is_some()
+    }
+
+    /// Notes that the user has reached a window of their choice, which may be the same as before.
+    pub(crate) fn on_arrived(&mut self) {
+        self.suspension = None;
+    }
+
+    /// Goes on refusing, unless the focus has moved.
+    pub(crate) fn end_suspension(&mut self, ws: &Workspace) {
+        if let Some(Suspension { refusal, focus }) = self.suspension.take()
+            && focus == ws.focus
+        {
+            self.refusal = Some(refusal);
+            self.explain(ws.unseen_error());
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::app::editor::mouse::Pointer;
 use crate::app::failure::Result;
 use crate::app::input::gate::Verdict;
 use crate::app::input::queue::Paste;
+use crate::app::input::transcript::Transcript;
 use crate::app::input::wait::{Manner, Wait};
 use crate::app::intent::{Intent, Outcome};
 use crate::app::overlay::protected::{Arrival, Protected};
@@ -32,20 +33,27 @@ impl Router {
     fn target(&self, ws: &Workspace) -> Target {
         let awaited = self.wait(ws, None).and_then(|wait| (wait.target)(self, ws));
         let first = awaited.unwrap_or_else(|| ws.target());
-        self.gate
-            .queue
-            .steps()
-            .fold(first, |target, step| target_after(ws, target, step))
+        self.gate.queue.steps().fold(first, |target, step| {
+            target_after(ws, &self.bindings, target, step)
+        })
     }
 
-    pub(crate) fn stranded_text(&self, ws: &Workspace) -> Option<Stranded> {
+    /// Returns the text that is held, or has been refused and not yet shown.
+    fn transcript(&self, ws: &Workspace) -> Option<Transcript> {
         let has_keys = !self.gate.is_empty() || self.gate.is_refusing();
         if !has_keys || !ws.session.is_attached() || ws.session.is_viewer() {
             return None;
         }
-        self.gate
-            .transcript(&self.bindings.keymap, self.target(ws))
-            .into_stranded()
+        Some(self.gate.transcript(ws, &self.bindings, self.target(ws)))
+    }
+
+    pub(crate) fn stranded_text(&self, ws: &Workspace) -> Option<Stranded> {
+        self.transcript(ws)?.into_stranded()
+    }
+
+    pub(crate) fn holds_private_text(&self, ws: &Workspace) -> bool {
+        self.transcript(ws)
+            .is_some_and(|held| held.has_private_text())
     }
 
     /// Returns whether a new input would have to wait its turn.
@@ -102,6 +110,15 @@ impl Router {
             Outcome::Left(input) => input,
         };
         self.clicks.on_arrival(ws, &input, self.gate.is_empty());
+
+        // The tool may never answer, so the user must be able to go elsewhere.
+        if self.running.awaits_hung_tool() && (input.is_click() || self.begins_detour(ws, &input)) {
+            self.cancel_waits(ws)?;
+        }
+        if self.gate.is_refusing() && self.begins_detour(ws, &input) {
+            self.gate.suspend(ws, &self.bindings);
+        }
+
         match self.judge(ws, input) {
             Verdict::Held => ws.causes.keyboard.has_queue = true,
             Verdict::Pass(input) => {
@@ -114,6 +131,8 @@ impl Router {
             Verdict::Exit if !self.startup.is_finished() => ws.leave(""),
             Verdict::Exit => {
                 self.cancel_waits(ws)?;
+                // `Exit` must see the text in order to warn about it.
+                self.gate.recover(ws, &self.bindings);
                 self.route(ws, Some(Intent::command(ws.command_view(), "Exit")))?;
                 self.gate.explain(ws.unseen_error());
             }
@@ -123,7 +142,7 @@ impl Router {
             }
             Verdict::Cancel | Verdict::Stop => {
                 self.cancel_waits(ws)?;
-                self.gate.acknowledge(ws, &self.bindings.keymap);
+                self.gate.acknowledge(ws, &self.bindings);
             }
         }
         Ok(())
@@ -142,7 +161,7 @@ impl Router {
     fn judge(&mut self, ws: &mut Workspace, input: Input) -> Verdict {
         let keymap = &self.bindings.keymap;
         if self.gate.is_refusing() {
-            return self.gate.admit_refused(ws, keymap, input);
+            return self.gate.admit_refused(ws, &self.bindings, input);
         }
         let wait = self.wait(ws, Some(&input)).map(|wait| wait.manner);
         if wait.is_none() && !self.has_earlier_input() {
@@ -172,14 +191,15 @@ impl Router {
         let attempt = protected.take_held(ws, &mut cx);
         self.route_late(ws, attempt);
         self.gate.letters = self.vim.letters(ws);
-        self.gate.collect(ws, &self.bindings.keymap);
+        self.gate.collect(ws, &self.bindings);
         let pasted = self.clipboard.take_result(ws);
         self.gate.conclude(ws, pasted, self.macros.has_begun());
         if self.take_step(ws) || self.calls().update_interaction(ws) || self.play_steps(ws) {
             return true;
         }
+        self.end_detour_if_over(ws);
         // Those calls can have refused the keys.
-        self.gate.collect(ws, &self.bindings.keymap);
+        self.gate.collect(ws, &self.bindings);
         let next = match self.wait(ws, None) {
             None if self.macros.is_playing() => None,
             None => self.gate.pop(),
@@ -208,6 +228,7 @@ impl Router {
             self.gate.queue.retype(keys);
             return None;
         }
+        let input = self.gate.screen(ws, &self.bindings.keymap, input)?;
         if !input.is_pointer_motion() {
             let has_program =
                 |view| ws.kind(view) == WindowKind::Terminal || win::has_program(ws, view);

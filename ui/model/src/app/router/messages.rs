@@ -62,7 +62,7 @@ impl Router {
         self.editor.after_message(ws, watched);
         // The user's own command may have closed it, or keys may be meant for another window.
         if let Some(focused) = focused
-            && !self.running.awaits_tool()
+            && !self.running.has_current_call()
             && !self.startup.awaits_file()
         {
             focused.report_if_closed(ws, &mut self.gate);
@@ -114,6 +114,7 @@ impl Router {
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 ws.session.claim_attachments();
                 ws.pending.on_reconnect();
+                self.gate.on_reconnected();
                 ws.clear_lease_request();
                 if matches!(event, ClientEvent::Welcome) {
                     self.editor.end_undo_step();

@@ -247,7 +247,7 @@ impl Router {
             gate: &self.gate,
             recovery: &self.recovery,
             guard: &self.exit_guard,
-            keymap: &self.bindings.keymap,
+            bindings: &self.bindings,
             is_archiving: self.vim.archive.delays_exit,
         }
     }

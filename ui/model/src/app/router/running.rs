@@ -24,6 +24,7 @@ use crate::input::Edit;
 impl Router {
     /// Starts a command of the user's, or queues it behind the pending edits.
     pub(super) fn run(&mut self, ws: &mut Workspace, invocation: Invocation) -> Result {
+        let invocation = self.outside_private_view(ws, invocation);
         if tools::closes_panel(ws, &invocation) {
             let is_hidden = panes::hide_shared_dock(ws);
             if is_hidden {
@@ -75,6 +76,35 @@ impl Router {
         Ok(())
     }
 
+    /// Moves a tool's command that needs no window out of a private one, which tools cannot see.
+    fn outside_private_view(&self, ws: &Workspace, mut invocation: Invocation) -> Invocation {
+        let source = tools::view_of(&invocation);
+        if !source.is_some_and(|view| ws.state().is_private_view(view)) {
+            return invocation;
+        }
+        let Some(command) = ToolCommand::of(ws, &invocation) else {
+            return invocation;
+        };
+
+        // Only a row's own line qualifies, because arguments could be private text.
+        let row = self.bindings.table(ws).named(&command.line);
+        let applies_anywhere = row.is_some_and(|row| row.listing.when.0.is_empty());
+        // Other tools need not say that a command acts on its window.
+        if applies_anywhere && (command.is_bundled(ws) || command.opens_dialog(ws)) {
+            match &mut invocation {
+                Invocation::Command { view, .. } | Invocation::NoShell { view, .. } => {
+                    *view = ViewId::Top;
+                }
+                Invocation::Tool { view, place, .. } => {
+                    *view = ViewId::Top;
+                    *place = None;
+                }
+                _ => {}
+            }
+        }
+        invocation
+    }
+
     pub(crate) fn start(&mut self, ws: &mut Workspace, goal: Goal, invocation: Invocation) {
         self.editor.on_command(ws);
         self.panel.on_command();
@@ -115,6 +145,9 @@ impl Router {
         ws.own_error = cause.map(Into::into).or(ws.own_error.take());
         if row.is_played && error.is_some() {
             self.gate.queue.unwind();
+        }
+        if focused.is_some() && row.interest == Interest::Awaited {
+            self.gate.on_arrived();
         }
         match (row.command.1, cause) {
             (Goal::Argument, _) => self.startup.on_opened(ws, focused, cause),

@@ -95,10 +95,11 @@ impl Router {
                 }
                 result = Err(Failure::Evident);
             }
-            (Step::Finish, _) if row.interest == Interest::Awaited => self
-                .overlays
-                .dialogs
-                .on_finished(ws, call.command.name(), !self.gate.is_empty()),
+            (Step::Finish, _) if row.interest == Interest::Awaited => {
+                let dialogs = &mut self.overlays.dialogs;
+                dialogs.on_finished(ws, call.command.name(), !self.gate.is_empty());
+                self.calls().check_jump(ws, index);
+            }
             (Step::Background, _) => {
                 row.interest = Interest::Released;
                 self.overlays

@@ -7,11 +7,11 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 use apex_core::replica::windows;
 
+use crate::app::bindings::Bindings;
 use crate::app::input::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
-use crate::input::keymap::Keymap;
 use crate::view;
 use crate::view::metrics::Layout;
 
@@ -62,13 +62,15 @@ impl Excerpt {
     }
 
     /// Describes the held text that was typed into an ordinary file.
-    pub(crate) fn report(&self, gate: &Gate, keymap: &Keymap) -> Option<String> {
+    pub(crate) fn report(&self, gate: &Gate, bindings: &Bindings) -> Option<String> {
         let shown = self.shown.as_ref()?;
         let (_, buffer, _) = shown.text(shown.focus?)?;
         if buffer.kind() != BufferKind::File {
             return None;
         }
-        let kept = gate.transcript(keymap, shown.target()).into_stranded()?;
+        let kept = gate
+            .transcript(shown, bindings, shown.target())
+            .into_stranded()?;
         Some(format!("typed in {}:\n{}", kept.target, kept.text))
     }
 

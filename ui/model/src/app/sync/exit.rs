@@ -11,12 +11,12 @@ use apex_core::text::name::list;
 use super::excerpt::Excerpt;
 use super::recovery::Recovery;
 use super::{awaited, private_edits};
+use crate::app::bindings::Bindings;
 use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
 use crate::app::input::pending;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
-use crate::input::keymap::Keymap;
 use crate::spool::Stranded;
 
 #[derive(Debug, Default)]
@@ -25,6 +25,8 @@ pub(crate) struct ExitGuard {
     warned_losses: Vec<String>,
     /// The unconfirmed private edits that the user has been warned about.
     warned_edits: Vec<Revision>,
+    /// The result of [`unplaced_len`] at the last warning.
+    warned_len: usize,
     /// Whether the front end is closing, so that nobody can be asked.
     is_forced: bool,
 }
@@ -39,12 +41,19 @@ impl ExitGuard {
     /// Returns whether leaving now would lose private edits without a warning.
     pub(crate) fn must_ask(&self, ws: &Workspace) -> bool {
         let is_new = |edit: &Revision| !self.warned_edits.contains(edit);
-        !self.is_forced && private_edits::unconfirmed(ws).iter().any(is_new)
+        let has_new_edits = private_edits::unconfirmed(ws).iter().any(is_new);
+        !self.is_forced && (has_new_edits || self.has_new_unplaced_text(ws))
+    }
+
+    fn has_new_unplaced_text(&self, ws: &Workspace) -> bool {
+        let len = unplaced_len(ws);
+        len > 0 && len != self.warned_len
     }
 
     /// Returns warnings, after one about any unconfirmed private edits.
     pub(crate) fn ask(&mut self, ws: &Workspace, warnings: Vec<String>) -> String {
         self.warned_edits = private_edits::unconfirmed(ws);
+        self.warned_len = unplaced_len(ws);
         let all: Vec<_> = unconfirmed_warning(ws)
             .into_iter()
             .chain(warnings)
@@ -65,7 +74,7 @@ impl ExitGuard {
         let mut names = Vec::new();
         let mut elsewhere = Vec::new();
         let mut count = 0;
-        let mut is_new = false;
+        let mut is_new = self.has_new_unplaced_text(ws);
         for (id, buffer) in ws
             .state()
             .buffers()
@@ -159,9 +168,20 @@ fn losses(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec<String> {
     warnings
 }
 
+/// Returns the length of the private text that has yet to reach its window. No spool holds it.
+fn unplaced_len(ws: &Workspace) -> usize {
+    ws.pending.private_unplaced_len(&ws.session.client)
+}
+
 fn unconfirmed_warning(ws: &Workspace) -> Option<String> {
     let edits = private_edits::unconfirmed(ws).into_iter();
-    let names: Vec<&str> = edits.map(|it| ws.state().shown_name(it.buffer())).collect();
+    let mut names: Vec<&str> = edits
+        .map(|edit| ws.state().shown_name(edit.buffer()))
+        .collect();
+    if unplaced_len(ws) > 0 {
+        names.push("+Private+Recovered");
+    }
+
     (!names.is_empty())
         .then(|| format!("unconfirmed private text is lost on exit: {}", list(&names)))
 }
@@ -215,7 +235,7 @@ pub(crate) struct Unconfirmed<'a> {
     pub(crate) recovery: &'a Recovery,
     pub(crate) guard: &'a ExitGuard,
     /// Interprets the held keys.
-    pub(crate) keymap: &'a Keymap,
+    pub(crate) bindings: &'a Bindings,
     /// Whether vim's registers and marks are still being stored.
     pub(crate) is_archiving: bool,
 }
@@ -253,7 +273,7 @@ impl Unconfirmed<'_> {
 
     /// Returns whether a front end should ask before it is closed.
     pub(crate) fn is_at_risk(self) -> bool {
-        !private_edits::unconfirmed(self.ws).is_empty()
+        unconfirmed_warning(self.ws).is_some()
             || self.recovery.warning().is_some()
             || self.is_saving()
             || self.ws.session.is_offline()
@@ -267,7 +287,7 @@ impl Unconfirmed<'_> {
         let count = self.gate.len();
         let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
         if !ws.session.is_attached() {
-            let typed = excerpt.report(self.gate, self.keymap);
+            let typed = excerpt.report(self.gate, self.bindings);
             return Some(Vec::from_iter([held?].into_iter().chain(typed)).join("\n"));
         }
         let mut lines = Vec::new();

@@ -41,9 +41,7 @@ impl Focused {
         Some(Self {
             window,
             name: attention::title(ws, window).unwrap_or_else(|| name.into()),
-            target: state
-                .dock_of(view)
-                .map_or(ws.target(), |_| Target::program()),
+            target: ws.target(),
         })
     }
 

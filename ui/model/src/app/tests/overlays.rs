@@ -443,9 +443,11 @@ fn a_query_stays_out_of_the_file_while_find_is_missing() {
 }
 
 #[test]
-fn a_picker_says_that_it_is_unavailable_in_a_private_buffer() {
+fn a_prompt_about_the_file_says_that_it_is_unavailable_in_a_private_buffer() {
     let mut rig = Rig::new("|");
-    rig.set("command.Files", "ui1: lists files");
+    rig.set("command.RenameFile", "ui1: renames the file");
+    rig.set("keys.ui1", "Ctrl-P RenameFile");
+    rig.set("tool.ui1.overlay-commands", "RenameFile");
     rig.act("key F8\ntype Private\\n\nkey Ctrl-P\ntype main");
     assert!(rig.shows("> main") && rig.shows("private buffer; use another window; Esc closes"));
     assert_eq!(rig.act("key Esc\ntype x"), "x|");

@@ -420,6 +420,14 @@ fn text_for_a_location_that_does_not_exist_is_recovered() {
 }
 
 #[test]
+fn text_for_a_missing_location_is_recovered_however_soon_the_jump_fails() {
+    let mut world = with_error("g:1:1: first\nmissing:1:1: second\n");
+    world.act(0, "key Alt-.\nkey Alt-.\ntype words\nwait 1000");
+    assert_eq!(world.text_of("/t/g").unwrap(), "one\ntwo\n");
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
+}
+
+#[test]
 fn keys_do_not_enter_a_window_that_is_saved_and_closed() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "|");
@@ -494,7 +502,7 @@ fn a_held_click_does_not_land_in_the_file_that_has_replaced_its_own() {
         let view = world.uis[0].app.ws.command_view();
         assert_eq!(world.shown(0, view), "|one\ntwo\n");
         assert_eq!(world.text_of("/t/f").unwrap(), "old");
-        let kept = world.text_of("/t/+Private+Recovered").unwrap_or_default();
+        let kept = world.text_of("/t/+Recovered").unwrap_or_default();
         assert_eq!(
             kept.contains("word"),
             !typed.is_empty(),

@@ -5,6 +5,7 @@ mod consoles;
 mod every_key;
 mod input;
 mod questions;
+mod refusals;
 mod results;
 mod secrets;
 mod segments;

@@ -68,7 +68,7 @@ impl Calls<'_> {
                 latest.has_read = true;
                 latest.outcome = Outcome::Used;
                 latest.offer = None;
-                call.if_hung = IfHung::Refuse;
+                call.if_hung = IfHung::Hold;
                 row.interest = Interest::Released;
                 self.keys.bindings.tools.reading = Some((call.tool, mode.clone()));
                 self.keys.bindings.expects_menu_key = false;

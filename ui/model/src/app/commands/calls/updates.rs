@@ -116,7 +116,7 @@ impl Calls<'_> {
 
     /// Ends the wait for a hung tool with an error. Returns a command that keeps it on the screen.
     pub(crate) fn report_hung(&mut self, ws: &mut Workspace) -> Option<Invocation> {
-        let call = self.running.take_hung(ws)?;
+        let call = self.running.take_hung(ws, self.keys.gate.has_presses())?;
         let gate = &mut self.keys.gate;
         let cause = format!(
             "{} has not answered {}",
@@ -129,9 +129,6 @@ impl Calls<'_> {
                 ws.error(&format!("{cause}; its keys are off until it does"));
                 self.keys.bindings.tools.hung.push(call.tool);
                 gate.queue.cause(vec![key.into()]);
-            }
-            IfHung::Refuse if call.strands_keys(!gate.is_empty()) => {
-                gate.refuse(ws, call.keys_target.clone(), &cause);
             }
             _ => {
                 let text = format!("{cause}; it continues in the background");

@@ -119,14 +119,14 @@ fn the_spool_names_the_target_and_has_nothing_that_may_be_a_password() {
         (
             false,
             "<F8>New b.txt<Enter>one<Down>two<F8>Term<Enter>hunter",
-            Some("one\ntwo"),
+            Some("one\ntwo\nTerm"),
         ),
         (
             true,
             ":e b.txt<Enter>ione: two<Esc>:term<Enter>hunter",
-            Some("ione: two"),
+            Some("ione: two\n:term"),
         ),
-        (true, ":e b.txt<Enter>fa thunter", None),
+        (true, ":e b.txt<Enter>fa thunter", Some("fa ")),
         (true, ":e b.txt | term<Enter>ihunter", None),
         (false, "<F8>Term<Enter>hunter", None),
         (false, "<F8>New pass.1/key<Enter>hunter", None),
@@ -139,6 +139,54 @@ fn the_spool_names_the_target_and_has_nothing_that_may_be_a_password() {
         let typed = Recording::decode(&network.world.uis[0].spool).typed();
         let expected = spooled.map(|text| (FILES[1].to_owned(), text.to_owned()));
         assert_eq!(typed, Vec::from_iter(expected), "{script}");
+    }
+}
+
+#[test]
+fn held_text_is_a_possible_secret_only_on_its_way_to_a_place_for_one() {
+    // Whether the text is spooled without a terminal in the session, and with one.
+    let always = [true, true];
+    let never = [false, false];
+    for (has_vim_keys, keys, expected) in [
+        (false, "<Ctrl-G>2<Enter>", always),
+        (false, "<Ctrl-F>line<Enter><Esc>", always),
+        (false, "<F8>New c.txt<Enter>", always),
+        (false, "<F8>make<Enter>", always),
+        (false, "<F8>Term<Esc>", always),
+        (false, "<Alt-H><k><Alt-.><Ctrl-L>", always),
+        (false, "<Alt-W>a.txt<Enter>", always),
+        (false, "<Alt-P>sort-lines<Enter>", always),
+        (false, "<Ctrl-K><Esc>", always),
+        (false, "<Alt-Right>", [true, false]),
+        (false, "<Alt-W><Enter>", [true, false]),
+        (false, "<Alt-$>", never),
+        (false, "<Ctrl-K><t>", never),
+        (false, "<Alt-P>terminal<Enter>", never),
+        (false, "<F8><Up><Enter>", never),
+        (false, "<F8>Local KEY=", never),
+        (false, "<F8>Private<Enter>", never),
+        (false, "<F8>New pass.1/key<Enter>", never),
+        (false, "<F12>", never),
+        (true, "dwf viwy/a t<Enter>:w<Enter>:3<Enter>A", always),
+        (true, "<Ctrl-W>wi", [true, false]),
+        (true, "diwviwy<Space><t>", never),
+        (true, ":vert term<Enter>", never),
+    ] {
+        let is_spooled = [false, true].map(|has_terminal| {
+            let mut network = session(has_vim_keys);
+            if has_terminal {
+                let term = terminals::start(&mut network.world, "sh");
+                let node = network.world.uis[1].app.ws.node_mut();
+                node.new_window(term.text(), Placement::Active).unwrap();
+                network.world.event(1, Event::Due);
+            }
+
+            network.allowance = 0;
+            press(&mut network, &format!("<F8>New b.txt<Enter>{keys}word"));
+            let typed = Recording::decode(&network.world.uis[0].spool).typed();
+            typed.iter().any(|(_, text)| text.contains("word"))
+        });
+        assert_eq!(is_spooled, expected, "{keys}");
     }
 }
 

@@ -174,7 +174,12 @@ fn the_keys_after_an_interrupted_motion_are_refused() {
             }
             rig.interrupt(how);
             let status = rig.world.status(0);
-            assert!(status.contains("+Recovered"), "{how}: {status}");
+            let fate = if how == "hang" {
+                "keys wait"
+            } else {
+                "+Recovered"
+            };
+            assert!(status.contains(fate), "{how}: {status}");
             assert_eq!(rig.vim("x<Esc>x<S-F2>w"), "ab |cd", "{how}");
         }
     }

@@ -6,7 +6,7 @@ use super::*;
 
 impl Rig {
     /// Binds F12 to another command.
-    fn with_command(name: &str) -> Self {
+    pub(super) fn with_command(name: &str) -> Self {
         let mut rig = Self::new("|");
         rig.set(COMMAND.at(name).set(("t", "does it")));
         rig.set(TOOL_KEYS.at("t").set(vec![("F12", name)]));
@@ -19,7 +19,7 @@ impl Rig {
         rig
     }
 
-    fn open_picker(&mut self, command: RequestId, title: &str) {
+    pub(super) fn open_picker(&mut self, command: RequestId, title: &str) {
         let id = command.raw();
         self.send(ToUi::Opens(self.tool, command));
         let picker = Picker {
@@ -102,28 +102,23 @@ fn a_hung_tools_keys_have_their_usual_meaning_until_it_answers() {
 }
 
 #[test]
-fn keys_for_a_hung_tools_jump_or_mode_are_refused() {
+fn keys_for_a_hung_tools_jump_or_mode_wait_until_the_user_goes_elsewhere() {
     for has_mode in [false, true] {
-        let mut rig = Rig::with_command("Def");
-        if has_mode {
-            rig.enter_mode(&["F12=Go", "i=>"]);
-        }
-        rig.keys("F12 i x");
-        rig.world.pass(5000);
-        assert_eq!(rig.keys("y"), "|");
-        assert!(rig.world.status(0).contains("t has not answered"));
-        assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
-    }
-}
+        for way_out in ["key Shift-F2", "b1 @40,5", "key Alt-P"] {
+            let mut rig = Rig::with_command("Def");
+            if has_mode {
+                rig.enter_mode(&["F12=Go", "i=>"]);
+            }
+            rig.keys("F12 i x");
+            rig.world.pass(5000);
+            assert_eq!(rig.keys("y"), "|");
+            assert!(rig.world.status(0).contains("Shift-F2 cancels"));
 
-#[test]
-fn keys_for_a_hung_subcommand_of_a_menu_are_refused() {
-    let mut rig = Rig::with_command("Git");
-    rig.set(TOOL_KEYS.at("t").set(vec![("F12", "Git amend")]));
-    rig.keys("F12 i x");
-    rig.world.pass(5000);
-    assert_eq!(rig.keys("y"), "|");
-    assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
+            rig.world.act(0, way_out);
+            assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ixy"));
+            assert_eq!(rig.shown(), "|");
+        }
+    }
 }
 
 #[test]
