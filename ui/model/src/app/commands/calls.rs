@@ -165,7 +165,7 @@ impl Calls<'_> {
 
     /// Refuses the keys that were meant for something that a command has failed to show.
     pub(crate) fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
-        if let Goal::Location(target) = &goal {
+        if let Goal::Location(target) | Goal::Address(target) = &goal {
             self.keys.gate.note_missed_jump(ws, target.clone(), cause);
         }
 
@@ -175,6 +175,7 @@ impl Calls<'_> {
             }
             Goal::Window(target) => self.keys.gate.refuse(ws, target, cause),
             Goal::Move(target)
+            | Goal::Address(target)
             | Goal::Location(target)
             | Goal::Tool {
                 target,

@@ -75,6 +75,8 @@ pub(crate) enum Goal {
     Unknown,
     /// The same, but the user expects to be elsewhere afterwards.
     Move(Target),
+    /// A move within the file, such as `:12`.
+    Address(Target),
     Window(Target),
     Location(Target),
     /// It must reach its tool.
@@ -109,7 +111,8 @@ impl Running {
     pub(crate) fn holding(&self, engine: &Engine) -> impl Iterator<Item = &(Ticket, Goal)> {
         let awaited = self.tasks.iter().filter_map(Row::awaited);
         awaited.filter(|(ticket, goal)| {
-            !matches!(goal, Goal::Unknown | Goal::Move(_)) || engine.holds_keys(*ticket)
+            !matches!(goal, Goal::Unknown | Goal::Move(_) | Goal::Address(_))
+                || engine.holds_keys(*ticket)
         })
     }
 
@@ -176,7 +179,9 @@ impl Running {
     pub(crate) fn wait(&self, engine: &Engine) -> Option<Awaited> {
         let is_computing = || engine.is_cancellable() && engine.awaited_shards().next().is_none();
         match self.holding(engine).next() {
-            Some((_, Goal::Unknown | Goal::Move(_))) if is_computing() => Some(Awaited::Edit),
+            Some((_, Goal::Unknown | Goal::Move(_) | Goal::Address(_))) if is_computing() => {
+                Some(Awaited::Edit)
+            }
             Some((_, Goal::Tool { .. })) => Some(Awaited::Tool),
             Some(_) => Some(Awaited::Place),
             None => self.awaits_tool().then_some(Awaited::Tool),
@@ -281,6 +286,9 @@ impl Goal {
                 jumps: command.jumps(ws),
             };
         }
+        if line.starts_with(':') {
+            return Self::Address(elsewhere());
+        }
         match (invocation, kind) {
             (Invocation::RestartShell { .. }, _) | (_, Kind::Terminal) => {
                 Self::Window(Target::program())
@@ -304,7 +312,7 @@ impl Goal {
                 ))
             }
             (Invocation::Look { .. } | Invocation::LookBack { .. }, _) => Self::Move(elsewhere()),
-            _ if kind.moves_focus() || line.starts_with(':') => Self::Move(elsewhere()),
+            _ if kind.moves_focus() => Self::Move(elsewhere()),
             _ => Self::Unknown,
         }
     }
@@ -312,6 +320,7 @@ impl Goal {
     pub(crate) fn target(&self) -> Option<Target> {
         match self {
             Self::Move(target)
+            | Self::Address(target)
             | Self::Window(target)
             | Self::Location(target)
             | Self::Tool { target, .. } => Some(target.clone()),

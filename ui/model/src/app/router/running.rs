@@ -151,6 +151,10 @@ impl Router {
         }
         match (row.command.1, cause) {
             (Goal::Argument, _) => self.startup.on_opened(ws, focused, cause),
+            // It focuses its window before it looks for the address.
+            (goal @ Goal::Address(_), Some(cause)) if row.interest == Interest::Awaited => {
+                self.calls().miss_goal(ws, goal, cause);
+            }
             _ if focused.is_some() || row.interest != Interest::Awaited => {}
             // A macro is meant to end with its list, so the keys after it are not for a location.
             (Goal::Location(_), _) if row.is_played && self.vim.is_in_macro() => {}

@@ -241,7 +241,7 @@ fn a_tools_jump_that_finds_nothing_refuses_the_keys_that_were_typed_ahead() {
 
 #[test]
 fn a_jump_that_fails_at_once_refuses_an_edit_unless_the_user_has_moved_on() {
-    for jump in ["Alt-I", "Ctrl-O Alt-I Alt-I"] {
+    for jump in ["Alt-I", "Ctrl-O Alt-I Alt-I", "Ctrl-G / z / Enter"] {
         for (keys, is_refused) in [
             ("x y", true),
             ("End x y", true),
