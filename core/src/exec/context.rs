@@ -156,6 +156,10 @@ pub(crate) struct Task {
     pub(crate) right: Right,
     /// Whether it runs an `Edit` script or a pipe.
     pub(crate) is_editing: bool,
+    /// Whether its programs run in the user's shell instead of `sh`.
+    pub(crate) has_user_shell: bool,
+    /// The program of vim's `:!`, once it has started. Cancelling the task leaves it running.
+    pub(crate) foreground: Option<ProcessId>,
     has_conflict: bool,
     /// Set if the driver waits for [`Effect::Ended`].
     ticket: Option<Ticket>,
@@ -190,8 +194,6 @@ pub(crate) struct Runtime {
     pub(super) walks: SmallMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
-    /// The programs of vim's `:!`, which its next command on files waits for.
-    pub(crate) programs: Vec<ProcessId>,
     /// The clipboard when there is no UI.
     pub(crate) snarf: String,
     /// The id of the next task, if the driver watches it.
@@ -399,7 +401,9 @@ impl<'a> Context<'a> {
         self.step(id, |cx| {
             cx.task().wait_count = 0;
             cx.task().next = None;
-            let state = if cx.roll_back() {
+            let state = if cx.task().foreground.is_some() {
+                "the program continues in the background"
+            } else if cx.roll_back() {
                 "nothing was changed"
             } else {
                 "its earlier steps remain"

@@ -7,7 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::builtins::open::{self, Target};
-use super::builtins::{edit, files, history, look, shell, show, tools, versions};
+use super::builtins::{edit, files, foreground, history, look, shell, show, tools, versions};
 use super::call::Call;
 use super::consent;
 use super::context::Context;
@@ -132,23 +132,18 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             view,
             directory,
             text,
-        } => cx.spawn(view, |cx| {
-            cx.task().directory = directory;
-            cx.expect_output(cx.env.state().is_private_view(view));
-            shell::note_programs(cx);
-            cx.with_lead(Vec::new(), move |cx| {
-                edit::shell_command(cx, view, &text, None)
-            })
-        }),
+        } => cx.spawn(view, |cx| edit::shell_in(cx, view, directory, text)),
         Invocation::ReadLines {
             view,
             directory,
             source,
-        } => cx.spawn(view, |cx| {
-            cx.task().directory = directory;
-            edit::read_lines(cx, view, source)
-        }),
-        Invocation::AwaitPrograms => cx.spawn(ViewId::Top, shell::await_programs),
+        } => cx.spawn(view, |cx| edit::read_lines(cx, view, directory, source)),
+        Invocation::Foreground {
+            view,
+            directory,
+            text,
+        } => cx.spawn(view, |cx| foreground::run(cx, view, directory, text)),
+        Invocation::ReloadChanged => cx.spawn(ViewId::Top, foreground::reload_changed),
         Invocation::SaveAs {
             view,
             path,

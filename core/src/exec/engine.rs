@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::builtins::{files, next_error};
-use super::context::{Context, Key, Purpose, Reply, Runtime, ThenWith, Wait};
+use super::context::{Applied, Context, Key, Purpose, Reply, Runtime, ThenWith, Wait};
 use super::dispatch;
 use super::effect::{Effect, Ticket};
 use super::env::Env;
@@ -113,6 +113,31 @@ impl Engine {
                 Wait::Job(_) | Wait::Lead(..) => !task.kind.saves(),
                 _ => false,
             })
+    }
+
+    /// Internal: returns whether the program of an [`Invocation::Foreground`] is running.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_foreground(&self) -> bool {
+        self.runtime
+            .tasks
+            .values()
+            .any(|task| task.foreground.is_some())
+    }
+
+    /// Internal: kills that program.
+    #[doc(hidden)]
+    pub fn kill_foreground(&mut self, env: Env<'_>) -> Vec<Effect> {
+        self.enter(env, |cx| {
+            let running = cx.runtime.tasks.values_mut().find_map(|task| {
+                let process = task.foreground.take()?;
+                task.applied = Applied::Irreversible;
+                Some(process)
+            });
+            if let Some(process) = running {
+                cx.kill(process);
+            }
+        })
     }
 
     /// Internal: cancels a watched command.

@@ -110,9 +110,16 @@ pub enum Invocation {
         directory: String,
         source: String,
     },
-    /// Internal: wait until the programs that `Shell` has started have exited.
+    /// Internal: like `Shell`, but in the user's shell, and keys wait until it has exited.
     #[doc(hidden)]
-    AwaitPrograms,
+    Foreground {
+        view: ViewId,
+        directory: String,
+        text: String,
+    },
+    /// Internal: reload the files that have changed on disk and have no unsaved changes.
+    #[doc(hidden)]
+    ReloadChanged,
     /// Internal: give a window's buffer another absolute name, if it can be saved under that.
     #[doc(hidden)]
     SaveAs {

@@ -163,6 +163,13 @@ impl Environment {
         command
     }
 
+    /// Like [`Self::shell`], for a script in the language of the user's own shell.
+    pub(crate) fn user_shell(&self, script: impl AsRef<OsStr>) -> Command {
+        let mut command = self.shell(r#"exec "${SHELL:-/bin/sh}" -c "$1""#);
+        command.arg("sh").arg(script);
+        command
+    }
+
     /// Returns a command that runs a program in this environment. Its arguments are not expanded.
     pub fn program(&self, file: &Path) -> Command {
         // Setting the child's umask without a shell would need unsafe code.

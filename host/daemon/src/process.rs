@@ -9,6 +9,7 @@ use std::process::{ExitStatus, Stdio};
 
 use apex_core::limits::YIELD_LEN_MAX;
 use apex_core::protocol::v2::Run;
+use apex_core::protocol::v2::extension::shell::USER_SHELL;
 use apex_core::text::{Decoder, Span, Text, encode};
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -150,7 +151,7 @@ struct Stream {
     kept_len: usize,
 }
 
-/// Starts a command with `sh -c`.
+/// Starts a command with `sh -c`, or in the user's shell if it asks for that.
 pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, ProcessError> {
     let directory = check_directory(&job.directory)?;
     check(job)?;
@@ -158,13 +159,19 @@ pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, 
 }
 
 fn spawn(job: &Job, directory: &Path, environment: &Environment) -> io::Result<Running> {
-    let mut command = environment.shell(files::path_of(&job.command));
+    let script = files::path_of(&job.command);
+    let mut command = if job.environment.iter().any(|(name, _)| name == USER_SHELL) {
+        environment.user_shell(script)
+    } else {
+        environment.shell(script)
+    };
     command.current_dir(directory).process_group(0);
     // Programs check this before they colour or page their output.
     command.env("TERM", "dumb");
     for (name, value) in &job.environment {
         command.env(files::path_of(name), files::path_of(value));
     }
+    command.env_remove(USER_SHELL);
     command.stdin(
         job.input
             .as_ref()

@@ -26,6 +26,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};
 use crate::limits::EDIT_LEN_MAX;
+use crate::protocol::v2::extension::shell::USER_SHELL;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode};
 use crate::replica::private::is_private_name;
 use crate::sam::command::{Command, CommandError, Source};
@@ -63,9 +64,16 @@ pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 /// Replaces the selection by the lines of a file, or of a shell command after `|` or `<`.
-pub(crate) fn read_lines(cx: &mut Context<'_>, view: ViewId, source: String) -> Result {
+pub(crate) fn read_lines(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    directory: String,
+    source: String,
+) -> Result {
+    cx.task().directory = directory;
     cx.task().reading = Reading::WholeLines;
     if source.starts_with(['|', '<']) {
+        cx.task().has_user_shell = true;
         cx.expect_output(cx.env.state().is_private_view(view));
         return cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &source, None));
     }
@@ -73,6 +81,19 @@ pub(crate) fn read_lines(cx: &mut Context<'_>, view: ViewId, source: String) -> 
     let at = cx.env.dot(view);
     let argument = format!("r {}", quote(&source));
     cx.in_turn(move |cx| edit(cx, &Call { view, at, argument }))
+}
+
+/// Like [`shell_command`], in a directory of its own. Keys wait for the task.
+pub(crate) fn shell_in(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    directory: String,
+    text: String,
+) -> Result {
+    cx.task().directory = directory;
+    cx.task().moves_focus = true;
+    cx.expect_output(cx.env.state().is_private_view(view));
+    cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &text, None))
 }
 
 /// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
@@ -86,7 +107,10 @@ pub(crate) fn shell_command(
     let command = text.strip_prefix(['<', '>', '|']).unwrap_or(text);
     let argument = chord.map(|argument| format!(" {}", quote(argument)));
     let line = command.trim_start().to_owned() + &argument.unwrap_or_default();
-    let variables = shell::variables(&cx.env, view, chord.is_some());
+    let mut variables = shell::variables(&cx.env, view, chord.is_some());
+    if cx.task().has_user_shell {
+        variables.push((USER_SHELL.into(), String::new()));
+    }
     match text.chars().next() {
         Some('>') => shell::run_on_selection(cx, view, line, variables),
         Some(sign @ ('|' | '<')) => {

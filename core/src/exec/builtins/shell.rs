@@ -94,29 +94,6 @@ pub(super) fn input(env: &Env<'_>, view: ViewId, at: Span) -> Result<PipeInput> 
     })
 }
 
-/// Notes the programs that the task starts, for [`await_programs`].
-pub(crate) fn note_programs(cx: &mut Context<'_>) {
-    // The next command can wait for a program only once it has started.
-    cx.task().moves_focus = true;
-    cx.join(|cx| {
-        let started = cx.task().report.processes.clone();
-        cx.runtime.programs.extend(started);
-        Ok(())
-    });
-}
-
-/// Waits until the noted programs have exited. If that is cancelled, nothing waits for them again.
-pub(crate) fn await_programs(cx: &mut Context<'_>) -> Result {
-    let programs = core::mem::take(&mut cx.runtime.programs);
-    cx.task().title = "waiting for :!".into();
-    cx.task().moves_focus = true;
-    let have_exited = move |env: &Env<'_>| {
-        let running = &env.state().meta().processes;
-        env.is_offline() || !programs.iter().any(|id| running.contains_key(id))
-    };
-    cx.until(None, have_exited, |_| Ok(()))
-}
-
 /// Runs a command and continues with its output and exit status.
 pub(super) fn capture(
     cx: &mut Context<'_>,

@@ -156,6 +156,7 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
         | Invocation::LookBack { view, .. }
         | Invocation::Search { view, .. }
         | Invocation::Shell { view, .. }
+        | Invocation::Foreground { view, .. }
         | Invocation::ReadLines { view, .. }
         | Invocation::Reload { view }
         | Invocation::SaveAs { view, .. }

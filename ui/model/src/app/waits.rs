@@ -80,6 +80,11 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         manner: Manner::Detachable,
         ..Wait::PLAIN
     },
+    Wait {
+        reason: |_| "the program, which Ctrl-C stops",
+        holds: |ui, _, _| ui.commands.engine.has_foreground(),
+        ..Wait::PLAIN
+    },
     // A command that can move the focus or the cursor is running or queued.
     Wait {
         holds: |ui, ws, _| {

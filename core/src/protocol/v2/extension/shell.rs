@@ -13,6 +13,11 @@ use crate::protocol::v2::Run;
 /// The name of the window in a project root that shows the latest build.
 pub const BUILD_WINDOW: &str = "+Build";
 
+/// Internal: among the variables of a command, this one has the user's `$SHELL` run it. An older
+/// daemon uses `sh` all the same.
+#[doc(hidden)]
+pub const USER_SHELL: &str = "APEX_USER_SHELL";
+
 /// The environment of a client process on the daemon's machine.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Login {

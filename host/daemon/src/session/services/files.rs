@@ -71,6 +71,8 @@ pub(in crate::session) struct Event(Box<Work>);
 
 #[derive(Debug)]
 enum Work {
+    /// The file of a buffer that a client wants reloaded has changed.
+    Outdated(Reply, BufferId),
     /// A request that changes nothing has its answer.
     Answer(Reply, Response),
     /// The texts of a comparison have been read, unless there is an error.
@@ -217,7 +219,7 @@ impl Files {
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Comparison(request) => self.compare(ctx, reply, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
-                self.reload_for_agent(ctx, reply, buffer);
+                self.reload_if_changed(ctx, reply, buffer);
             }
             FileRequest::Agent(_, AgentRequest::Unload(buffer)) => {
                 opens.windowless.release(reply.attachment, Some(buffer));
@@ -317,7 +319,28 @@ impl Files {
         }
     }
 
-    fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
+    /// A UI asks this for all its files after a shell command, so most need not be read again.
+    fn reload_if_changed(&mut self, ctx: &mut Context, reply: Reply, id: BufferId) {
+        let saved = ctx
+            .state()
+            .buffer(id)
+            .filter(|buffer| !buffer.is_modified());
+        let name = saved.map_or("", Buffer::name);
+        let Some(known) = self.tracker.known.get(id, name) else {
+            return self.reload_if_saved(ctx, reply, id);
+        };
+
+        let path = path_of(name);
+        self.mailbox.post_result(move || {
+            if path.exists() && crate::storage::files::guard(&path, Some(&known)).is_ok() {
+                Work::Answer(reply, Ok(Answer::Done))
+            } else {
+                Work::Outdated(reply, id)
+            }
+        });
+    }
+
+    fn reload_if_saved(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
             return ctx.refuse(&reply, ErrorCode::BadOp, message);
@@ -366,6 +389,7 @@ impl Files {
                 self.opens.loaded(ctx, &mut tracker.loader, event);
                 self.texts.send_loaded(ctx.state(), &tracker.loader);
             }
+            Work::Outdated(reply, buffer) => self.reload_if_saved(ctx, reply, buffer),
             Work::Reload(compared) => self.reloads.compared(ctx, tracker, &self.saves, compared),
             Work::Save(saving::Event::Written(save, result)) => {
                 if let Some(buffer) = self.saves.finish(ctx, tracker, &save, &result) {

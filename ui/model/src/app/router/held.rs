@@ -1,6 +1,6 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
-use apex_core::exec::Kind;
+use apex_core::exec::{Engine, Kind};
 
 use super::Router;
 use crate::app::bindings::Keyboard;
@@ -158,7 +158,24 @@ impl Router {
         (&mut self.overlays.protected, cx)
     }
 
+    /// Returns whether an input is a Ctrl-C for the program of `:!`. Behind other keys, the first
+    /// one may only end an insertion.
+    fn interrupts_program(&self, input: &Input) -> bool {
+        self.commands.engine.has_foreground()
+            && input.is_key("Ctrl-C")
+            && self
+                .gate
+                .queue
+                .typed()
+                .next_back()
+                .is_none_or(|last| last == input)
+    }
+
     fn judge(&mut self, ws: &mut Workspace, input: Input) -> Verdict {
+        if self.interrupts_program(&input) {
+            self.call_engine(ws, Engine::kill_foreground);
+            return Verdict::Stop;
+        }
         let keymap = &self.bindings.keymap;
         if self.gate.is_refusing() {
             return self.gate.admit_refused(ws, &self.bindings, input);

@@ -25,7 +25,7 @@ use apex_core::sort::Sort;
 
 use self::call::{Call, apex, ex, play};
 use self::form::{
-    BANG, COMMAND, COUNT, DISK, FILE, FILES, Form, LINES, NOTHING, PIPE, REST, START, TEXT,
+    BANG, COMMAND, COUNT, FILE, FILES, Form, LINES, NOTHING, PIPE, REST, START, TEXT,
 };
 pub(super) use self::global::next as next_marked_line;
 use self::line::{Line, is_among};
@@ -62,8 +62,8 @@ enum Work {
 use Work::{Action, Advice, Command, Edit, Other};
 
 const EDITING: Form = LINES | TEXT;
-const WRITING: Form = LINES | BANG | FILE | DISK;
-const OPENING: Form = BANG | FILE | START | DISK;
+const WRITING: Form = LINES | BANG | FILE;
+const OPENING: Form = BANG | FILE | START;
 /// A count would be the size of the pane, which apex chooses itself.
 const SPLITTING: Form = OPENING | COUNT;
 const EACH: Form = LINES | BANG | COMMAND;
@@ -91,17 +91,17 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("ret[ab]", EDITING | BANG, Edit(blanks::retab)),
     ("ma[rk] k", EDITING, Other(lines::mark)),
     ("delm[arks]", BANG | TEXT, Other(lines::unmark)),
-    ("!", LINES | REST | DISK, Other(shell::bang)),
-    ("r[ead]", LINES | FILE | PIPE | DISK, Edit(shell::read)),
-    ("ter[minal]", REST | DISK, Other(shell::terminal)),
+    ("!", LINES | REST, Other(shell::bang)),
+    ("r[ead]", LINES | FILE | PIPE, Edit(shell::read)),
+    ("ter[minal]", REST, Other(shell::terminal)),
     ("w[rite] W", WRITING | PIPE, Other(files::write)),
     ("up[date]", WRITING, Other(files::update)),
-    ("sav[eas]", BANG | FILE | DISK, Other(files::save_as)),
-    ("wa[ll]", BANG | DISK, Command("Putall")),
+    ("sav[eas]", BANG | FILE, Other(files::save_as)),
+    ("wa[ll]", BANG, Command("Putall")),
     ("wq Wq", WRITING, Other(files::write_and_quit)),
     ("x[it] exi[t]", WRITING, Other(files::exit)),
-    ("wqa[ll] xa[ll]", BANG | DISK, Other(|_, _| play([apex("Putall"), apex("Exit")]))),
-    ("wn[ext]", COUNT | BANG | FILE | DISK, Other(files::write_and_go_on)),
+    ("wqa[ll] xa[ll]", BANG, Other(|_, _| play([apex("Putall"), apex("Exit")]))),
+    ("wn[ext]", COUNT | BANG | FILE, Other(files::write_and_go_on)),
     ("q[uit] Q", BANG, Other(files::quit)),
     ("qa[ll] quita[ll]", BANG, Other(files::quit_all)),
     ("sus[pend] st[op]", BANG, Action("suspend")),
@@ -109,7 +109,7 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("bd[elete] bw[ipeout]", EDITING | BANG, Other(files::close)),
     ("tabc[lose]", BANG, Other(files::close_tab)),
     ("e[dit]", OPENING, Other(windows::edit)),
-    ("fin[d]", BANG | TEXT | DISK, Other(windows::find)),
+    ("fin[d]", BANG | TEXT, Other(windows::find)),
     ("tabe[dit] tabnew", OPENING, Other(windows::edit_in_tab)),
     ("ene[w]", BANG, Command("New")),
     ("sp[lit]", SPLITTING, Other(|scene, call| windows::split(scene, call, false))),
@@ -128,9 +128,9 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("tabp[revious]", COUNT, Other(|scene, call| windows::step_tabs(scene, call, Back))),
     ("ls buffers files", NOTHING, Other(windows::list)),
     ("difft[his]", NOTHING, Other(windows::compare_this)),
-    ("diffs[plit]", FILE | DISK, Other(windows::compare_with)),
+    ("diffs[plit]", FILE, Other(windows::compare_with)),
     ("diffo[ff]", BANG, Other(windows::stop_comparing)),
-    ("ar[gs]", BANG | FILES | DISK, Other(arguments::set)),
+    ("ar[gs]", BANG | FILES, Other(arguments::set)),
     ("arga[dd]", BANG | FILES, Other(arguments::add)),
     ("n[ext]", COUNT | BANG | FILES, Other(|scene, call| arguments::step(scene, call, Forward))),
     ("prev[ious] N[ext]", COUNT | BANG, Other(|scene, call| arguments::step(scene, call, Back))),
@@ -140,9 +140,9 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("argdo", EACH, Other(arguments::in_each)),
     ("bufd[o]", EACH, Other(arguments::in_open_files)),
     ("wind[o]", LINES | COMMAND, Other(arguments::in_panes)),
-    ("gr[ep]", BANG | TEXT | DISK, Other(locations::grep)),
-    ("vim[grep]", BANG | TEXT | DISK, Other(locations::vimgrep)),
-    ("mak[e]", BANG | TEXT | DISK, Other(locations::make)),
+    ("gr[ep]", BANG | TEXT, Other(locations::grep)),
+    ("vim[grep]", BANG | TEXT, Other(locations::vimgrep)),
+    ("mak[e]", BANG | TEXT, Other(locations::make)),
     ("cdo", EACH, Other(|scene, call| locations::at_each(scene, call, false))),
     ("cfd[o]", EACH, Other(|scene, call| locations::at_each(scene, call, true))),
     ("cn[ext]", COUNT | BANG,
@@ -335,9 +335,6 @@ fn run_line(scene: &mut Scene<'_>, line: &Line<'_>, text: &str) -> Result<Next> 
             .transpose()?;
         return play([named(line.command)]);
     };
-    if known.form & DISK != 0 && std::mem::take(&mut scene.memory.has_programs) {
-        return play([Step::Run(Invocation::AwaitPrograms), ex(text)]);
-    }
     if known.following.is_some() && !scene.is_playing {
         // The steps that are played together are undone together.
         return play([ex(text)]);

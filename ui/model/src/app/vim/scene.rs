@@ -69,8 +69,6 @@ pub(super) struct Memory {
     pub(super) names: Option<Vec<String>>,
     /// The last shell command, which a `!` in the next one stands for.
     pub(super) last_shell: Option<String>,
-    /// Whether a program of `:!` may still be running.
-    pub(super) has_programs: bool,
     /// The width at which typing breaks lines.
     pub(super) text_width: Option<u64>,
     /// Whether the steps that are playing come from a register.

@@ -199,7 +199,7 @@ impl Nesting {
         let is_first = before.trim_end_matches(['"', '\'']).ends_with(' ');
         let looks_like_option = is_first && value.starts_with('-');
         let value = [if looks_like_option { "./" } else { "" }, value].concat();
-        let quoted = name::quote(&value);
+        let quoted = quote_for_any_shell(&value);
         if quoted == value {
             return Ok(value);
         }
@@ -209,6 +209,22 @@ impl Nesting {
         let around = String::from_iter(self.0.last().filter(|open| **open != '('));
         Ok(format!("{around}{quoted}{around}"))
     }
+}
+
+/// Within single quotes, fish still gives a meaning to `\`, and csh to `!`.
+fn quote_for_any_shell(value: &str) -> String {
+    if !value.contains(['\\', '!']) {
+        return name::quote(value).into();
+    }
+
+    let mut quoted = String::from("'");
+    for c in value.chars() {
+        match c {
+            '\'' | '\\' | '!' => quoted.extend(['\'', '\\', c, '\'']),
+            _ => quoted.push(c),
+        }
+    }
+    quoted + "'"
 }
 
 /// Returns what the start of a text stands for, if it is special, and the rest.

@@ -26,8 +26,6 @@ pub(super) const COMMAND: Form = 1 << 7;
 pub(super) const PIPE: Form = 1 << 8;
 /// `+COMMAND` may come before the file.
 pub(super) const START: Form = 1 << 9;
-/// The command uses the disk, and so waits for the programs of earlier ones.
-pub(super) const DISK: Form = 1 << 10;
 
 /// Fails if a line has a part that its command does not accept. Returns its count.
 pub(super) fn check(

@@ -125,11 +125,14 @@ pub(super) fn vimgrep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
 }
 
 fn list(scene: &mut Scene<'_>, script: &str, source: ListSource, jumps: bool) -> Result<Next> {
+    let mut steps = vec![shell::capture(script, None)];
+    if matches!(source, ListSource::Make) {
+        steps.push(Step::Run(Invocation::ReloadChanged));
+    }
+    steps.push(Command::from(Act::ListMatches).into());
+
     scene.memory.listing = Some(Listing { source, jumps });
-    play([
-        shell::capture(script, None),
-        Command::from(Act::ListMatches).into(),
-    ])
+    Ok(Next::Play(steps))
 }
 
 /// Shows the output of the program as a list, and goes to its first location.

@@ -30,12 +30,16 @@ fn run(scene: &mut Scene<'_>, sign: &str, line: &str) -> Result<Step> {
     if matches!(sign, "|" | "<") {
         return Ok(read_lines(scene, text));
     }
-    scene.memory.has_programs = true;
-    Ok(Step::Run(Invocation::Shell {
+
+    let program = Invocation::Foreground {
         view: scene.view,
         directory: scene.ws.start_directory(),
         text,
-    }))
+    };
+    Ok(Step::Repeat(
+        [program, Invocation::ReloadChanged].map(Step::Run).into(),
+        1,
+    ))
 }
 
 fn read_lines(scene: &Scene<'_>, source: String) -> Step {
