@@ -25,7 +25,7 @@ pub type VimKey = (&'static str, &'static str, &'static str);
 /// The vim keys. Each group names the built-in keys that it precedes in menus and the help.
 #[rustfmt::skip]
 pub const VIM_KEYS: &[(&str, &[VimKey])] = &[
-    ("gf gx", &[
+    ("gf", &[
         ("gd <C-]>", "go to the definition", "Def"),
         ("gy", "go to the type", "Type"),
         ("gD", "go to the implementations", "Impl"),

@@ -116,12 +116,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         }),
         Invocation::Tool {
             view, tool, text, ..
-        } if tool.is_empty() => {
-            let mut line = Line::new(view, cx.env.dot(view), &text);
-            line.may_use_shell = false;
-            line.may_use_tool = false;
-            cx.spawn(view, |cx| cx.with_lead(Vec::new(), |cx| run(cx, line)));
-        }
+        } if tool.is_empty() => start_built_in(cx, view, &text),
         Invocation::Tool {
             view,
             place,
@@ -144,6 +139,10 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             text,
         } => cx.spawn(view, |cx| foreground::run(cx, view, directory, text)),
         Invocation::ReloadChanged => cx.spawn(ViewId::Top, foreground::reload_changed),
+        Invocation::FindFile { view, directory } => {
+            cx.spawn(view, |cx| find_file(cx, view, directory))
+        }
+        Invocation::Rename { view, path } => cx.spawn(view, |cx| files::set_name(cx, view, path)),
         Invocation::SaveAs {
             view,
             path,
@@ -162,6 +161,21 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             Ok(())
         }),
     }
+}
+
+fn start_built_in(cx: &mut Context<'_>, view: ViewId, text: &str) {
+    let mut line = Line::new(view, cx.env.dot(view), text);
+    line.may_use_shell = false;
+    line.may_use_tool = false;
+    cx.spawn(view, |cx| cx.with_lead(Vec::new(), |cx| run(cx, line)));
+}
+
+fn find_file(cx: &mut Context<'_>, view: ViewId, directory: String) -> Result {
+    cx.task().moves_focus = true;
+    let at = look::next_name(&cx.env, view)?;
+    tools::offer_look(cx, view, at, move |cx| {
+        look::find_file(cx, view, at, &directory)
+    })
 }
 
 /// Does the part of an accepted proposal that needs the host.

@@ -120,6 +120,13 @@ pub enum Invocation {
     /// Internal: reload the files that have changed on disk and have no unsaved changes.
     #[doc(hidden)]
     ReloadChanged,
+    /// Internal: find the file that is named at the cursor, for vim's `gf`. Its path, a NUL and its
+    /// address are captured. `directory` is tried after the window's own.
+    #[doc(hidden)]
+    FindFile { view: ViewId, directory: String },
+    /// Internal: give a window's buffer another absolute name, without saving it.
+    #[doc(hidden)]
+    Rename { view: ViewId, path: String },
     /// Internal: give a window's buffer another absolute name, if it can be saved under that.
     #[doc(hidden)]
     SaveAs {

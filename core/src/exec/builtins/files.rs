@@ -261,6 +261,19 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
     })
 }
 
+/// Gives a window's buffer the name under which it is saved from now on.
+pub(crate) fn set_name(cx: &mut Context<'_>, view: ViewId, path: String) -> Result {
+    let body = disk::file_body(&cx.env, view)?;
+    let (id, buffer) = cx.env.buffer(body)?;
+    if buffer.kind() != BufferKind::File {
+        return Err(Error::alert("this is not a file; :w NAME writes it to one"));
+    }
+
+    cx.with_lead(Vec::new(), move |cx| {
+        cx.with_lease(body, move |cx| rename(cx, id, &path))
+    })
+}
+
 /// Names a buffer in a way that Undo does not take back.
 fn rename(cx: &mut Context<'_>, buffer: BufferId, name: &str) -> Result {
     let op = BufferOp::Name {

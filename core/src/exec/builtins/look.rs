@@ -18,7 +18,7 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::location::{self, Location};
 use crate::exec::origin;
-use crate::exec::path::join;
+use crate::exec::path::{join, resolve};
 use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
 use crate::ids::{Shard, ViewId};
 use crate::model::buffer::Buffer;
@@ -159,6 +159,84 @@ pub(crate) fn look_at(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
         return search_from(cx, view, needle, word, find_next);
     }
     open_or_search(cx, view, files, fallback)
+}
+
+/// Returns the selection, or else the first position from the cursor that can be in a file's name.
+pub(crate) fn next_name(env: &Env<'_>, view: ViewId) -> Result<Span> {
+    let dot = env.dot(view);
+    if !dot.is_empty() {
+        return Ok(dot);
+    }
+
+    let rest = env.buffer(view)?.1.text().chars_from(dot.q0);
+    let skipped = rest.take_while(|c| !is_word(*c) && !"./:~\n".contains(*c));
+    Ok(Span::at(dot.q0 + skipped.count() as u64))
+}
+
+/// Captures the file that a text names, for vim keys to show. Unlike Look, it never searches.
+pub(crate) fn find_file(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    at: Span,
+    other_directory: &str,
+) -> Result {
+    let text = cx.env.buffer(view)?.1.text();
+    let at = at.clamped(text.len());
+    if let Some(plumbed) = plumbing::find(&cx.env, text, at) {
+        return perform(cx, view, plumbed);
+    }
+
+    let span = if at.is_empty() {
+        name_at(text, at.q0, is_word)
+    } else {
+        at
+    };
+    let name = text
+        .slice(span.clamped(span.q0 + NAME_COUNT_MAX))
+        .trim()
+        .to_owned();
+    if name.is_empty() {
+        return Err(Error::hint("no file is named at the cursor"));
+    }
+    let printed = if at.is_empty() {
+        location::clicked(text, at.q0)
+    } else {
+        locations_in(&name)
+    };
+
+    let directory = cx.env.directory(view);
+    let fallback = Fallback::at(cx, view, at.q0, &name, &printed, String::new())?;
+    let mut files = Vec::new();
+    if fallback.is_relative_to_window() {
+        files.extend(with_symbols(&directory, text, at, span));
+        files.extend(all_candidates(&directory, &name, &printed));
+        files.extend(candidates(
+            "/",
+            &resolve(cx.env.state(), other_directory, &name),
+        ));
+    }
+    if is_between_angles(text, span) {
+        files.extend(included(&cx.env, view, &name));
+    }
+
+    let capture = |cx: &mut Context<'_>, path: &str, address: &str| {
+        cx.emit(Effect::Captured(format!("{path}\0{address}")));
+        Ok(())
+    };
+    let paths = files.iter().map(|(path, _)| path.clone()).collect();
+    cx.probe(paths, move |cx, found| {
+        let exists = |path| found.contains(path) || cx.env.state().buffer_named(path).is_some();
+        if let Some((path, address)) = files.iter().find(|(path, _)| exists(path)) {
+            return capture(cx, path, address);
+        }
+
+        let locations = fallback.locations.into_iter();
+        let references = locations.map(|location| (location, fallback.origin.clone()));
+        locate::first(cx, view, references.collect(), move |cx, found| {
+            let found = found.ok_or_else(|| Error::hint(format!("no such file: {name:.80}")))?;
+            capture(cx, &found.path(&directory)?, &found.address)
+        })
+    })
 }
 
 /// Looks up text as if it had been swept in a body.

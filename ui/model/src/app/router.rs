@@ -215,7 +215,7 @@ impl Router {
         let input = translated.as_ref().unwrap_or(input);
         let (input, is_mapped) = match input {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
-            _ => (input, true),
+            _ => (input, !self.vim.is_pasting()),
         };
         // A command that waits for a key outlasts the wheel.
         if let Input::Mouse(mouse) = input

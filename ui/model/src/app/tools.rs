@@ -159,6 +159,8 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
         | Invocation::Foreground { view, .. }
         | Invocation::ReadLines { view, .. }
         | Invocation::Reload { view }
+        | Invocation::FindFile { view, .. }
+        | Invocation::Rename { view, .. }
         | Invocation::SaveAs { view, .. }
         | Invocation::ProjectShell { view, .. }
         | Invocation::Tool { view, .. } => Some(*view),

@@ -23,6 +23,7 @@ pub(super) mod scene;
 mod selecting;
 mod spot;
 mod surround;
+mod tabs;
 mod targets;
 mod undo;
 mod window;
@@ -168,12 +169,21 @@ impl Vim {
 
     /// Returns the command that breaks the line, if a step may have made it too wide.
     pub(super) fn wrapping_after(&self, ws: &Workspace, step: &Step) -> Option<Command> {
+        if self.is_pasting() {
+            return None;
+        }
+
         let width = self.memory.text_width.filter(|_| self.is_inserting())?;
         let is_typed = matches!(step, Step::Input(Input::Edit(Edit::Type(text))) if text != " ");
         let cx = ws.editing(ws.focused_body()?)?;
         let is_wide = |cursor: &Selection| lines::column(&cx, cursor.head) > width;
         (is_typed && cx.selections().iter().any(is_wide))
             .then(|| Act::InInsert(Typing::Wrap).into())
+    }
+
+    /// Returns whether keys are text that gets no indentation, pairs, completion or mappings.
+    pub(super) const fn is_pasting(&self) -> bool {
+        self.memory.is_pasting && self.is_inserting()
     }
 
     pub(super) const fn is_replacing(&self) -> bool {
@@ -193,6 +203,10 @@ impl Vim {
             && insert::is_at_edge(ws, view, motion)
         {
             return None;
+        }
+
+        if self.is_pasting() && matches!(edit, Edit::Type(_) | Edit::Newline | Edit::Tab) {
+            return edit.text().map(|text| Edit::Insert(text.into()));
         }
 
         if let Edit::Insert(pasted) = &mut edit
@@ -231,6 +245,7 @@ impl Vim {
             State::Visual(visual) if visual.shape == Shape::Block => ("V-BLOCK", CaretShape::Block),
             State::Visual(_) => ("VISUAL", CaretShape::Block),
             state if state.is_replace() => ("REPLACE", CaretShape::Underline),
+            State::Insert(_) if self.is_pasting() => ("INSERT (paste)", CaretShape::Bar),
             State::Insert(_) => ("INSERT", CaretShape::Bar),
         };
         let is_waiting = self.grammar.has_operator() || self.grammar.awaits_character();
@@ -356,7 +371,13 @@ impl Vim {
             };
             return Some(self.feed(Word::Move(Move::Text(to))));
         }
-        self.grammar.reset();
+        if let Some(number) = self.grammar.reset()
+            && *input == Input::action("previous-file")
+        {
+            return Some(Parsed::Complete(
+                Verb::Ex(format!("buffer {number}")).into(),
+            ));
+        }
         self.state.is_replace().then_some(())?;
         let typing = match input {
             Input::Edit(Edit::Erase(Erase::Char)) => Typing::Restore,
@@ -456,7 +477,8 @@ impl Vim {
             .chain(self.memory.changes.buffers());
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
         self.memory.marks.update(ws, &changed);
-        if let Some(list) = &mut self.memory.quickfix {
+        self.memory.tabs.update(ws);
+        for list in self.memory.lists() {
             list.update(ws, &changed);
         }
         self.follow_files(ws);
@@ -642,6 +664,9 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
         Verb::Act(Act::NextMarkedLine) => return ex::next_marked_line(scene),
         Verb::Capture(ref line, input) => return Ok(Next::Capture(line.clone(), input)),
         Verb::Act(Act::AtLocation) => return Ok(ex::at_location(scene)),
+        Verb::Act(Act::FindFile(jump)) => return ex::find_file(scene, jump),
+        Verb::Act(Act::ShowFile(jump)) => return ex::show_file(scene, jump),
+        Verb::Act(Act::Tab(way)) => return ex::tab_key(way, command.count),
         Verb::Act(Act::ListMatches) => return ex::list_matches(scene),
         Verb::Act(Act::ShowLocation) => return Ok(ex::show_location(scene)),
         Verb::Act(Act::Miss(message)) => return miss(message),

@@ -10,6 +10,7 @@ mod global;
 mod line;
 mod lines;
 mod locations;
+mod named_file;
 mod options;
 mod panes;
 mod shell;
@@ -30,8 +31,11 @@ use self::form::{
 pub(super) use self::global::next as next_marked_line;
 use self::line::{Line, is_among};
 pub(super) use self::locations::{at_location, list_matches, show_location};
+pub(super) use self::named_file::{find_file, show_file};
 pub(super) use self::panes::{arrive, open};
 pub(super) use self::shell::{after_read, take_names};
+pub(super) use self::windows::tab_key;
+use super::quickfix::ListKind;
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::spot::Spot;
@@ -97,10 +101,11 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("w[rite] W", WRITING | PIPE, Other(files::write)),
     ("up[date]", WRITING, Other(files::update)),
     ("sav[eas]", BANG | FILE, Other(files::save_as)),
-    ("wa[ll]", BANG, Command("Putall")),
+    ("f[ile]", BANG | FILE, Other(files::rename)),
+    ("wa[ll]", BANG, Other(|scene, _| play([files::write_all(scene)?]))),
     ("wq Wq", WRITING, Other(files::write_and_quit)),
     ("x[it] exi[t]", WRITING, Other(files::exit)),
-    ("wqa[ll] xa[ll]", BANG, Other(|_, _| play([apex("Putall"), apex("Exit")]))),
+    ("wqa[ll] xa[ll]", BANG, Other(|scene, _| play([files::write_all(scene)?, apex("Exit")]))),
     ("wn[ext]", COUNT | BANG | FILE, Other(files::write_and_go_on)),
     ("q[uit] Q", BANG, Other(files::quit)),
     ("qa[ll] quita[ll]", BANG, Other(files::quit_all)),
@@ -109,6 +114,8 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("bd[elete] bw[ipeout]", EDITING | BANG, Other(files::close)),
     ("tabc[lose]", BANG, Other(files::close_tab)),
     ("e[dit]", OPENING, Other(windows::edit)),
+    ("vie[w]", OPENING, Other(|scene, call| windows::edit(scene, call).map(read_only))),
+    ("sv[iew]", SPLITTING, Other(|scene, call| windows::split(scene, call, false).map(read_only))),
     ("fin[d]", BANG | TEXT, Other(windows::find)),
     ("tabe[dit] tabnew", OPENING, Other(windows::edit_in_tab)),
     ("ene[w]", BANG, Command("New")),
@@ -124,8 +131,9 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("bp[revious] bN[ext]", COUNT | BANG, Other(|scene, call| windows::step(scene, call, Back))),
     ("bf[irst] br[ewind]", BANG, Other(|scene, _| windows::go_to_end(scene, Back))),
     ("bl[ast]", BANG, Other(|scene, _| windows::go_to_end(scene, Forward))),
-    ("tabn[ext]", NOTHING, Other(|scene, call| windows::step_tabs(scene, call, Forward))),
-    ("tabp[revious]", COUNT, Other(|scene, call| windows::step_tabs(scene, call, Back))),
+    ("tabn[ext]", COUNT, Other(|scene, call| windows::step_tabs(scene, call, Forward))),
+    ("tabp[revious] tabN[ext]", COUNT, Other(|scene, call| windows::step_tabs(scene, call, Back))),
+    ("tabfir[st] tabr[ewind]", NOTHING, Other(|_, _| play([ex("tabnext 1")]))),
     ("ls buffers files", NOTHING, Other(windows::list)),
     ("difft[his]", NOTHING, Other(windows::compare_this)),
     ("diffs[plit]", FILE, Other(windows::compare_with)),
@@ -140,23 +148,24 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("argdo", EACH, Other(arguments::in_each)),
     ("bufd[o]", EACH, Other(arguments::in_open_files)),
     ("wind[o]", LINES | COMMAND, Other(arguments::in_panes)),
-    ("gr[ep]", BANG | TEXT, Other(locations::grep)),
-    ("vim[grep]", BANG | TEXT, Other(locations::vimgrep)),
+    ("gr[ep] lgr[ep]", BANG | TEXT, Other(locations::grep)),
+    ("vim[grep] lv[imgrep]", BANG | TEXT, Other(locations::vimgrep)),
     ("mak[e]", BANG | TEXT, Other(locations::make)),
-    ("cdo", EACH, Other(|scene, call| locations::at_each(scene, call, false))),
-    ("cfd[o]", EACH, Other(|scene, call| locations::at_each(scene, call, true))),
-    ("cn[ext]", COUNT | BANG,
+    ("cdo ld[o]", EACH, Other(|scene, call| locations::at_each(scene, call, false))),
+    ("cfd[o] lfd[o]", EACH, Other(|scene, call| locations::at_each(scene, call, true))),
+    ("cn[ext] lne[xt]", COUNT | BANG,
         Other(|scene, call| locations::step(scene, call, "NextError nowrap"))),
-    ("cp[revious] cN[ext]", COUNT | BANG,
+    ("cp[revious] cN[ext] lp[revious] lN[ext]", COUNT | BANG,
         Other(|scene, call| locations::step(scene, call, "PrevError nowrap"))),
-    ("cc", COUNT | BANG,
+    ("cc ll", COUNT | BANG,
         Other(|scene, call| locations::go_to(scene, call, "NextError current"))),
-    ("cfir[st] cr[ewind]", COUNT | BANG,
+    ("cfir[st] cr[ewind] lfir[st] lr[ewind]", COUNT | BANG,
         Other(|scene, call| locations::go_to(scene, call, "NextError restart"))),
-    ("cla[st]", COUNT | BANG,
+    ("cla[st] lla[st]", COUNT | BANG,
         Other(|scene, call| locations::go_to(scene, call, "PrevError restart"))),
     ("cope[n]", COUNT, Other(windows::open_panel)),
-    ("ccl[ose]", NOTHING, Other(windows::close_panel)),
+    ("lop[en]", COUNT, Other(locations::open_list)),
+    ("ccl[ose] lcl[ose]", NOTHING, Other(windows::close_panel)),
     ("noh[lsearch]", NOTHING,
         Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
     ("u[ndo]", TEXT, Other(|_, call| without_argument(call, "Undo"))),
@@ -409,6 +418,11 @@ fn with_lines(scene: &mut Scene<'_>, line: &Line<'_>, form: Form) -> Result<Call
         count: None,
         is_forced: false,
         is_vertical: line.modifiers.is_vertical,
+        list_kind: if line.name.starts_with('l') {
+            ListKind::Location
+        } else {
+            ListKind::Quickfix
+        },
         argument: "",
         files: Vec::new(),
         start: None,
@@ -467,12 +481,12 @@ fn split_at_bar<'a>(name: &str, form: Form, argument: &'a str) -> (&'a str, Opti
     }
     let start = if is_among(name, "s[ubstitute]") {
         substitute::delimited_len(argument)
-    } else if is_among(name, "vim[grep]") {
+    } else if is_among(name, "vim[grep] lv[imgrep]") {
         argument.len() - locations::read_pattern(argument).2.len()
     } else {
         0
     };
-    let following = if is_among(name, "gr[ep] mak[e]") {
+    let following = if is_among(name, "gr[ep] lgr[ep] mak[e]") {
         let bar = line::unquoted_bars(argument).find(|(_, is_escaped)| !is_escaped);
         bar.map(|(offset, _)| &argument[offset + 1..])
     } else {
@@ -492,6 +506,14 @@ pub(super) fn travel(scene: &Scene<'_>, way: Way, distance: &str) -> Result<Next
         Forward => format!("History later {distance}"),
     };
     play([Step::Run(built_in(scene.view, &line))])
+}
+
+/// Protects the file that a command opens against `:write`.
+fn read_only(mut opening: Next) -> Next {
+    if let Next::Play(steps) = &mut opening {
+        steps.push(ex("set readonly"));
+    }
+    opening
 }
 
 fn without_argument(call: &Call<'_>, name: &str) -> Result<Next> {

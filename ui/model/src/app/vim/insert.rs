@@ -45,6 +45,7 @@ pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command
             let last = scene.marked(marks::LAST_INSERT).ok();
             each(&|q| last.unwrap_or(q))
         }
+        Entrance::NewLine(side) if scene.memory.is_pasting => open_bare(scene, &cx, side),
         Entrance::NewLine(Side::After) => {
             typing::open_below(&window::below_folds(scene.ws, scene.view, &cx))
         }
@@ -58,6 +59,20 @@ pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command
     insertion.has_own_line = matches!(entrance, Entrance::NewLine(_));
     insertion.overwritten = (entrance == Entrance::Replace).then(Vec::new);
     Ok(())
+}
+
+/// Returns the plan that opens lines without indentation or a comment's mark.
+fn open_bare(scene: &Scene<'_>, cx: &Context<'_>, side: Side) -> Plan {
+    let is_below = side == Side::After;
+    let edges = cx.selections().transform(|cursor| {
+        let line = lines::around(cx.text(), cursor.head);
+        Selection::cursor(if is_below { line.q1 } else { line.q0 })
+    });
+
+    let line_break = |at| splices::replacement(scene.ws, scene.view, at, "\n");
+    let breaks: Vec<_> = edges.spans().map(line_break).collect();
+    let cursors = edges.map(&breaks, if is_below { Bias::Right } else { Bias::Left });
+    Plan::new(breaks, cursors)
 }
 
 /// Enters Insert mode at the view's cursors. The typing is entered `count` times.
@@ -409,6 +424,7 @@ fn overwrite(scene: &mut Scene<'_>, new: char) -> Result {
     let spans: Vec<Span> = cx.selections().iter().map(old).collect();
     let overwritten = spans.iter().map(|span| cx.text().slice(*span)).collect();
     let plan = match new {
+        '\n' if scene.memory.is_pasting => Clip::from(String::from(new)).paste(&cx, false)?,
         '\n' => typing::newline(&cx),
         _ => {
             let splices = spans

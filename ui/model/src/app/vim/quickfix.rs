@@ -25,6 +25,14 @@ pub(super) struct Quickfix {
     files: BTreeMap<String, File>,
 }
 
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum ListKind {
+    #[default]
+    Quickfix,
+    /// The list of `:lvimgrep` and the other commands that start with `l`. All panes share it.
+    Location,
+}
+
 #[derive(Debug)]
 struct File {
     revision: Revision,
@@ -32,7 +40,7 @@ struct File {
     moves: Vec<LineMove>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum LineMove {
     /// A line gets another number, and takes all later ones along.
     Shift { from: u64, to: u64 },

@@ -8,7 +8,7 @@ use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::Motion;
 use apex_core::editing::vi::region::Reach;
 use apex_core::editing::{Context, Plan, Selection, Selections};
-use apex_core::ids::{BufferId, GroupId, ViewId, WindowId};
+use apex_core::ids::{BufferId, GroupId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Anchor;
@@ -19,8 +19,9 @@ use super::changes::Changes;
 use super::marked::{Line, MarkedLines};
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
-use super::quickfix::Quickfix;
+use super::quickfix::{ListKind, Quickfix};
 use super::registers::{self, Cause, Registers, UNNAMED};
+use super::tabs::Tabs;
 use super::undo::EmptySteps;
 use crate::app::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::editor::clipboard::Clipboard;
@@ -58,17 +59,24 @@ pub(super) struct Memory {
     pub(super) changes: Changes,
     pub(super) arguments: Arguments,
     pub(super) buffers: Buffers,
-    /// The windows that `:tabedit` has left, to which `:quit` returns.
-    pub(super) tabs: Vec<WindowId>,
+    pub(super) tabs: Tabs,
+    /// The buffers that only `:write!` saves.
+    pub(super) read_only: BTreeSet<BufferId>,
     /// The file that `:diffthis` has named first.
     pub(super) compared: Option<String>,
     pub(super) tour: Option<Tour>,
     pub(super) listing: Option<Listing>,
+    /// The list that was last used, which is of the kind `list_kind`.
     pub(super) quickfix: Option<Quickfix>,
+    pub(super) list_kind: ListKind,
+    /// The list of the other kind.
+    pub(super) other_list: Option<Quickfix>,
     /// The files that the shell has found for the next command line.
     pub(super) names: Option<Vec<String>>,
     /// The last shell command, which a `!` in the next one stands for.
     pub(super) last_shell: Option<String>,
+    /// vim's option `paste`: whether typed text is inserted exactly as it is.
+    pub(super) is_pasting: bool,
     /// The width at which typing breaks lines.
     pub(super) text_width: Option<u64>,
     /// Whether the steps that are playing come from a register.
@@ -94,6 +102,12 @@ pub(super) struct Memory {
     pub(super) empty_steps: EmptySteps,
     /// The groups that this UI has undone or redone.
     pub(super) stepped: BTreeSet<GroupId>,
+}
+
+impl Memory {
+    pub(super) fn lists(&mut self) -> impl Iterator<Item = &mut Quickfix> {
+        self.quickfix.iter_mut().chain(&mut self.other_list)
+    }
 }
 
 /// The last selection, whose ends are two marks.
@@ -148,6 +162,7 @@ pub(super) struct Tour {
 #[derive(Debug)]
 pub(super) struct Listing {
     pub(super) source: ListSource,
+    pub(super) kind: ListKind,
     /// Whether the cursor goes to the first one.
     pub(super) jumps: bool,
 }
@@ -262,6 +277,17 @@ impl<'a> Scene<'a> {
     pub(super) fn body(&self) -> Option<(BufferId, &Buffer)> {
         let (id, buffer, _) = self.ws.text(ViewId::Body(self.view.window()?))?;
         Some((id, buffer))
+    }
+
+    /// Returns a path relative to the directory that the UI started in, if it is below that.
+    pub(super) fn relative(&self, path: &str) -> String {
+        let directory = self.ws.start_directory();
+        let rest = path.strip_prefix(directory.trim_end_matches('/'));
+        match rest.and_then(|rest| rest.strip_prefix('/')) {
+            Some("") => "./".into(),
+            Some(rest) => rest.into(),
+            None => path.into(),
+        }
     }
 
     /// Returns the run of some characters at the cursor, or the next one in its line.
@@ -411,7 +437,11 @@ impl<'a> Scene<'a> {
             }
             '/' => self.search.query().map(characters),
             '%' => {
-                (self.ws.text(self.view)).map(|(_, it, _)| characters(&self.ws.relative(it.name())))
+                (self.ws.text(self.view)).map(|(_, it, _)| characters(&self.relative(it.name())))
+            }
+            '#' => {
+                let alternate = self.memory.buffers.alternate(self.ws, self.view);
+                alternate.map(|path| characters(&self.relative(path)))
             }
             '=' => return Err("the expression register is not supported".into()),
             _ => self.memory.registers.get(name),

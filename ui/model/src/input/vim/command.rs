@@ -195,6 +195,11 @@ pub(crate) enum Act {
     Align(Edge),
     CommandLine,
     Describe,
+    /// Goes to the file that is named at the cursor.
+    FindFile(FileJump),
+    /// Goes on with that, once the file is found.
+    ShowFile(FileJump),
+    Tab(Way),
     /// Ends the UI with a failure.
     Abort,
     /// Goes on with `:global`.
@@ -222,6 +227,14 @@ pub(crate) enum Act {
     /// Goes to a line for `:normal`, or to the last if there are fewer.
     StartOfLine(u64),
     InInsert(Typing),
+}
+
+/// A variant of `gf`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FileJump {
+    pub(crate) splits: bool,
+    /// Whether any number after the name is a line, as in `main.c (12)`.
+    pub(crate) reads_line: bool,
 }
 
 /// The place at which typing starts.

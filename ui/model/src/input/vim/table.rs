@@ -10,7 +10,9 @@ use apex_core::editing::vi::operator::Case;
 use apex_core::editing::vi::operator::Side::{After, Before};
 
 use super::command::Way::{Back, Forward};
-use super::command::{Act, Distance, Edge, Entrance, Move, Operator, Target, Textual, Typing};
+use super::command::{
+    Act, Distance, Edge, Entrance, FileJump, Move, Operator, Target, Textual, Typing,
+};
 use super::word::{Mode, Rest, Word};
 
 #[derive(Clone, Copy, Debug)]
@@ -71,7 +73,11 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         keys(NV, "<Space>p", "put clipboard", "\"+p"),
     ]),
     ("Code", &[
-        action(NV, "gf gx", "open the file or link at the cursor", "look"),
+        file("gf", "open the file at the cursor", FileJump { splits: false, reads_line: false }),
+        file("gF", "open it at the line after it", FileJump { splits: false, reads_line: true }),
+        file("<C-w>f <C-w><C-f>", "gf in a new pane", FileJump { splits: true, reads_line: false }),
+        file("<C-w>F", "gF in a new pane", FileJump { splits: true, reads_line: true }),
+        action(NV, "gx", "open the file or link at the cursor", "look"),
         command(N, "]d", "go to the next diagnostic", "NextError diagnostics"),
         command(N, "[d", "go to the previous diagnostic", "PrevError diagnostics"),
         counted(N, "]q", "go to the next error or match", "next-error"),
@@ -105,8 +111,10 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(NVP, "<C-w>K", "move the pane up", "move-window-up"),
         action(NVP, "<C-w>L", "move the pane right", "move-window-right"),
         action(NVP, "<C-w>t", "go to the tag", "focus-tag"),
-        counted(NP, "gt ]b", "go to the next open file", "next-window"),
-        counted(NP, "gT [b", "go to the previous open file", "previous-window"),
+        act(NP, "gt", "go to the next tab, or the one with this number", Act::Tab(Forward)),
+        act(NP, "gT", "go to the previous tab", Act::Tab(Back)),
+        counted(NP, "]b", "go to the next open file", "next-window"),
+        counted(NP, "[b", "go to the previous open file", "previous-window"),
         act(NVP, ": <C-w>:", "open the command line", Act::CommandLine),
         keys(N, "ZZ", "save if changed, and quit", ":x<CR>"),
         keys(N, "ZQ", "discard the file's changes, and quit", ":q!<CR>"),
@@ -474,6 +482,10 @@ const fn keys(modes: Modes, keys: Str, help: Str, others: Str) -> Row {
 
 const fn act(modes: Modes, keys: Str, help: Str, act: Act) -> Row {
     word(modes, keys, help, Word::Act(act))
+}
+
+const fn file(keys: Str, help: Str, jump: FileJump) -> Row {
+    act(NV, keys, help, Act::FindFile(jump))
 }
 
 const fn to(keys: Str, help: Str, to: Move) -> Row {

@@ -12,6 +12,7 @@ use apex_core::text::Span;
 use super::line::{self, Address, Base};
 use crate::app::failure::{Failure, Result};
 use crate::app::input::queue::Step;
+use crate::app::vim::quickfix::ListKind;
 use crate::app::vim::scene::{Next, Scene, context};
 use crate::app::vim::window;
 use crate::input::Input;
@@ -29,6 +30,8 @@ pub(super) struct Call<'a> {
     pub(super) count: Option<u64>,
     pub(super) is_forced: bool,
     pub(super) is_vertical: bool,
+    /// The list that a command on locations uses.
+    pub(super) list_kind: ListKind,
     pub(super) argument: &'a str,
     /// The absolute paths that the argument names.
     pub(super) files: Vec<String>,

@@ -26,17 +26,6 @@ pub(super) struct Names {
     pub(super) need_shell: bool,
 }
 
-/// Returns a path relative to the directory that the UI started in, if it is below that.
-pub(super) fn relative(scene: &Scene<'_>, path: &str) -> String {
-    let directory = scene.ws.start_directory();
-    let rest = path.strip_prefix(directory.trim_end_matches('/'));
-    match rest.and_then(|rest| rest.strip_prefix('/')) {
-        Some("") => "./".into(),
-        Some(rest) => rest.into(),
-        None => path.into(),
-    }
-}
-
 pub(super) fn absolute(scene: &Scene<'_>, name: &str) -> String {
     path::resolve(scene.ws.state(), &scene.ws.start_directory(), name)
 }
@@ -60,7 +49,7 @@ pub(super) fn names(scene: &mut Scene<'_>, mut text: &str, is_list: bool) -> Res
             text = rest;
         } else if let Some(rest) = text.strip_prefix("##").filter(|_| is_list) {
             let all = scene.memory.arguments.paths.iter();
-            all.for_each(|path| names.push(relative(scene, path)));
+            all.for_each(|path| names.push(scene.relative(path)));
             text = rest;
         } else {
             text = names.read_word(scene, text, is_list)?;
@@ -232,14 +221,11 @@ fn special<'a>(scene: &mut Scene<'_>, text: &'a str) -> Result<Option<(Vec<Strin
     let (name, rest) = if let Some(rest) = text.strip_prefix('%') {
         match scene.body().map(|(_, it)| it.name()) {
             None | Some("") => return miss(r"% stands for the file's name, but it has none"),
-            Some(path) => (relative(scene, path), rest),
+            Some(path) => (scene.relative(path), rest),
         }
     } else if let Some(rest) = text.strip_prefix("##") {
         let all = scene.memory.arguments.paths.iter();
-        return Ok(Some((
-            all.map(|path| relative(scene, path)).collect(),
-            rest,
-        )));
+        return Ok(Some((all.map(|path| scene.relative(path)).collect(), rest)));
     } else if let Some(rest) = text.strip_prefix('#') {
         numbered(scene, rest)?
     } else if let Some((name, rest)) = text.strip_prefix('<').and_then(|it| it.split_once('>')) {
@@ -281,7 +267,7 @@ fn numbered<'a>(scene: &mut Scene<'_>, text: &'a str) -> Result<(String, &'a str
         _ => scene.memory.buffers.alternate(scene.ws, scene.view),
     };
     match path.map(String::from) {
-        Some(path) => Ok((relative(scene, &path), rest)),
+        Some(path) => Ok((scene.relative(&path), rest)),
         None => miss(r"# stands for another file, but there is none; write \# for the sign"),
     }
 }
@@ -298,7 +284,7 @@ fn modified<'a>(
     }
     loop {
         if take(":.") {
-            name = relative(scene, &absolute(scene, &name));
+            name = scene.relative(&absolute(scene, &name));
         } else if take(":~") {
             let full = absolute(scene, &name);
             let below = path::home(scene.ws.state()).and_then(|home| full.strip_prefix(home));

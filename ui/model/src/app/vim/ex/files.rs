@@ -12,7 +12,7 @@ use apex_core::text::lines::LineEnding;
 use apex_core::text::name;
 
 use super::call::{Call, apex, ex, play};
-use super::{expand, panes, shell};
+use super::{panes, shell};
 use crate::app::failure::{Failure, Result};
 use crate::app::input::queue::Step;
 use crate::app::sync::awaited;
@@ -37,7 +37,7 @@ fn other_file(scene: &Scene<'_>, call: &mut Call<'_>) -> Result<Option<String>> 
     let own = scene.body().map(|(_, it)| it.name());
     match call.files.pop().filter(|path| Some(path.as_str()) != own) {
         Some(path) if scene.ws.state().buffer_named(&path).is_some() => {
-            let name = expand::relative(scene, &path);
+            let name = scene.relative(&path);
             Err(format!("{name} is open, so it was not written; close it first").into())
         }
         path => Ok(path),
@@ -49,8 +49,15 @@ fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Vec<Step>> {
         return Ok(vec![shell::write(scene, call, line)?]);
     }
     let path = other_file(scene, call)?;
-    let (_, buffer) = scene.body().ok_or(Failure::Evident)?;
+    let (id, buffer) = scene.body().ok_or(Failure::Evident)?;
     let own = buffer.name().to_owned();
+    if path.is_none() && scene.memory.read_only.contains(&id) {
+        if !call.is_forced {
+            return Err(read_only(scene, &own));
+        }
+        scene.memory.read_only.remove(&id);
+    }
+
     let is_appending = call.argument.starts_with(">>");
     let cx = scene.cx()?;
     call.or_whole(&cx);
@@ -95,6 +102,35 @@ fn write_lines(scene: &Scene<'_>, call: &Call<'_>, path: &str, sign: &str) -> Re
     Ok(vec![shell::capture(&script, Some(span)), ex("")])
 }
 
+fn read_only(scene: &Scene<'_>, path: &str) -> Failure {
+    format!(
+        "{} was opened read-only; save it with :w!",
+        scene.relative(path)
+    )
+    .into()
+}
+
+/// Returns the step of `:wall`.
+pub(super) fn write_all(scene: &Scene<'_>) -> Result<Step> {
+    let protected = scene.memory.read_only.iter();
+    let mut protected = protected.filter_map(|id| scene.ws.node().shown(*id));
+    match protected.find(|buffer| buffer.is_modified()) {
+        Some(buffer) => Err(read_only(scene, buffer.name())),
+        None => Ok(apex("Putall")),
+    }
+}
+
+/// Runs `:file`. The file of the old name stays as it is.
+pub(super) fn rename(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let describe = Command::from(Act::Describe).into();
+    let Some(path) = other_file(scene, call)? else {
+        return play([describe]);
+    };
+
+    let view = scene.view;
+    play([Step::Run(Invocation::Rename { view, path }), describe])
+}
+
 pub(super) fn save_as(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     if call.files.is_empty() {
         return Err("name the file, as in :saveas new.txt".into());
@@ -109,7 +145,11 @@ pub(super) fn save_as(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
     };
     // The old file stays in the list.
     let has_name = scene.body().is_some_and(|(_, own)| !own.name().is_empty());
-    play([Step::Run(save), ex(if has_name { "badd #" } else { "" })])
+    play([
+        Step::Run(save),
+        ex("set noreadonly"),
+        ex(if has_name { "badd #" } else { "" }),
+    ])
 }
 
 /// Returns the step that finishes a tool's form, such as a commit message. The tool closes it.
@@ -216,9 +256,7 @@ fn leave_window(scene: &mut Scene<'_>) -> Option<Step> {
     if is_one_of_several {
         return Some(panes::closing(ws));
     }
-    let tabs = &mut scene.memory.tabs;
-    tabs.retain(|tab| ws.state().window(*tab).is_some());
-    let origin = tabs.pop()?;
+    let origin = scene.memory.tabs.close()?;
     Some(
         if Some(origin) != window || scene.memory.buffers.alternate(ws, scene.view).is_none() {
             Command::from(Act::Focus(origin)).into()
@@ -331,7 +369,7 @@ pub(super) fn close(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> 
 }
 
 pub(super) fn close_tab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    if scene.memory.tabs.is_empty() {
+    if scene.memory.tabs.count() == 1 {
         return close(scene, call);
     }
     call.is_forced = false;

@@ -207,9 +207,12 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
 }
 
 fn move_locations(scene: &mut Scene<'_>, moves: impl IntoIterator<Item = LineMove>) {
-    let buffer = scene.ws.state().buffer_of(scene.view);
-    if let Some((list, id)) = scene.memory.quickfix.as_mut().zip(buffer) {
-        list.on_edit(scene.ws, id, moves);
+    let Some(id) = scene.ws.state().buffer_of(scene.view) else {
+        return;
+    };
+    let moves = Vec::from_iter(moves);
+    for list in scene.memory.lists() {
+        list.on_edit(scene.ws, id, moves.clone());
     }
 }
 

@@ -14,11 +14,11 @@ use apex_core::text::{Span, Text, name};
 
 use super::call::{Call, apex, ex, play};
 use super::{arguments, expand, line, panes, shell};
-use crate::app::failure::Result;
+use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::overlay::search::Pattern;
 use crate::app::overlay::search::vim::split;
-use crate::app::vim::quickfix::Quickfix;
+use crate::app::vim::quickfix::{ListKind, Quickfix};
 use crate::app::vim::scene::{ListSource, Listing, Next, Scene, Tour};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
@@ -51,7 +51,7 @@ pub(super) fn grep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         "sort -s -t: -k1,1"
     };
     let script = format!("{line} | {order}");
-    list(scene, &script, ListSource::Grep, !call.is_forced)
+    list(scene, call, &script, ListSource::Grep, !call.is_forced)
 }
 
 pub(super) fn make(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
@@ -65,7 +65,7 @@ pub(super) fn make(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     };
     scene.ws.info(format!("running {}", line.trim_end()));
     let script = format!("exec 2>&1; {line}");
-    list(scene, &script, ListSource::Make, !call.is_forced)
+    list(scene, call, &script, ListSource::Make, !call.is_forced)
 }
 
 /// A `\|` outside quotes is a pipe, because a `|` there would end the command.
@@ -121,27 +121,45 @@ pub(super) fn vimgrep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
     );
     let count_max = if flags.contains('g') { usize::MAX } else { 1 };
     let source = ListSource::Pattern(pattern, count_max);
-    list(scene, &script, source, !flags.contains('j'))
+    list(scene, call, &script, source, !flags.contains('j'))
 }
 
-fn list(scene: &mut Scene<'_>, script: &str, source: ListSource, jumps: bool) -> Result<Next> {
+fn list(
+    scene: &mut Scene<'_>,
+    call: &Call<'_>,
+    script: &str,
+    source: ListSource,
+    jumps: bool,
+) -> Result<Next> {
     let mut steps = vec![shell::capture(script, None)];
     if matches!(source, ListSource::Make) {
         steps.push(Step::Run(Invocation::ReloadChanged));
     }
     steps.push(Command::from(Act::ListMatches).into());
 
-    scene.memory.listing = Some(Listing { source, jumps });
+    let kind = call.list_kind;
+    scene.memory.listing = Some(Listing {
+        source,
+        kind,
+        jumps,
+    });
     Ok(Next::Play(steps))
 }
 
 /// Shows the output of the program as a list, and goes to its first location.
 pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
-    let Some(Listing { source, jumps }) = scene.memory.listing.take() else {
+    let Some(Listing {
+        source,
+        kind,
+        jumps,
+    }) = scene.memory.listing.take()
+    else {
         return Ok(Next::Nothing);
     };
+    scene.ws.require_lead()?;
+    switch_list(scene, kind);
+
     let ws = &mut *scene.ws;
-    ws.require_lead()?;
     let output = std::mem::take(&mut scene.memory.captured);
     let is_make = matches!(source, ListSource::Make);
     let has_columns = !matches!(source, ListSource::Grep);
@@ -149,6 +167,10 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
         ListSource::Grep => ("+Matches", with_columns(ws, &output)),
         ListSource::Pattern(pattern, most) => ("+Matches", matches(ws, &output, &pattern, most)),
         ListSource::Make => ("+Make", output),
+    };
+    let name = match kind {
+        ListKind::Quickfix => name,
+        ListKind::Location => "+Locations",
     };
     let name = path::join(&ws.start_directory(), name);
     // Without matches, the window must not keep those of an earlier search for `:cdo`.
@@ -180,6 +202,45 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
         // Later keys wait only while a step is left.
         play([choose, ex("")])
     }
+}
+
+fn switch_list(scene: &mut Scene<'_>, kind: ListKind) {
+    let memory = &mut *scene.memory;
+    if memory.list_kind != kind {
+        memory.list_kind = kind;
+        std::mem::swap(&mut memory.quickfix, &mut memory.other_list);
+    }
+}
+
+/// Returns the steps after which `NextError` walks the list of this kind.
+fn resume_list(scene: &mut Scene<'_>, kind: ListKind) -> Result<Vec<Step>> {
+    // Until a location list is used, any later list, such as a build's, replaces the quickfix list.
+    let is_current = kind == ListKind::Quickfix && scene.memory.list_kind == kind;
+    if is_current {
+        return Ok(Vec::new());
+    }
+
+    switch_list(scene, kind);
+    let view = scene
+        .memory
+        .quickfix
+        .as_ref()
+        .map(|list| ViewId::Body(list.window));
+    let Some(view) = view.filter(|view| scene.ws.end_of(*view) > 0) else {
+        return miss(match kind {
+            ListKind::Quickfix => "the quickfix list is empty; fill it with :vimgrep",
+            ListKind::Location => "the location list is empty; fill it with :lvimgrep",
+        });
+    };
+    let text = walk(scene, "NextError current");
+    Ok(vec![Step::Run(Invocation::Command { view, text })])
+}
+
+/// Runs `:lopen`.
+pub(super) fn open_list(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let mut steps = resume_list(scene, call.list_kind)?;
+    steps.push(ex("copen"));
+    Ok(Next::Play(steps))
 }
 
 /// As in vim, a file gets its number when a list mentions it.
@@ -298,10 +359,10 @@ pub(crate) fn show_location(scene: &mut Scene<'_>) -> Next {
 /// Runs `NextError` or `PrevError` with the call's count.
 pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, command: &str) -> Result<Next> {
     let command = format!("{command} {}", call.count.unwrap_or(1));
-    play([
-        apex(walk(scene, &command)),
-        Command::from(Act::ShowLocation).into(),
-    ])
+    let mut steps = resume_list(scene, call.list_kind)?;
+    steps.push(apex(walk(scene, &command)));
+    steps.push(Command::from(Act::ShowLocation).into());
+    Ok(Next::Play(steps))
 }
 
 /// Goes to the location with the call's count as its number, or else runs a command.
@@ -313,6 +374,7 @@ pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool)
     if scene.memory.tour.is_some() {
         return Err(":cdo cannot run within another; remove one".into());
     }
+    let mut steps = resume_list(scene, call.list_kind)?;
     scene.memory.tour = Some(Tour {
         step: arguments::repeated(call)?,
         file: is_per_file.then(String::new),
@@ -320,10 +382,9 @@ pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool)
         cursor: None,
         row: None,
     });
-    play([
-        apex(walk(scene, FIRST)),
-        Command::from(Act::AtLocation).into(),
-    ])
+    steps.push(apex(walk(scene, FIRST)));
+    steps.push(Command::from(Act::AtLocation).into());
+    Ok(Next::Play(steps))
 }
 
 /// Plays the step at this location, and goes on to the next. A failure ends only this one's.

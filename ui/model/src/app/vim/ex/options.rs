@@ -50,8 +50,10 @@ const COMMANDS: &[(&str, &str)] = &[
 ];
 const SHIFT_WIDTH: &str = "shiftwidth sw softtabstop sts";
 const EXPAND_TAB: &str = "expandtab et";
+const PASTE: &str = "paste";
+const READ_ONLY: &str = "readonly ro";
 /// The words that describe what apex does anyway.
-const ALWAYS: &str = "incsearch is hidden hid paste nopaste nocompatible nocp ruler ru showcmd sc \
+const ALWAYS: &str = "incsearch is hidden hid nocompatible nocp ruler ru showcmd sc \
     showmode smd showmatch sm wildmenu wmnu autoread ar smarttab sta splitbelow sb splitright spr \
     termguicolors tgc undofile udf noswapfile noswf nobackup nobk nowritebackup nowb noerrorbells \
     noeb nospell magic nojoinspaces nojs startofline sol mouse=a encoding=utf-8 enc=utf-8 \
@@ -94,7 +96,9 @@ pub(super) fn check(argument: &str) -> Result {
         let switch = name.strip_prefix("no").or(name.strip_prefix("inv"));
         let switch = switch.unwrap_or(name);
         let is_known = SWITCHES.iter().any(|row| lists(row.0, switch))
-            || lists(EXPAND_TAB, switch)
+            || [EXPAND_TAB, PASTE, READ_ONLY]
+                .iter()
+                .any(|names| lists(names, switch))
             || COMMANDS.iter().any(|row| lists(row.0, name))
             || lists(others, name);
         if !is_known {
@@ -148,7 +152,7 @@ fn switch(scene: &mut Scene<'_>, word: &str) -> Result<Next> {
         .strip_prefix("no")
         .or(bare.strip_prefix("inv"))
         .unwrap_or(bare);
-    let buffer = scene.ws.buffer(scene.view).ok_or(Failure::Evident)?;
+    let (id, buffer, _) = scene.ws.text(scene.view).ok_or(Failure::Evident)?;
     let own = BufferSettings::new(scene.ws.state(), buffer);
     let row = SWITCHES.iter().find(|it| lists(it.0, name));
     let was_on = match row {
@@ -156,6 +160,8 @@ fn switch(scene: &mut Scene<'_>, word: &str) -> Result<Next> {
             let value = value_of(scene, &own, key);
             on.contains(&truth(value).map_or(value, |it| if it { "on" } else { "off" }))
         }
+        None if name == PASTE => scene.memory.is_pasting,
+        None if lists(READ_ONLY, name) => scene.memory.read_only.contains(&id),
         None if lists(EXPAND_TAB, name) => indent::unit(&own) != Indent::Tab,
         None => {
             let value = describe(scene, &own, bare)?;
@@ -171,6 +177,9 @@ fn switch(scene: &mut Scene<'_>, word: &str) -> Result<Next> {
             .info(format!("{}{name}", if was_on { "" } else { "no" })),
         _ if !is_change => {}
         Some((_, key, on, off)) => settings::set(scene.ws, key, if was_on { off } else { on[0] })?,
+        None if name == PASTE => scene.memory.is_pasting = !was_on,
+        None if lists(READ_ONLY, name) && was_on => _ = scene.memory.read_only.remove(&id),
+        None if lists(READ_ONLY, name) => _ = scene.memory.read_only.insert(id),
         None if was_on => return play([apex("Indent tabs")]),
         None => return play([apex(format!("Indent {}", indent::tab_stop(&own)))]),
     }

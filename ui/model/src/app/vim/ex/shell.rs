@@ -172,7 +172,7 @@ pub(super) fn terminal(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     }
     let mut line = expand::shell_line(scene, call.argument, false)?;
     // `Term` starts in the directory of the window, and `%` is not relative to that.
-    let directory = expand::relative(scene, &scene.ws.directory(scene.view));
+    let directory = scene.relative(&scene.ws.directory(scene.view));
     if !line.is_empty() && directory != "./" {
         line = format!("cd {} && {line}", name::quote(&scene.ws.start_directory()));
     }

@@ -108,7 +108,9 @@ pub(super) fn split_beside(
 
 /// Runs `:tabedit`. There are no tab pages, so it only notes where `:quit` returns to.
 pub(super) fn edit_in_tab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    scene.memory.tabs.extend(scene.view.window());
+    if let Some(window) = scene.view.window() {
+        scene.memory.tabs.add(window);
+    }
     let step = call
         .files
         .pop()
@@ -203,20 +205,42 @@ pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, way: Way) -> Result<N
     play([opening(path, Arrival::Buffer)])
 }
 
-/// Runs `:tabnext` or `:tabprevious`. The files that `:tabedit` has left form a ring with this one.
+/// Runs `gt` or `gT`.
+pub(crate) fn tab_key(way: Way, count: Option<u64>) -> Result<Next> {
+    let count = count.map(|count| count.to_string()).unwrap_or_default();
+    play([ex(&match way {
+        Way::Forward => format!("tabnext {count}"),
+        Way::Back => format!("tabprevious {count}"),
+    })])
+}
+
+/// Runs `:tabnext`, whose count is the number of a tab, or `:tabprevious`, whose count is a
+/// distance. Until `:tabedit` has made tabs, the row of files stands for them.
 pub(super) fn step_tabs(scene: &mut Scene<'_>, call: &Call<'_>, way: Way) -> Result<Next> {
     let tabs = &mut scene.memory.tabs;
-    tabs.retain(|tab| scene.ws.state().window(*tab).is_some());
-    if tabs.is_empty() {
+    let count = usize::try_from(call.count.unwrap_or(1)).unwrap_or(usize::MAX);
+    let is_numbered = way == Way::Forward && call.count.is_some();
+
+    let window = if tabs.count() > 1 {
+        let index = match way {
+            Way::Forward if is_numbered => count - 1,
+            Way::Forward => (tabs.index() + 1) % tabs.count(),
+            Way::Back => (tabs.index() + tabs.count() - count % tabs.count()) % tabs.count(),
+        };
+        tabs.switch(scene.view.window().ok_or(Failure::Evident)?, index)
+    } else if is_numbered {
+        let catalog = &scene.ws.geometry.panes.catalog;
+        let row = catalog.tabs.iter().map(|tab| tab.window);
+        row.filter(|window| catalog.documents.contains(window))
+            .nth(count - 1)
+    } else {
         return step_row(call, way);
+    };
+
+    match window {
+        Some(window) => play([Command::from(Act::Focus(window)).into()]),
+        None => miss(format!("there is no tab {count}")),
     }
-    tabs.extend(scene.view.window());
-    let count = usize::try_from(call.count.unwrap_or(1)).unwrap_or(0) % tabs.len();
-    match way {
-        Way::Forward => tabs.rotate_left(count),
-        Way::Back => tabs.rotate_right(count),
-    }
-    play([Command::from(Act::Focus(tabs.pop().ok_or(Failure::Evident)?)).into()])
 }
 
 /// Steps through the row of files, which also has terminals and files without a name.
