@@ -199,7 +199,11 @@ impl Router {
 
     /// Takes the result of an input. A failure is shown, and drops the steps that depend on it.
     pub(super) fn conclude(&mut self, ws: &mut Workspace, result: Result) {
+        let has_failed = result.is_err();
         self.gate.conclude(ws, result, true);
+        if has_failed {
+            self.keys().on_failure(ws);
+        }
     }
 
     /// Applies the keymap to an input, carries it out, and records what it meant.
@@ -246,7 +250,7 @@ impl Router {
         }
         let to = self.keyboard(ws, input);
         if let (Input::Key(key), Keyboard::Vim(_) | Keyboard::Literal) = (input, to) {
-            self.vim.on_key(*key, !self.bindings.is_in_sequence());
+            self.vim.on_key(ws, *key, !self.bindings.is_in_sequence());
         } else if matches!(input, Input::Key(_)) || input.is_pointer() {
             self.vim.on_other_input();
         }
@@ -419,6 +423,9 @@ impl Router {
         }
         if was_searching {
             self.observe_jumps(ws);
+        }
+        if self.keys().check_input(ws, &input)? {
+            return Ok(());
         }
         if let Some(result) = self.offer_to_tool(ws, &input) {
             return result;

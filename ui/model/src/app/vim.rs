@@ -5,6 +5,7 @@ mod archive;
 mod buffers;
 mod changes;
 mod delimiters;
+mod departure;
 pub(super) mod ex;
 pub(super) mod grammar;
 mod insert;
@@ -269,6 +270,14 @@ impl Vim {
         })
     }
 
+    /// Returns the text for the status while edits would be refused after a failed jump.
+    pub(super) fn departure_hint(&self) -> Option<&'static str> {
+        self.memory
+            .departures
+            .has_failed()
+            .then_some("Esc Esc stays here")
+    }
+
     /// Returns the text for the status while a macro is recorded.
     pub(super) fn recording(&self) -> Option<String> {
         self.recorder
@@ -305,6 +314,16 @@ impl Vim {
         format!("{} is not supported", notation::label(&self.typed))
     }
 
+    /// Returns the failure for keys that are no command. Those that cancel one need no message.
+    fn rejection(&self) -> Failure {
+        let cancels = |key: &Key| key.code == Code::Esc || key.is_ctrl('c') || key.is_ctrl('[');
+        match &self.typed[..] {
+            [] => Failure::Evident,
+            [.., last] if cancels(last) => Failure::Evident,
+            keys => Failure::Miss(format!("{} is not bound", notation::label(keys))),
+        }
+    }
+
     /// Returns the command that goes back to Insert mode, if Ctrl-O has left it for Normal mode.
     pub(super) fn end_pause(&mut self) -> Option<Command> {
         let pause = self.pause.take_if(|_| self.state.visual().is_none())?;
@@ -321,10 +340,13 @@ impl Vim {
     }
 
     /// Notes a key before the keymap has it. `is_first` is whether it starts a sequence.
-    pub(super) fn on_key(&mut self, key: Key, is_first: bool) {
+    pub(super) fn on_key(&mut self, ws: &Workspace, key: Key, is_first: bool) {
         self.typed.push(key);
         if is_first && self.grammar.is_empty() && !self.has_long_form() {
             self.typed.drain(..self.typed.len() - 1);
+        }
+        if !self.is_inserting() {
+            self.memory.departures.on_keys(ws, &self.typed);
         }
     }
 
@@ -336,6 +358,7 @@ impl Vim {
 
     /// Notes a key or a click that is not for vim keys.
     pub(super) fn on_other_input(&mut self) {
+        self.memory.departures.stay();
         if self.is_idle() {
             self.typed.clear();
         }
@@ -468,6 +491,7 @@ impl Vim {
                 self.pause = None;
                 editor.release_undo_step();
             }
+            self.memory.departures.acknowledge();
             return;
         }
         let known = self
@@ -478,6 +502,7 @@ impl Vim {
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
         self.memory.marks.update(ws, &changed);
         self.memory.tabs.update(ws);
+        self.memory.departures.update(ws);
         for list in self.memory.lists() {
             list.update(ws, &changed);
         }
@@ -579,6 +604,10 @@ impl Vim {
             &mut self.recorder,
             advancing.as_ref().unwrap_or(command),
         );
+        // After Ctrl-O, or in its turn among pending edits, the router does not see the failure.
+        if next.is_err() && !scene.memory.is_in_macro {
+            scene.memory.departures.on_failure(scene.ws);
+        }
         if is_pausing && !scene.state.is_insert() {
             let q = scene.ws.dot(view).q0;
             let text = scene.cx()?.text().clone();

@@ -119,6 +119,7 @@ impl Router {
             .into_iter()
             .chain(self.macros.state(ws.now))
             .chain(self.vim.recording().as_deref())
+            .chain(self.vim.departure_hint())
             .chain(marked.as_deref())
             .chain(hung.as_deref())
             .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())

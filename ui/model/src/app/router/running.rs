@@ -169,6 +169,9 @@ impl Router {
             }
             (_, None) => {}
         }
+        if error.is_some() && row.interest == Interest::Awaited {
+            self.keys().on_failure(ws);
+        }
     }
 
     /// Resumes a command that has waited for the lease of a view, unless it has lost that view.

@@ -92,6 +92,7 @@ impl Router {
                         call.keys_target.clone(),
                         &cause,
                     );
+                    self.keys().on_failure(ws);
                 }
                 result = Err(Failure::Evident);
             }

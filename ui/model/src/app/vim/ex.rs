@@ -7,6 +7,7 @@ mod expand;
 mod files;
 mod form;
 mod global;
+mod leaving;
 mod line;
 mod lines;
 mod locations;
@@ -35,6 +36,7 @@ pub(super) use self::named_file::{find_file, show_file};
 pub(super) use self::panes::{arrive, open};
 pub(super) use self::shell::{after_read, take_names};
 pub(super) use self::windows::tab_key;
+use super::departure::{Destination, Harm};
 use super::quickfix::ListKind;
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
@@ -239,6 +241,33 @@ fn edits(text: &str) -> bool {
     Line::parse(text).is_ok_and(|line| find(&line).is_some_and(|it| matches!(it.work, Edit(_))))
 }
 
+/// Returns what the first command of a line does to the current file, if anything.
+pub(super) fn harm(text: &str) -> Option<Harm> {
+    let line = Line::parse(text).ok()?;
+    let is_filter = line.name == "!" && !line.range.is_empty();
+    let discards = is_among(line.name, "e[dit]") && line.rest.trim() == "!";
+    let changes = is_among(
+        line.name,
+        "u[ndo] red[o] ea[rlier] lat[er] Edit Cut Paste Undo Redo",
+    );
+    (edits(text) || is_filter || discards || changes).then_some(Harm::Edit)
+}
+
+/// Returns where a line leads, if any of its commands leaves the file.
+fn destination(mut text: &str) -> Option<Destination> {
+    loop {
+        if let Some(destination) = leaving::destination(text) {
+            return Some(destination);
+        }
+
+        let line = Line::parse(text).ok()?;
+        text = match find(&line) {
+            Some(known) => known.following?,
+            None => line.rest.split_once('|')?.1,
+        };
+    }
+}
+
 /// Returns whether a line names, pipes or changes lines of the text.
 pub(crate) fn needs_text(text: &str) -> bool {
     let has_lines = |line: Line<'_>| {
@@ -260,6 +289,16 @@ pub(super) fn source(text: &str) -> Option<char> {
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
+    let departures = &mut scene.memory.departures;
+    match destination(text) {
+        Some(destination) => departures.begin(scene.ws, format!(":{}", text.trim()), destination),
+        // A command such as `:bufdo` chooses its files itself.
+        None if find(&line).is_some_and(|known| known.form & COMMAND != 0) => {
+            departures.acknowledge();
+        }
+        None => departures.stay(),
+    }
+
     let search = scene.search.last();
     let jump = line
         .modifiers
@@ -278,6 +317,7 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     }
     match result {
         Err(Failure::Miss(_) | Failure::Evident) if line.modifiers.may_miss => {
+            scene.memory.departures.on_failure(scene.ws);
             let following = find(&line).and_then(|it| it.following);
             Ok(Next::Play(Vec::from_iter(following.map(ex))))
         }

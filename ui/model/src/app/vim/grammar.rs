@@ -220,6 +220,8 @@ impl Grammar {
             Some(Awaited::Skipped(rest)) => self.refuse(match rest {
                 Rest::Keys(count) => Rest::Keys(count - 1),
                 Rest::Count if c.is_ascii_digit() => rest,
+                // As in Ctrl-W `2gf`.
+                Rest::Count if c == 'g' => Rest::Keys(1),
                 Rest::Line if c != '\n' => rest,
                 _ => Rest::Keys(0),
             }),

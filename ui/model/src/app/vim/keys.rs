@@ -7,6 +7,7 @@ use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
+use super::departure::Harm;
 use super::grammar::Parsed;
 use super::needs::lacks_end;
 use super::scene::{Next, Parts};
@@ -236,7 +237,7 @@ impl Keys<'_> {
                 return Ok(());
             }
             Parsed::Unsupported => Failure::Miss(self.vim.refusal()),
-            Parsed::Invalid => Failure::Evident,
+            Parsed::Invalid => self.vim.rejection(),
         };
         if let Some(resume) = self.vim.end_pause() {
             self.admit(ws, resume)?;
@@ -249,6 +250,8 @@ impl Keys<'_> {
         let word = if is_accepted {
             Word::Move(Move::Searched)
         } else {
+            // The keys that have opened the search were no mistake.
+            self.vim.typed.clear();
             Word::Unknown
         };
         self.route_word(ws, word)
@@ -263,6 +266,8 @@ impl Keys<'_> {
     }
 
     fn admit(&mut self, ws: &mut Workspace, command: Command) -> Result {
+        self.check_command(ws, &command)?;
+
         let view = ws.command_view();
         let is_postponed = self.await_end(ws, &Token::Command(command.clone()).into());
         if is_postponed {
@@ -306,6 +311,62 @@ impl Keys<'_> {
                 .push(Prompt::for_vim(&self.overlays.ex_history, &text)),
         }
         Ok(())
+    }
+
+    /// Notes that the latest key or its command has failed.
+    pub(crate) fn on_failure(&mut self, ws: &Workspace) {
+        let memory = &mut self.vim.memory;
+        if self.gate.is_refusing() {
+            memory.departures.acknowledge();
+        } else if !memory.is_in_macro {
+            // A macro is meant to end with a failure, such as that of `:next` in the last file.
+            memory.departures.on_failure(ws);
+        }
+    }
+
+    /// Fails if a command would change the file that a failed one should have left.
+    fn check_command(&mut self, ws: &Workspace, command: &Command) -> Result {
+        let departures = &mut self.vim.memory.departures;
+        if !departures.has_failed() {
+            return Ok(());
+        }
+
+        let edits = match &command.verb {
+            Verb::Ex(line) => return departures.check(ws, ex::harm(line)),
+            Verb::Act(Act::History(_) | Act::Travel(_)) => true,
+            _ => command.changes_text(),
+        };
+        let result = departures.check(ws, edits.then_some(Harm::Edit));
+        if result.is_err() && !self.macros.is_playing() {
+            // These keys tell the gate whether the following ones are text.
+            self.gate
+                .queue
+                .retype(self.vim.typed.drain(..).map(Input::Key).collect());
+        }
+        result
+    }
+
+    /// Like [`Self::check_command`], for any other input. Returns whether the input is used up.
+    pub(crate) fn check_input(&mut self, ws: &Workspace, input: &Input) -> Result<bool> {
+        let departures = &mut self.vim.memory.departures;
+        // The argument of `f` or `m` looks like typing.
+        if !departures.has_failed() || self.vim.grammar.awaits_character() {
+            return Ok(false);
+        }
+
+        if *input == Input::action("cancel-wait") {
+            departures.acknowledge();
+            return Ok(true);
+        }
+        if input.is_click() {
+            departures.acknowledge();
+        }
+
+        let result = departures.check(ws, Harm::of(input));
+        if result.is_err() && !self.macros.is_playing() {
+            self.gate.queue.retype(vec![input.clone()]);
+        }
+        result.map(|()| false)
     }
 
     /// Returns what an ordinary input means to vim keys, if it means something else than usual.

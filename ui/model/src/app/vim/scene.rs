@@ -16,6 +16,7 @@ use apex_core::text::Span;
 
 use super::buffers::Buffers;
 use super::changes::Changes;
+use super::departure::Departures;
 use super::marked::{Line, MarkedLines};
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
@@ -60,6 +61,7 @@ pub(super) struct Memory {
     pub(super) arguments: Arguments,
     pub(super) buffers: Buffers,
     pub(super) tabs: Tabs,
+    pub(super) departures: Departures,
     /// The buffers that only `:write!` saves.
     pub(super) read_only: BTreeSet<BufferId>,
     /// The file that `:diffthis` has named first.
