@@ -1,6 +1,7 @@
 //! Vim keys in a real terminal: its bytes for Esc, its programs, and git's use of an editor.
 
 mod like_vim;
+mod programs;
 
 use std::fs;
 

@@ -317,11 +317,11 @@ impl Vim {
     /// Returns the failure for keys that are no command. Those that cancel one need no message.
     fn rejection(&self) -> Failure {
         let cancels = |key: &Key| key.code == Code::Esc || key.is_ctrl('c') || key.is_ctrl('[');
-        match &self.typed[..] {
-            [] => Failure::Evident,
-            [.., last] if cancels(last) => Failure::Evident,
-            keys => Failure::Miss(format!("{} is not bound", notation::label(keys))),
+        let keys = notation::label(&self.typed);
+        if self.typed.last().is_none_or(cancels) || keys == r"<C-\><C-n>" {
+            return Failure::Evident;
         }
+        Failure::Miss(format!("{keys} is not bound"))
     }
 
     /// Returns the command that goes back to Insert mode, if Ctrl-O has left it for Normal mode.
@@ -345,7 +345,9 @@ impl Vim {
         if is_first && self.grammar.is_empty() && !self.has_long_form() {
             self.typed.drain(..self.typed.len() - 1);
         }
-        if !self.is_inserting() {
+        if self.is_inserting() {
+            self.memory.departures.stay();
+        } else {
             self.memory.departures.on_keys(ws, &self.typed);
         }
     }
@@ -605,7 +607,8 @@ impl Vim {
             advancing.as_ref().unwrap_or(command),
         );
         // After Ctrl-O, or in its turn among pending edits, the router does not see the failure.
-        if next.is_err() && !scene.memory.is_in_macro {
+        let has_failed = !matches!(next, Ok(_) | Err(Failure::NeedsLead));
+        if has_failed && !scene.memory.is_in_macro {
             scene.memory.departures.on_failure(scene.ws);
         }
         if is_pausing && !scene.state.is_insert() {

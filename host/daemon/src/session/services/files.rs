@@ -61,7 +61,7 @@ use crate::mailbox::Mailbox;
 use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
-use crate::storage::files::path_of;
+use crate::storage::files::{guard, path_of};
 use crate::storage::history::History;
 use crate::storage::receipts::Receipts;
 
@@ -332,7 +332,7 @@ impl Files {
 
         let path = path_of(name);
         self.mailbox.post_result(move || {
-            if path.exists() && crate::storage::files::guard(&path, Some(&known)).is_ok() {
+            if path.exists() && guard(&path, Some(&known)).is_ok() {
                 Work::Answer(reply, Ok(Answer::Done))
             } else {
                 Work::Outdated(reply, id)

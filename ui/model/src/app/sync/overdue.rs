@@ -18,8 +18,10 @@ pub(crate) struct Overdue {
 
 impl Overdue {
     pub(crate) fn update(&mut self, ws: &Workspace, engine: &Engine) {
+        // The program of `:!` may take as long as it likes.
+        let is_opening = engine.is_opening() && !engine.has_foreground();
         let is_waiting =
-            engine.saving().next().is_some() || engine.is_opening() || pending::has_commands(ws);
+            engine.saving().next().is_some() || is_opening || pending::has_commands(ws);
         // The offline status already explains a wait.
         self.since = (is_waiting && !ws.session.is_offline()).then(|| self.since.unwrap_or(ws.now));
     }

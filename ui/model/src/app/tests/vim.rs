@@ -3,6 +3,7 @@
 mod archive;
 mod command_line;
 mod editing;
+mod files;
 mod fitting;
 mod keys;
 mod mappings;

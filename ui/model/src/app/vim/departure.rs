@@ -43,6 +43,8 @@ struct Departure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Destination {
     OtherText,
+    /// The first match of a program. Finding none is routine, and no error in vim.
+    Match,
     /// The same text under another name. Saving it under the old one would do the harm.
     OtherName,
 }
@@ -91,6 +93,12 @@ impl Departures {
         self.update(ws);
     }
 
+    /// Notes that the user has waited for the result, instead of typing on.
+    pub(super) fn on_awaited(&mut self) {
+        self.failed
+            .take_if(|failed| failed.destination == Destination::Match);
+    }
+
     /// Follows the focus.
     pub(super) fn update(&mut self, ws: &Workspace) {
         self.failed
@@ -110,7 +118,7 @@ impl Departures {
     /// Fails if a change is meant for a file that was not reached. The gate then takes over.
     pub(super) fn check(&mut self, ws: &Workspace, harm: Option<Harm>) -> Result {
         let is_harmed = |failed: &mut Departure| match failed.destination {
-            Destination::OtherText => harm == Some(Harm::Edit),
+            Destination::OtherText | Destination::Match => harm == Some(Harm::Edit),
             Destination::OtherName => harm == Some(Harm::Save),
         };
         let Some(Departure { name, .. }) = self.failed.take_if(is_harmed) else {

@@ -21,7 +21,7 @@ mod windows;
 
 use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
 use apex_core::editing::vi::lines::{last, number};
-use apex_core::exec::{self, Invocation};
+use apex_core::exec;
 use apex_core::replica::feed::NOT_ARRIVED;
 use apex_core::sort::Sort;
 

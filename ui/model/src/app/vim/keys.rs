@@ -322,6 +322,10 @@ impl Keys<'_> {
             // A macro is meant to end with a failure, such as that of `:next` in the last file.
             memory.departures.on_failure(ws);
         }
+
+        if !self.gate.has_presses() {
+            memory.departures.on_awaited();
+        }
     }
 
     /// Fails if a command would change the file that a failed one should have left.

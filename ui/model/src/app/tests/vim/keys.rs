@@ -24,7 +24,7 @@ const DIFFERENT: &[(&str, &str)] = &[
     ("visual operator", "ia aa"),
     // These search for the word or the selection.
     ("normal visual insert", "<F6> <S-F6> <F3> <S-F3>"),
-    ("normal visual", "gf gx"),
+    ("normal visual", "gx"),
     ("visual", "* # g* g#"),
     // On the first page, these go to the first line.
     ("normal visual", "<C-b>"),
@@ -130,7 +130,8 @@ fn a_key_does_what_it_does_in_vim_or_leaves_the_text_alone() {
 #[test]
 fn an_unsupported_command_is_refused_whole() {
     let normal = "zfap zf2j zffx zf/b<CR> g?iw g@ix ysiwx yssx ysfbx csxx dsx d:xx<BS>x<CR> dza \
-        zux z12x <C-w>gx <C-w>10x r<C-k>a: f<C-k>a: \"=x<CR>p @=x<CR> gs ]x <Space>i cix d<C-x>";
+        zux z12x <C-w>ga <C-w>10r <C-w>2ga r<C-k>a: f<C-k>a: \"=x<CR>p @=x<CR> gs ]x \
+        <Space>i cix d<C-x>";
     let insert = "<C-k>a: <C-r>=1+1<CR> <C-r>=x<Esc> <C-g>j <C-x>s <C-\\>x <C-z> <C-o>zfap <C-o>gs";
     for keys in normal.split(' ') {
         check(&[("|abc\nd\n", &format!("yl{keys}x"), "|bc\nd\n")]);

@@ -25,8 +25,7 @@ const ALWAYS: &[&str] = &[
     "cc cn[ext] cN[ext] cp[revious] cfir[st] cr[ewind] cla[st] cnf[ile] cNf[ile] cpf[ile]",
     "ll lne[xt] lN[ext] lp[revious] lfir[st] lr[ewind] lla[st] lnf[ile] lNf[ile] lpf[ile]",
     "cf[ile] cb[uffer] cex[pr] cope[n] cw[indow] lf[ile] lb[uffer] lex[pr] lop[en] lw[indow]",
-    "gr[ep] grepa[dd] vim[grep] vimgrepa[dd] lgr[ep] lgrepa[dd] lv[imgrep] lvimgrepa[dd]",
-    "mak[e] lmak[e]",
+    "grepa[dd] vim[grep] vimgrepa[dd] lgrepa[dd] lv[imgrep] lvimgrepa[dd] mak[e] lmak[e]",
     // Other windows.
     "h[elp] helpg[rep] lh[elpgrep] opt[ions] ter[minal] sh[ell] Man",
     "E[xplore] Le[xplore] Se[xplore] Ve[xplore] Te[xplore] He[xplore] Re[xplore]",
@@ -57,6 +56,9 @@ pub(super) fn destination(text: &str) -> Option<Destination> {
     let has_argument = !argument.is_empty() && !argument.starts_with('|');
     if has_argument && is_among(line.name, RENAMING) {
         return Some(Destination::OtherName);
+    }
+    if is_among(line.name, "gr[ep] lgr[ep]") {
+        return Some(Destination::Match);
     }
 
     let leaves = ALWAYS.iter().any(|names| is_among(line.name, names))

@@ -40,7 +40,8 @@ pub(crate) fn open(scene: &mut Scene<'_>, path: &str, arrival: Arrival) -> Resul
     if let Some(window) = window_for(ws, path)? {
         windows::show(ws, window);
         let has_text = placeholders::awaited_in(ws, ViewId::Body(window)).is_none();
-        if is_location && has_text && !placeholders::is_reading(ws) {
+        let needs_daemon = !is_location && !ws.session.is_offline();
+        if !needs_daemon && has_text && !placeholders::is_reading(ws) {
             return play([arrive]);
         }
     }
