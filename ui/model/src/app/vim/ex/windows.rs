@@ -136,6 +136,11 @@ pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
         (None, "%") => return Ok(Next::Nothing),
         (None, "#") => {
             let alternate = scene.memory.buffers.alternate(scene.ws, scene.view);
+            if alternate.is_none() {
+                // Unlike `:edit #`, this is no error in vim.
+                scene.ws.info("there is no alternate file");
+                return Ok(Next::Nothing);
+            }
             alternate.map(String::from)
         }
         (None, part) => named(scene, &name::unquote(part).replace(r"\ ", " ")),
