@@ -105,6 +105,8 @@ fn editing_goes_on_after_an_acknowledgement_another_jump_or_a_plain_mistake() {
         "gfdd<S-F2>",
         ":b x<CR>:w<CR>:b f<CR>",
         ":nope<CR>",
+        "ra:e f<CR>",
+        ":b #<CR>",
         ":b f<CR>fz",
         "<C-w>=",
     ] {

@@ -20,7 +20,12 @@ use crate::input::vim::command::{Act, Arrival, Command, Way};
 pub(super) fn edit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let own = scene.body().map_or("", |(_, own)| own.name()).to_owned();
     let is_unsaved = scene.body().is_some_and(|(_, it)| it.is_unsaved());
-    let mut steps = if let Some(path) = call.files.pop().filter(|path| *path != own) {
+    let other = call.files.pop().filter(|path| *path != own);
+    if other.is_none() {
+        scene.memory.departures.stay();
+    }
+
+    let mut steps = if let Some(path) = other {
         vec![opening(path, Arrival::Edit)]
     } else if is_unsaved && !call.is_forced {
         return Err(files::UNSAVED.into());
