@@ -153,13 +153,18 @@ impl Calls<'_> {
             || self.running.holding(self.keys.engine).next().is_some()
             || pending::may_move_focus(ws)
             || self.keys.overlays.dialogs.is_open();
+        // It runs again if the user trusts the project.
+        let is_postponed =
+            self.keys.overlays.protected.trust.has_command() && !self.keys.gate.has_presses();
 
-        if has_stayed && !has_successor {
+        if has_stayed && !has_successor && !is_postponed {
             let cause = format!("{} found no place to go to", call.command.name());
             let target = call.keys_target.clone();
             let keys = &mut self.keys;
+            keys.gate.note_missed_jump(ws, target.clone(), &cause);
             keys.gate
                 .refuse_if_typed_ahead(ws, &keys.bindings.keymap, target, &cause);
+            keys.on_failure(ws);
         }
     }
 

@@ -297,17 +297,22 @@ impl TrustPrompt {
         };
     }
 
+    /// Returns whether a command of the user's waits for the answer.
+    pub(crate) fn has_command(&self) -> bool {
+        self.question
+            .as_ref()
+            .is_some_and(|question| question.command.is_some())
+    }
+
     /// Returns whether an input is a key that the question about the user's command has no use for.
     pub(super) fn is_stray(&self, input: &Input) -> bool {
-        let has_command = |question: &Question| question.command.is_some();
-        let is_asking = self.is_shown() && self.question.as_ref().is_some_and(has_command);
         let is_own = match *input {
             Input::Key(key) => {
                 key.code == Code::Esc || answer_of(key).is_some() || input.is_key(MENU)
             }
             _ => input.is_pointer(),
         };
-        is_asking && !is_own
+        self.is_shown() && self.has_command() && !is_own
     }
 
     /// Sees each input as it arrives from the front end. Returns whether it is used up.
