@@ -140,7 +140,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         } => cx.spawn(view, |cx| foreground::run(cx, view, directory, text)),
         Invocation::ReloadChanged => cx.spawn(ViewId::Top, foreground::reload_changed),
         Invocation::FindFile { view, directory } => {
-            cx.spawn(view, |cx| find_file(cx, view, directory))
+            cx.spawn(view, |cx| find_file(cx, view, directory));
         }
         Invocation::Rename { view, path } => cx.spawn(view, |cx| files::set_name(cx, view, path)),
         Invocation::SaveAs {
