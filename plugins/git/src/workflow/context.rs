@@ -2,25 +2,21 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::pin::pin;
 use std::rc::Rc;
-use std::time::Duration;
 
 use apex_sdk::overlays::Item;
-use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session, tasks};
+use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session};
 
 use super::drafts::Drafts;
 use super::signing;
 use crate::ask;
+use crate::hooks;
 use crate::output::{self, Ended, Running};
 use crate::path::Path;
 use crate::program::{self, Program};
 use crate::recording::{Reach, Recording, Risk};
 use crate::repository::Repository;
 use crate::top_row::TopRow;
-
-/// How long keys wait for git and its hooks. After five seconds, the tool would count as hung.
-const KEYS_WAIT: Duration = Duration::from_secs(4);
 
 /// The result of a command is a line for the user.
 pub type Outcome<T = String> = Result<T, Stop>;
@@ -239,18 +235,15 @@ impl Context<'_> {
         self.begin(activity, &Risk::default()).await?;
         let signs =
             program::can_commit(&change.git) && signing::prepare(self.call, self.at).await?;
+
+        if self.call.is_interactive() && hooks::may_run(&change.git).await {
+            // It fails only for an older UI, which cannot release them.
+            input::release_keys(self.call.call).ok();
+        }
+
         let notice = self.call.is_interactive().then_some(activity);
         self.shared.top_row.borrow_mut().notify(notice);
-
-        let mut running = pin!(change.run(signs.then_some(self.call)));
-        let ended = if let Some(ended) = tasks::timeout(KEYS_WAIT, running.as_mut()).await {
-            ended
-        } else {
-            // It fails only for a script or an older UI, whose keys do not wait.
-            input::release_keys(self.call.call).ok();
-            running.await
-        };
-
+        let ended = change.run(signs.then_some(self.call)).await;
         self.shared.top_row.borrow_mut().notify(None);
         Ok(ended?)
     }

@@ -106,10 +106,39 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
 }
 
 #[test]
+fn typing_does_not_wait_for_a_hook() {
+    let mut editor = open_trusted("a.txt", "old\n", "new\n");
+    set_identity(&editor.home);
+    editor.home.git(&["add", "a.txt"]);
+    write_hook(
+        &editor.home,
+        "until grep -q typed a.txt; do sleep 0.1; done",
+    );
+
+    editor.command("Commit Title");
+    editor.ui.keys(&format!("typed{PUT}"));
+
+    wait_status(&editor, " M a.txt\n");
+    assert_eq!(editor.home.git_output(&["show", ":a.txt"]), "new\n");
+    assert_eq!(
+        editor.home.git_output(&["log", "-1", "--format=%s"]),
+        "Title\n"
+    );
+}
+
+#[test]
 fn vim_keys_write_a_message_of_several_lines_and_commit_it() {
-    for finish in [":w\r", ":wq\r", "ZZ"] {
+    for (finish, has_hook) in [
+        (":w\r", false),
+        (":wq\r", false),
+        (":wq\r", true),
+        ("ZZ", false),
+    ] {
         let mut editor = open_trusted("a.txt", "old\n", "new\n");
         set_identity(&editor.home);
+        if has_hook {
+            write_hook(&editor.home, "exit 0");
+        }
         editor.home.git(&["add", "a.txt"]);
         editor.home.ok(&["set", "keys", "vim"]);
         editor.ui.wait_for("NORMAL");
