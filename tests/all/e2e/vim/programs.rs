@@ -43,7 +43,7 @@ fn only_the_commands_of_vim_keys_run_in_the_users_shell() {
     let home = Home::new();
     let file = home.file("f", b"a\n");
     let mut pty = Pty::apex_of(&home, &["--keys", "vim", "f"], |command| {
-        command.env("SHELL", "bash")
+        command.env("SHELL", "bash");
     });
 
     pty.keys(":!echo $0 >out\r:w !echo $0 >>out\r:.!echo $0\r:r !echo $0\r:r out\r");

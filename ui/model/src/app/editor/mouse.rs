@@ -196,8 +196,8 @@ impl Pointer {
         }
     }
 
-    /// Makes Alt-click in a file add a cursor, except with the acme preset. As Look, it would select
-    /// another occurrence of the word, for the next key to replace.
+    /// Makes Alt-click in a file add a cursor, except with the acme preset. As Look, it would
+    /// select another occurrence of the word, for the next key to replace.
     pub(crate) fn resolve_alt_click(&mut self, ws: &Workspace, mouse: Mouse) -> Mouse {
         if mouse.is_press() {
             let is_in_file = match ws.geometry.target(mouse.x, mouse.y) {

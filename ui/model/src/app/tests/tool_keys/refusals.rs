@@ -16,7 +16,7 @@ const WINDOWS: [(WindowKind, Setup); 11] = [
     (WindowKind::File, |rig| rig.world.keys("F1")),
     (WindowKind::File, |rig| _ = rig.show_output("/t/+out")),
     (WindowKind::File, |rig| {
-        rig.world.input(0, Input::command("Private"))
+        rig.world.input(0, Input::command("Private"));
     }),
     (WindowKind::Terminal, Rig::enter_terminal),
     (WindowKind::List, Rig::enter_list),
