@@ -264,7 +264,13 @@ impl Search {
         if !bar.fields.handle(cx, input) {
             return self.operate(cx.ws, bar, input);
         }
-        if bar.fields.focused().text() != before {
+        // A suggestion has not been searched for, and typing can replace it with the same text.
+        let is_typed = matches!(input, Input::Edit(Edit::Type(_) | Edit::Insert(_)));
+        let is_pasted = matches!(
+            input.as_clipboard_key(),
+            Some(Input::Edit(Edit::Paste { .. }))
+        );
+        if is_typed || is_pasted || bar.fields.focused().text() != before {
             self.after_edit(cx.ws, bar);
         }
         Ok(Outcome::Keep)
