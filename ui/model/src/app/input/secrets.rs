@@ -111,8 +111,9 @@ pub(super) fn follows_window(ws: &Workspace, query: &str) -> bool {
 
 /// Returns whether a move to another window can end in a terminal or a private buffer.
 pub(crate) fn is_any_open(ws: &Workspace) -> bool {
+    let are_windows_unknown = !ws.session.is_attached();
     let mut windows = ws.state().windows();
-    windows.any(|(window, _)| takes_secrets(ws, window))
+    are_windows_unknown || windows.any(|(window, _)| takes_secrets(ws, window))
 }
 
 fn takes_secrets(ws: &Workspace, window: WindowId) -> bool {
