@@ -194,7 +194,7 @@ fn the_theme_picker_previews_a_file_in_helixs_directory() {
     ui.wait("the preview", |screen| {
         screen.colour_of("a-1.").filter(|colour| *colour != before)
     });
-    ui.keys("\x03");
+    ui.keys("\x1b");
     ui.wait("the old colour", |screen| {
         screen.colour_of("a-1.").filter(|colour| *colour == before)
     });

@@ -92,14 +92,14 @@ fn hostile_overlays_are_refused_or_harmless() {
     let (_, row) = editor.ui.wait_for("┌ Grant");
     assert_ne!(row, 0);
     assert_eq!(editor.ui.wait_for("via overlay ┐").1, row);
-    editor.ui.keys("\x03");
+    editor.ui.keys("\x1b");
     editor.ui.wait_for("cancelled");
     editor.command("Misuse");
     editor.ui.wait_for("all refused");
     editor.command("Live\rtrap");
     editor.ui.wait_for("the tool has stopped");
     // The choice was not made, so only Shift-F2 gives the keyboard back.
-    editor.ui.keys("more\r\x03words\x1b[1;2Q!");
+    editor.ui.keys("more\r\x1b[27uwords\x1b[1;2Q!");
     wait_text(&editor.home, &editor.path, "!kept\n");
     editor.ui.wait_for("words");
 }

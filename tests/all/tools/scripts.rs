@@ -417,6 +417,6 @@ fn the_stored_manifest_puts_its_actions_in_the_menu_and_the_palette() {
     ui.wait_for("a.txt Del");
     ui.keys("\x0b memo");
     ui.wait_for("Add a note");
-    ui.keys("\x03\x0bNa");
+    ui.keys("\x1b[27u\x0bNa");
     ui.wait_for("noted: add");
 }

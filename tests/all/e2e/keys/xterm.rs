@@ -17,7 +17,8 @@ use super::decode;
 /// A killed UI leaves the terminal in its modes, so `cat` gets the bytes that the UI would get.
 const SCRIPT: &str = r#"sh -c 'echo $$ >pid; exec "$0" a.txt' "$0"; stty raw -echo; cat >keys"#;
 /// The actions that remove no text, among those whose key tmux sends in place of another.
-const HARMLESS: &str = "complete cursor-line-end find jump-back menu newline redraw replace tab";
+const HARMLESS: &str =
+    "complete cursor-line-end find go-to-line jump-back menu newline redraw replace tab";
 
 struct Process(Child);
 

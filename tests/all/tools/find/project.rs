@@ -92,7 +92,7 @@ fn opening_a_file_in_a_submodule_or_subfolder_keeps_the_root() {
             "typed",
         );
         editor.ui.wait_for(count);
-        editor.ui.keys("\x03");
+        editor.ui.keys("\x1b");
         editor.ui.wait_gone(count);
     }
 }
@@ -150,7 +150,7 @@ fn a_private_file_has_no_preview_under_any_name() {
             screen.find("no preview: the file is private")
         });
         assert!(!editor.ui.text().contains("secret"));
-        editor.ui.keys("\x03");
+        editor.ui.keys("\x1b");
         editor.ui.wait_gone("no preview");
     }
 }

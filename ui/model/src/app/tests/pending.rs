@@ -593,15 +593,15 @@ fn selections_in_overtaken_text_stay_on_it() {
     for (keys, expected) in [
         (
             "onetwo3 Left Shift-Left Shift-Left Shift-Left",
-            "one#3 a a.",
+            "one#3 a a end.",
         ),
-        ("xyz Left", "xy#z a a."),
-        ("xyz Home", "#xyz a a."),
-        ("Right Right Ctrl-D Ctrl-D xy", " xy# xy#."),
+        ("xyz Left", "xy#z a a end."),
+        ("xyz Home", "#xyz a a end."),
+        ("Right Right Ctrl-D Ctrl-D xy", " xy# xy# end."),
     ] {
         for (index, disrupt) in DISRUPTIONS.iter().enumerate() {
             let mut world = World::new(80, 24);
-            world.open("/t/f", "| a a.");
+            world.open("/t/f", "| a a end.");
             world.press(0, keys);
             disrupt(&mut world);
             world.act(0, "type #");
@@ -617,14 +617,14 @@ fn the_cursor_of_a_file_that_was_just_left_survives_a_takeover() {
     for (index, disrupt) in DISRUPTIONS.iter().enumerate() {
         let mut world = World::new(80, 24);
         let other = ViewId::Body(world.open("/t/g", "|"));
-        let view = ViewId::Body(world.open("/t/f", "|ab."));
+        let view = ViewId::Body(world.open("/t/f", "|ab end."));
         world.press(0, "Right xy Left");
         world.uis[0].app.ws.set_focus(other);
         disrupt(&mut world);
         world.uis[0].app.ws.set_focus(view);
         world.act(0, "type #");
         let text = world.text_of("/t/f").unwrap().replace('!', "");
-        assert_eq!(text, "ax#yb.", "disruption {index}");
+        assert_eq!(text, "ax#yb end.", "disruption {index}");
     }
 }
 
