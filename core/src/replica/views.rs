@@ -22,7 +22,7 @@ use super::node::{Node, NodeError};
 use super::rewriting::{self, Rewrite};
 use super::sharing;
 use crate::editing::{Plan, Selections};
-use crate::ids::{BufferId, GroupId, Shard, ViewId};
+use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, Shard, ViewId};
 use crate::model::buffer::{Buffer, View};
 use crate::model::entry::{BufferKind, Dot, MetaOp, Op};
 use crate::model::proposal::Refusal;
@@ -232,7 +232,8 @@ impl Views {
         let events = client.receive(message, out);
         if let Some(node) = client.node() {
             let is_snapshot = events.iter().any(|it| matches!(it, ClientEvent::Welcome));
-            held.retain(|(view, ..)| is_with_other_ui(node, *view));
+            // The daemon takes the buffers of a silent UI, and grants them to another one later.
+            held.retain(|(view, ..)| is_with_other_ui(node, *view) || is_with_daemon(node, *view));
             for (view, revision, logged) in at_risk.into_iter().chain(held) {
                 if (is_snapshot || !leads(node, view)) && !self.local.contains_key(&view) {
                     let local = self.localize(view, revision, logged);
@@ -465,11 +466,17 @@ fn held_views(node: &Node, shard: Shard) -> impl Iterator<Item = ViewId> {
 
 /// Returns whether another sharing UI holds a view's buffer.
 fn is_with_other_ui(node: &Node, view: ViewId) -> bool {
-    let buffer = node.state().buffer_of(view);
-    let lease = buffer.and_then(|id| node.log().lease(Shard::Buffer(id)));
-    lease.is_some_and(|it| {
-        it.holder != node.attachment() && sharing::shares(node.state(), it.holder)
-    })
+    holder_of(node, view)
+        .is_some_and(|holder| holder != node.attachment() && sharing::shares(node.state(), holder))
+}
+
+fn is_with_daemon(node: &Node, view: ViewId) -> bool {
+    holder_of(node, view) == Some(SERVER)
+}
+
+fn holder_of(node: &Node, view: ViewId) -> Option<AttachmentId> {
+    let buffer = node.state().buffer_of(view)?;
+    Some(node.log().lease(Shard::Buffer(buffer))?.holder)
 }
 
 /// Returns whether a node leads a view's buffer, and has no draft to append to it first.
