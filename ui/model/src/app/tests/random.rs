@@ -14,6 +14,8 @@ use crate::input::vim::word::Token;
 
 /// Actions of each seed.
 const COUNT: usize = 10_000;
+/// The same for a mix with commands, which are slower.
+const MIXED_COUNT: usize = 2000;
 /// Commands that are executed now and then.
 const COMMANDS: [&str; 16] = [
     "Edit ,s/e/E/g",
@@ -140,7 +142,7 @@ fn do_anything(seeds: std::ops::Range<u64>, key: impl Fn(&mut Dice) -> Input) {
         world
             .disk
             .insert("/t/a.txt".into(), "one\ntwo\nthree\n".repeat(20));
-        for number in 0..COUNT {
+        for number in 0..MIXED_COUNT {
             let input = match dice.below(20) {
                 0..9 => key(&mut dice),
                 9..14 => dice.of(&actions),
@@ -149,6 +151,11 @@ fn do_anything(seeds: std::ops::Range<u64>, key: impl Fn(&mut Dice) -> Input) {
             };
             world.update(0, Event::Input(input));
             world.run();
+
+            // This daemon leaves some requests unanswered, and no later input would take effect.
+            if !world.uis[0].app.router.gate.is_empty() {
+                world.keys("Shift-F2");
+            }
             if number % 500 == 0 {
                 world.check_frame(0);
                 world.check_hashes();
