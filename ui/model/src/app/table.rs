@@ -98,7 +98,7 @@ impl Table {
 
     /// Returns the part of the menu that opens in place of an input.
     pub(crate) fn submenu_for(&self, input: &Input) -> Option<&[char]> {
-        let rows = self.rows.iter().filter(|row| row.is_for(input));
+        let rows = self.rows.iter().filter(|row| row.matches(input, Input::eq));
         rows.filter_map(Row::path)
             .find(|path| self.is_submenu(path))
     }
