@@ -228,11 +228,16 @@ fn keys_follow_a_slow_jump() {
 }
 
 #[test]
-fn a_tools_jump_that_finds_nothing_refuses_the_keys_that_were_typed_ahead() {
+fn a_tools_jump_that_finds_nothing_refuses_the_next_edit() {
     let mut rig = Rig::with_command("Def");
     rig.keys("F12");
     rig.finish();
-    assert_eq!(rig.keys("a"), "a|");
+    assert_eq!(rig.keys("z"), "|");
+    assert!(rig.recovered().contains('z'));
+
+    rig.keys("Shift-F2 F12");
+    rig.finish();
+    assert_eq!(rig.keys("Esc a"), "a|");
 
     rig.keys("F12 x y");
     assert_eq!(rig.finish(), "a|");
