@@ -74,8 +74,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Quit", "exit, close editor").menu("q", "More").listed(MAIN),
         command("undo", "Ctrl-Z", "undo the last change", "Undo")
             .label("Undo", "").menu("E u", "Change").listed(MAIN).when("text"),
-        command("redo", "Ctrl-Y", "redo the last undone change", "Redo")
-            .in_acme("Ctrl-Y, Alt-Z").spare("Ctrl-Shift-Z")
+        command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo")
+            .spare("Ctrl-Shift-Z")
             .label("Redo", "").menu("E U", "Change").when("text"),
         edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut)
             .spare("Shift-Delete")
@@ -530,8 +530,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.clipboard.accept_offer(ws))
             .in_acme("F9").in_terminal("Shift-F9").reserved()
             .label("Allow a program to copy", ""),
-        call("toggle-wrap", "Alt-H Z, Alt-Z", "wrap long lines, or cut them and scroll sideways",
-            |_, ws| scroll::sideways::toggle(ws)).in_acme("Alt-H Z")
+        call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
+            |_, ws| scroll::sideways::toggle(ws))
             .label("Toggle word wrap", "soft wrap, line wrap").menu(", w", "View"),
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) })

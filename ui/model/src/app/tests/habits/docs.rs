@@ -40,7 +40,7 @@ const EVERYWHERE: Habits = &[
 #[rustfmt::skip]
 const VS_CODE: Habits = &[
     ("Ctrl-Shift-L", "select-all-occurrences"), ("Alt-Shift-I", "split-into-lines"),
-    ("Ctrl-|", "matching-bracket"), ("Alt-Z", "toggle-wrap"), ("Ctrl-,", "open-settings"),
+    ("Ctrl-|", "matching-bracket"), ("Alt-Z", ""), ("Ctrl-,", "open-settings"),
     ("Ctrl-J, Ctrl-Shift-U", "toggle-panel"), ("Ctrl-Shift-X", "manage-tools"),
     ("Ctrl-Shift-B", "build"), ("Ctrl-Alt--", "jump-back"), ("Ctrl-\\", "split-right"),
     ("Ctrl-Alt-Enter", "replace-all"), ("Alt-F8", "next-error"), ("Shift-F8", "previous-error"),
