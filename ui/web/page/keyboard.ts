@@ -75,6 +75,11 @@ export class Keyboard {
   useField(field: HTMLInputElement | null): void {
     const input = field ?? this.textarea;
     if (input === this.input) return;
+
+    // They would outlast the elements that they name.
+    this.textarea.removeAttribute("aria-controls");
+    this.input.removeAttribute("aria-activedescendant");
+
     this.input = input;
     this.focus();
   }
