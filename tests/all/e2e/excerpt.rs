@@ -34,7 +34,7 @@ fn text_typed_before_a_lost_snapshot_is_printed_unless_it_may_be_secret() {
         let home = Home::new();
         let _daemon = home.daemon();
         let (proxy, mut pty) = attach(&home, flags);
-        pty.keys("my wa\x7fords\x1b[1;3Belsewhere");
+        pty.keys("my wa\x7fords\x1bxTerm\relsewhere");
         pty.wait_for("queued");
         proxy.cut();
         let (code, shown) = pty.end();

@@ -104,7 +104,7 @@ scenario("clicks and keys keep their order on a slow link, and work offline", as
   const second = page.getByRole("treeitem", { name: "second" });
   await second.waitFor();
   user.network.delayMs = 300;
-  await second.click();
+  await second.dblclick();
   await tab.type("ahead ");
   await tab.waitFor("ahead in second");
   await settle(tab);

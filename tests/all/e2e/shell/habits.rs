@@ -36,12 +36,12 @@ fn only_selected_text_of_a_file_in_a_trusted_project_starts_a_program_unasked() 
     ui.wait_for("uname  can start a program in an untrusted project");
     home.ok(&["trust", "p"]);
     ui.keys("\x1b");
-    ui.wait_gone("untrusted project");
+    ui.wait_for("was not run");
     ui.keys(F5);
     ui.wait_for("uname  can start a program");
     assert!(!ui.text().contains("untrusted project"));
     ui.keys("\x1b");
-    ui.wait_gone("can start a program");
+    ui.wait_for("was not run");
     ui.keys(&["\x1b[1;2F", F5].concat());
     ui.wait_for("Linux");
 }
