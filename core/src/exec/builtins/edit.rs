@@ -26,6 +26,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};
 use crate::limits::EDIT_LEN_MAX;
+use crate::model::preset;
 use crate::protocol::v2::extension::shell::USER_SHELL;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode};
 use crate::replica::private::is_private_name;
@@ -140,9 +141,13 @@ fn start(
     let body = cx.env.body(view).ok();
     cx.task().is_editing = true;
     let own = cx.task().buffer;
+    let spans_files = commands.iter().any(Command::reads_other_files);
+    // Nobody expects a selection in each of many files, and the next key there would replace it.
+    let leaves_cursors = spans_files && cx.is_awaited() && !preset::is_acme(cx.env.state());
+
     let state = cx.env.state();
     let mut needed = Vec::from_iter(own.map(|id| state.shard_of(id)));
-    if commands.iter().any(Command::reads_other_files) {
+    if spans_files {
         needed.extend(
             state
                 .placeholders()
@@ -154,6 +159,7 @@ fn start(
         script.variables = variables;
         script.warning = warning;
         script.again = again;
+        script.leaves_cursors = leaves_cursors;
         compute(cx, script);
         Ok(())
     };
@@ -246,6 +252,9 @@ fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
 
 fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
     let is_computed = script.outcome.is_none() && script.commands.is_empty();
+    if is_computed && script.leaves_cursors {
+        script.deselect_changes();
+    }
     if is_computed || !script.requests.is_empty() || script.pipes_own_changes() {
         if let Some(shard) = commit::missing_lease(cx, script) {
             return Ok(Next::Lease(shard));

@@ -113,6 +113,8 @@ pub(super) struct Script {
     pub(super) changed: Vec<BufferId>,
     /// Whether somebody else changed a buffer under the script, so that its positions are stale.
     pub(super) is_rebased: bool,
+    /// Whether it ends with a cursor after each file's change, instead of selecting the change.
+    pub(super) leaves_cursors: bool,
 }
 
 impl Script {
@@ -167,6 +169,15 @@ impl Script {
                     );
             }
             (*file, *draft) = fresh;
+        }
+    }
+
+    /// Puts the cursor at the end of the selection in each file with uncommitted changes.
+    pub(super) fn deselect_changes(&mut self) {
+        for (file, draft) in self.files.iter_mut().zip(&self.drafts) {
+            if !draft.splices.is_empty() {
+                file.dot = Span::at(file.dot.q1);
+            }
         }
     }
 

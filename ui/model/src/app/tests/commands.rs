@@ -229,3 +229,16 @@ fn output_below_what_is_in_sight_is_marked_until_it_is_seen() {
     world.act(0, "key Ctrl-End");
     assert!(!is_marked(&world));
 }
+
+#[test]
+fn the_key_after_an_edit_across_files_replaces_its_change_only_in_acme() {
+    for (preset, expected) in [("standard", "newztext\n"), ("acme", "ztext\n")] {
+        let mut world = World::new(80, 24);
+        world.set("preset", preset);
+        world.open("/t/a.txt", "|text\n");
+        world.open("/t/b.txt", "|text\n");
+        world.input(0, Input::command("Edit X/txt/ 0a/new/"));
+        world.act(0, "type z");
+        assert_eq!(world.text_of("/t/b.txt").unwrap(), expected);
+    }
+}
