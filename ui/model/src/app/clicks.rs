@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::ViewId;
+use apex_core::ids::{ViewId, WindowId};
 
 use super::bindings::Bindings;
 use super::browser::menu::{self, Opener, Subject};
@@ -33,19 +33,22 @@ pub(super) struct Clicks {
 #[derive(Debug)]
 pub(super) enum Hit {
     Spot(Hotspot),
+    /// A window, with the first visible character if it shows a file.
+    Window(WindowId, Option<u64>),
     Row(rows::Click),
     /// The pointer is on the frame of a column, or nothing has been painted.
     Layout,
 }
 
 impl Hit {
-    /// Returns the window that was clicked, if it is no longer under the pointer.
+    /// Returns the window that was clicked, if it has moved or scrolled from under the pointer.
     pub(super) fn missed_target(&self, ws: &Workspace, mouse: Mouse) -> Option<target::Target> {
-        let Self::Spot(Hotspot::Window(id)) = self else {
+        let Self::Window(id, origin) = self else {
             return None;
         };
         let window = ws.geometry.visible.window(*id);
-        if window.is_some_and(|(_, _, window)| mouse.is_in(window.area)) {
+        let is_in_place = window.is_some_and(|(_, _, window)| mouse.is_in(window.area));
+        if is_in_place && *origin == origin_of_file(ws, *id) {
             return None;
         }
 
@@ -76,6 +79,7 @@ impl Clicks {
                 {
                     Hit::Row(row)
                 }
+                Some(&Hotspot::Window(id)) => Hit::Window(id, origin_of_file(ws, id)),
                 spot => spot.cloned().map_or(Hit::Layout, Hit::Spot),
             };
             self.arrived.push_back((mouse, hit));
@@ -108,7 +112,7 @@ impl Clicks {
             && !mouse.is_marked
             && mouse.kind == MouseKind::Down(Button::Third);
         match hit {
-            Hit::Spot(Hotspot::Window(_)) | Hit::Layout => {
+            Hit::Window(..) | Hit::Spot(Hotspot::Window(_)) | Hit::Layout => {
                 comparison::actions::aim(ws, mouse);
                 match ws.geometry.target(mouse.x, mouse.y) {
                     Target::Text(view @ ViewId::Body(_)) if opens_menu => {
@@ -124,6 +128,13 @@ impl Clicks {
             Hit::Spot(spot) => Ok(Outcome::Used(activate(ws, spot, mouse))),
         }
     }
+}
+
+/// Output scrolls all the time, so only the position in a file counts.
+fn origin_of_file(ws: &Workspace, window: WindowId) -> Option<u64> {
+    let body = ViewId::Body(window);
+    let (_, _, view) = ws.text(body)?;
+    (ws.kind(body) == WindowKind::File).then_some(view.origin)
 }
 
 fn activate(ws: &mut Workspace, spot: Hotspot, mouse: Mouse) -> Option<Intent> {

@@ -124,17 +124,19 @@ impl Gate {
         if is_cancel_key(keymap, &input) {
             return Verdict::Cancel;
         }
+
+        let can_detach =
+            matches!(manner, Manner::Detachable | Manner::Computing) && self.is_empty();
+        let is_late_click = is_announced && input.is_click();
+        // Holding a turn of the wheel would keep the next click from detaching the work.
+        let is_stray_motion =
+            is_announced && input.is_pointer_motion() && !self.queue.typed().any(Input::is_click);
         match bound {
             Some(bound) if bound.kind() == Kind::Exit && is_urgent => Verdict::Exit,
             Some(bound) if bound.is_cancel() && is_stoppable => Verdict::Stop,
-            // It is not held: by the time of the replay, something else would be under the pointer.
-            Some(bound) if bound.is_pointer() && is_announced => match manner {
-                Manner::Detachable | Manner::Computing if bound.is_click() && self.is_empty() => {
-                    Verdict::Pass(input)
-                }
-                _ if bound.is_click() && is_on_message(ws, &bound) => Verdict::Cancel,
-                _ => Verdict::Held,
-            },
+            Some(_) if is_late_click && can_detach => Verdict::Pass(input),
+            Some(bound) if is_late_click && is_on_message(ws, &bound) => Verdict::Cancel,
+            Some(_) if is_stray_motion => Verdict::Held,
             _ => {
                 self.hold(ws, input);
                 Verdict::Held

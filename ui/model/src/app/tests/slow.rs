@@ -232,6 +232,41 @@ fn keys_that_are_typed_ahead_with_vim_keys_cancel_no_wait() {
 }
 
 #[test]
+fn a_click_during_a_wait_of_any_length_places_the_keys_behind_it() {
+    for wait_ms in [10, 1500] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", "|first\nsecond\n");
+        world.uis[0].is_frozen = true;
+        world.keys("Alt-H z");
+        world.act(0, "type a");
+        world.pass(wait_ms);
+        assert_eq!(world.status(0).contains("Shift-F2"), wait_ms > 1000);
+
+        world.act(0, "b1 second");
+        world.act(0, "type b");
+        thaw(&mut world);
+        assert_eq!(world.text_of("/t/f").unwrap(), "afirst\nbsecond\n");
+    }
+}
+
+#[test]
+fn keys_behind_a_click_on_text_that_has_scrolled_away_are_refused() {
+    let text = format!("first\nsecond\n{}", "more\n".repeat(100));
+    let mut world = World::new(80, 24);
+    world.open("/t/f", &format!("|{text}"));
+    world.uis[0].is_frozen = true;
+    world.keys("Alt-H z");
+    world.vim(0, "<C-End>");
+    world.pass(1500);
+
+    world.act(0, "b1 second");
+    world.act(0, "type stray");
+    thaw(&mut world);
+    assert_eq!(world.text_of("/t/f").unwrap(), text);
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("stray"));
+}
+
+#[test]
 fn completion_waits_until_the_file_has_been_read() {
     let mut world = World::new(80, 24);
     world.set("keys", "vim");
