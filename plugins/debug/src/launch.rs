@@ -53,7 +53,7 @@ pub async fn plan(target: &Target, say: &dyn Fn(&str)) -> Result<Plan> {
     let mut variables = target.variables.clone();
     variables.environment.clone_from(&workspace.environment);
     let mut settings = settings(&mut variables).await;
-    let chosen = tests_of(&workspace, &target.subject, &variables).await?;
+    let chosen = tests_of(&workspace, target, &variables).await?;
     let (mut configuration, adapter) = match &chosen {
         Some(chosen) => testing::configuration(&workspace, &adapters, &variables, chosen).await?,
         None => {
@@ -103,11 +103,11 @@ async fn settings(variables: &mut Variables) -> Option<Settings> {
 /// Returns none unless the subject is run by a test runner.
 async fn tests_of(
     workspace: &Workspace<'_>,
-    subject: &Subject,
+    target: &Target,
     at: &Variables,
 ) -> Result<Option<Chosen>> {
-    let runners = testing::runners(workspace);
-    Ok(match subject {
+    let runners = testing::runners(workspace, &target.tests_tool);
+    Ok(match &target.subject {
         Subject::File => automatic::tests_in(&runners.await?, &at.file),
         Subject::Test(_) if automatic::is_c(&at.file) => None,
         Subject::Test(text) => Some(automatic::test_at(&runners.await?, at, text)?),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::identity::own_key;
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::{BufferId, BufferInfo, Error, Landed, Layer, Result, editor, session, show_output};
 
@@ -55,7 +56,7 @@ impl Windows {
             ..
         } = outcome?[0];
         self.shown.insert(buffer, results);
-        editor::set_buffer_setting(buffer, "tool.find.labelled-lines", Some("on"))?;
+        editor::set_buffer_setting(buffer, &own_key("find", "labelled-lines"), Some("on"))?;
         let tag = Change::TagSegment((window, "apply".into(), "Apply".into()));
         proposals::propose(&[tag, Change::Show((buffer, "1+#0".into()))])?;
         marks.show(buffer, version, "matches")

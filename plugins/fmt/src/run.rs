@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use apex_sdk::identity::own_key;
 use apex_sdk::program::Program;
 use apex_sdk::{BufferInfo, Error, ErrorKind, ExitStatus, Output, Result, desk, programs, project};
 use formatting::exempt;
@@ -38,11 +39,11 @@ impl Run {
     /// [`ErrorKind::Unsupported`].
     pub fn prepare(buffer: &BufferInfo, lines: Range<usize>) -> Result<Self> {
         let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
-        let value = |key: &str| desk::setting(key).unwrap_or_default();
+        let value = |key: &str| desk::setting(&own_key("fmt", key)).unwrap_or_default();
         let file = buffer.settings()?;
         let settings = Settings {
-            off: value("tool.fmt.off"),
-            edition: value("tool.fmt.edition"),
+            off: value("off"),
+            edition: value("edition"),
             formatter: file.get("language.formatter").cloned().unwrap_or_default(),
         };
         if settings.formatter.is_empty() {
@@ -56,7 +57,8 @@ impl Run {
             .iter()
             .any(|name| settings.excludes(name))
         {
-            return skip("the setting tool.fmt.off excludes this file");
+            let key = own_key("fmt", "off");
+            return skip(&format!("the setting {key} excludes this file"));
         }
         if command(path, &settings).is_none() {
             return Err(Error::failed(format!(

@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem;
 use std::rc::Rc;
 
+use apex_sdk::identity::{is_role_taken, own_key};
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::types::Saved;
 use apex_sdk::{
-    BufferId, BufferInfo, Call, ErrorKind, Event, Level, Output, Progress, Result, Save, SaveCause,
-    SaveHook, Tool, desk, editor, log, permissions, session, tasks,
+    BufferId, Call, ErrorKind, Event, Level, Output, Progress, Result, Save, SaveCause, SaveHook,
+    Settings, Tool, desk, editor, log, permissions, session, tasks,
 };
 use formatting::scope::ALL_LINES;
 
@@ -150,14 +151,17 @@ impl Fmt {
     }
 
     fn begin(&mut self, task: Task) -> Result {
-        let claim = desk::setting(&format!("tool.lsp.formats.{}", task.save.buffer));
-        let is_wanted = formats_on_save() && claim.is_none_or(|value| value != "on");
-        let Some(buffer) = task.save.current()?.filter(|_| is_wanted) else {
+        let Some(buffer) = task.save.current()? else {
             return Ok(());
         };
-        if is_only_on_request(&buffer) {
+        if !formats_on_save() {
             return Ok(());
         }
+        let settings = buffer.settings().unwrap_or_default();
+        if is_only_on_request(&settings) || has_other_formatter(buffer.id, &settings) {
+            return Ok(());
+        }
+
         if buffer.version != task.save.version {
             self.retry(task);
             return Ok(());
@@ -175,7 +179,8 @@ impl Fmt {
                 log_skipped(&task.save.path, &error.message);
             }
             ErrorKind::NotFound => {
-                let problem = format!("{}; install it or set tool.fmt.off", error.message);
+                let key = own_key("fmt", "off");
+                let problem = format!("{}; install it or set {key}", error.message);
                 self.report_once(&task.save, problem)?;
             }
             _ => self.report_once(&task.save, error.message)?,
@@ -241,8 +246,14 @@ fn formats_on_save() -> bool {
     permissions::is_granted("file.put", "buffer:/")
 }
 
-fn is_only_on_request(buffer: &BufferInfo) -> bool {
-    let settings = buffer.settings().unwrap_or_default();
+/// Returns whether another tool has the role, or the language tool has claimed the buffer.
+fn has_other_formatter(buffer: BufferId, settings: &Settings) -> bool {
+    let language_tool = settings.get("role.code").map_or("lsp", String::as_str);
+    let claim = desk::setting(&format!("tool.{language_tool}.formats.{buffer}"));
+    is_role_taken(settings, "format") || claim.is_some_and(|value| value == "on")
+}
+
+fn is_only_on_request(settings: &Settings) -> bool {
     let value = settings.get("language.format-on-save");
     value.is_some_and(|value| matches!(&**value, "off" | "false" | "no"))
 }

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use apex_sdk::drawing::Options;
+use apex_sdk::identity::is_role_taken;
 use apex_sdk::{
     BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, decorations, log, repository,
     session, timers, viewports,
@@ -70,6 +71,8 @@ struct Shown {
     has_layer: [bool; LAYERS.len()],
     /// Whether any ever had.
     was_marked: bool,
+    /// Whether another tool marks this file. Only its [`Extras`] are shown then.
+    is_displaced: bool,
 }
 
 #[derive(Default)]
@@ -148,6 +151,14 @@ impl Marks {
                 self.update_visible();
             }
             Event::Reset(buffer) => self.refresh(*buffer),
+            Event::BufferSetting(id) => {
+                if let Some(shown) = self.shown.get(id)
+                    && let Ok(buffer) = session::buffer(*id)
+                    && shown.is_displaced != is_displaced(&buffer)
+                {
+                    self.refresh(*id);
+                }
+            }
             Event::Named(named) => self.refresh(named.buffer),
             Event::Saved(saved) => self.refresh(saved.buffer),
             Event::Edited(edit) if self.shown.contains_key(&edit.buffer) => {
@@ -233,6 +244,14 @@ impl Shown {
         if repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit) {
             self.fetch_within(RETRY_DELAY_MS);
         }
+
+        let was_displaced = std::mem::replace(&mut self.is_displaced, is_displaced(&buffer));
+        self.is_painted &= was_displaced == self.is_displaced;
+        if self.is_displaced && !extras.has_inline_diff && extras.blame.is_none() {
+            self.baseline = None;
+            return;
+        }
+
         if let Some(result) = self
             .fetching
             .start(index::fetch_for_marks(id, self.baseline.clone()))
@@ -298,6 +317,9 @@ impl Shown {
                 blame = paint::blame(&text, &annotations.labels(&text));
             }
         }
+        if self.is_displaced {
+            return Some([Layer::default(), inline, Layer::default(), blame]);
+        }
         Some([signs, inline, conflicts, blame])
     }
 
@@ -312,4 +334,8 @@ impl Shown {
         }
         Ok(())
     }
+}
+
+fn is_displaced(buffer: &BufferInfo) -> bool {
+    buffer.is_file() && is_role_taken(&buffer.settings().unwrap_or_default(), "version-control")
 }

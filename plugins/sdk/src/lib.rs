@@ -45,6 +45,8 @@ mod event;
 pub mod formats;
 #[doc(hidden)]
 pub mod frame;
+#[doc(hidden)]
+pub mod identity;
 mod layer;
 mod mirror;
 mod panel;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::identity::own_key;
 use apex_sdk::proposals::{Change, Edit};
 use apex_sdk::{
     BufferId, BufferInfo, Event, Level, Progress, Result, Save, SaveHook, Span, Splice, Tool, desk,
@@ -163,11 +164,11 @@ fn find_fixes(buffer: &BufferInfo, rules: Rules) -> Result<Vec<Fix>> {
 }
 
 fn user_settings() -> Settings {
-    let value = |key| desk::setting(key).unwrap_or_default();
+    let value = |key| desk::setting(&own_key("tidy", key)).unwrap_or_default();
     Settings {
-        off: value("tool.tidy.off"),
-        keep_blanks: value("tool.tidy.keep-blanks"),
-        keep_eof: value("tool.tidy.keep-eof"),
+        off: value("off"),
+        keep_blanks: value("keep-blanks"),
+        keep_eof: value("keep-eof"),
     }
 }
 

@@ -25,6 +25,8 @@ pub struct Target {
     pub(super) subject: Subject,
     pub(super) variables: Variables,
     pub(super) consent: Consent,
+    /// The name of the tool whose configuration defines the test runners.
+    pub(super) tests_tool: String,
 }
 
 #[derive(Clone)]
@@ -81,7 +83,12 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
         subject,
         variables,
         consent,
+        tests_tool: tests_tool(call).unwrap_or_else(|| "test".into()),
     }))
+}
+
+fn tests_tool(call: &Call) -> Option<String> {
+    call.body().ok()?.settings().ok()?.remove("role.tests")
 }
 
 pub fn is_test_results(buffer: &BufferInfo) -> bool {

@@ -32,9 +32,9 @@ pub struct Start {
     pub environment: Environment,
 }
 
-/// Returns the runners with the user's `test.toml`, which is beside this tool's own file.
-pub async fn runners(workspace: &Workspace<'_>) -> Result<Runners> {
-    let file = path::parent(&config::read()?.path) + "/test.toml";
+/// Returns the runners with the user's file for `tests_tool`, which is beside this tool's own.
+pub async fn runners(workspace: &Workspace<'_>, tests_tool: &str) -> Result<Runners> {
+    let file = format!("{}/{tests_tool}.toml", path::parent(&config::read()?.path));
     let read = ["sh", "-c", r#"! test -e "$0" || cat "$0""#, &file];
     let text = workspace.output(&read).await?;
     let runners = Runners::with(text.trim_start_matches('\u{feff}'));

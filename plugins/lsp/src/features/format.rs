@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::time::Duration;
 
+use apex_sdk::identity::own_key;
 use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session};
 use formatting::exempt;
 use formatting::scope::{self, ALL_LINES, Scope};
@@ -257,7 +258,7 @@ async fn prepare(actors: &[Rc<Server>], formatter: Option<&Server>, document: &D
 }
 
 fn key(buffer: BufferId) -> String {
-    format!("tool.lsp.formats.{buffer}")
+    own_key("lsp", &format!("formats.{buffer}"))
 }
 
 #[cfg(test)]

@@ -4,12 +4,13 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::identity::own_key;
 use apex_sdk::{BufferId, Result, editor};
 
 use crate::server::Server;
 
-const SERVER_KEY: &str = "tool.lsp.library-server";
-const ROOT_KEY: &str = "tool.lsp.library-root";
+const SERVER_KEY: &str = "library-server";
+const ROOT_KEY: &str = "library-root";
 
 /// The server of a library file.
 #[derive(PartialEq, Eq)]
@@ -29,14 +30,15 @@ impl Owner {
     /// Reads the record in a buffer's settings.
     pub fn recorded(settings: &BTreeMap<String, String>) -> Option<Self> {
         Some(Self {
-            name: settings.get(SERVER_KEY)?.clone(),
-            root: settings.get(ROOT_KEY)?.clone(),
+            name: settings.get(&own_key("lsp", SERVER_KEY))?.clone(),
+            root: settings.get(&own_key("lsp", ROOT_KEY))?.clone(),
         })
     }
 }
 
 /// Writes or removes a buffer's record.
 pub fn record(buffer: BufferId, owner: Option<&Owner>) -> Result {
-    editor::set_buffer_setting(buffer, ROOT_KEY, owner.map(|it| it.root.as_str()))?;
-    editor::set_buffer_setting(buffer, SERVER_KEY, owner.map(|it| it.name.as_str()))
+    let set = |key, value| editor::set_buffer_setting(buffer, &own_key("lsp", key), value);
+    set(ROOT_KEY, owner.map(|it| it.root.as_str()))?;
+    set(SERVER_KEY, owner.map(|it| it.name.as_str()))
 }
