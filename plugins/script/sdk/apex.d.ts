@@ -99,6 +99,8 @@ declare module "apex" {
     history: History;
     /** Declares a comparison. Its name, such as "+Diff", needs `shard.follow` and `.propose`. */
     comparison(name: string, options?: ComparisonOptions): Comparison;
+    /** Returns the lines in which two texts differ, in order, as a comparison shows them. */
+    changedLines(before: string, after: string): Array<{ before: Lines; after: Lines }>;
     /** Shows a text in the status row for a directory, or removes it with "". Needs `notify`. */
     status(directory: string, text: string, command?: string): void;
 
@@ -173,6 +175,10 @@ declare module "apex" {
     rename(buffer: Buffer): unknown;
     /** A buffer was deleted, and can no longer be read. */
     close(buffer: Buffer): unknown;
+    /** A buffer's settings may have changed, such as its language or the tool that has a role. */
+    settings(buffer: Buffer): unknown;
+    /** The change that `Buffer.watchRepository` waited for may have happened. */
+    repository(buffer: Buffer): unknown;
     /** A window's selection changed without an edit. */
     select(window: Window): unknown;
     /** A window received the keyboard. Needs `shard.follow` for "layout". */
@@ -336,8 +342,16 @@ declare module "apex" {
     readonly language: string | undefined;
     /** The root of its project. */
     readonly root: string | undefined;
-    /** Returns settings such as "indent.size". */
+    /**
+     * Returns settings such as "indent.size". If the tool declares a role, "tool" is its own name,
+     * and "role.ROLE" is the name of the tool that has that role for this buffer.
+     */
     settings(): Record<string, string | undefined>;
+    /**
+     * Requests one `repository` event, for the next change to the `watch` paths of the tool's role
+     * or to the project's trust. Call it before each reading. Needs `process.run` in the project.
+     */
+    watchRepository(): void;
 
     /** Returns the text of a range, or all text. Fails if the range is from an older version. */
     read(range?: Range): string;
@@ -556,6 +570,12 @@ declare module "apex" {
 
   /** A read-only text, or a buffer that the user can edit. */
   export type Side = { label: string; text: string } | { label: string; buffer: Buffer };
+
+  /** The lines from `start` to before `end`, counted from 0. */
+  export interface Lines {
+    start: number;
+    end: number;
+  }
 
   export interface Place {
     name: string;

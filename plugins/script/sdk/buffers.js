@@ -5,6 +5,7 @@ import * as editor from "apex:tool/editor@1.4.0";
 import * as overlays from "apex:tool/overlays@1.4.0";
 import * as positions from "apex:tool/positions@1.4.0";
 import * as project from "apex:tool/project@1.4.0";
+import * as repository from "apex:tool/repository@1.4.0";
 import * as session from "apex:tool/session@1.4.0";
 import * as viewports from "apex:tool/viewports@1.4.0";
 
@@ -135,6 +136,10 @@ export class Buffer {
   /** @returns {Record<string, string | undefined>} */
   settings() {
     return Object.fromEntries(project.bufferSettings(this.id));
+  }
+
+  watchRepository() {
+    repository.watch(this.id);
   }
 
   /** @param {apex.Range} [range] */

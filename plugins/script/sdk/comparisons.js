@@ -34,6 +34,15 @@ export function comparison(name, given = {}) {
   return explainMissing("comparison", result);
 }
 
+/** @type {apex.Apex["changedLines"]} */
+export function changedLines(before, after) {
+  /** @param {comparisons.Lines} lines */
+  const linesOf = ({ start, end }) => ({ start: Number(start), end: Number(end) });
+  return comparisons.changes(before, after).map((change) => {
+    return { before: linesOf(change.before), after: linesOf(change.after) };
+  });
+}
+
 /**
  * @param {apex.Side} side
  * @returns {comparisons.Side}

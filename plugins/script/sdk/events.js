@@ -28,7 +28,7 @@ const SOURCES = new Map([
   ["leave", ""],
   ["entry", ""],
   ["focus", "layout"],
-  ...["open", "edit", "select", "save", "rename", "close"].map(
+  ...["open", "edit", "select", "save", "rename", "close", "settings", "repository"].map(
     (name) => /** @type {const} */ ([name, BUFFERS]),
   ),
 ]);
@@ -101,6 +101,11 @@ export const follower = {
       else if (tag === "other" && val.kind === "question-answered") receiveAnswer(val.body);
       else if (tag === "other" && val.kind === "key") onKey(JSON.parse(val.body));
       else if (tag === "other" && val.kind === "mode-ended") onLeave(JSON.parse(val.body));
+      else if (tag === "other" && val.kind === "buffer-setting") {
+        emitFor("settings", BigInt(JSON.parse(val.body).buffer));
+      } else if (tag === "other" && val.kind === "repository") {
+        bufferIn(entry.shard).forEach((id) => emitFor("repository", id));
+      }
     }
     for (const [buffer, edits] of edited) emitEdit(buffer, edits);
     for (const id of closed) {

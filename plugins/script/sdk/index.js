@@ -10,7 +10,7 @@ import * as status from "apex:tool/status@1.4.0";
 
 import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";
-import { comparison } from "./comparisons.js";
+import { changedLines, comparison } from "./comparisons.js";
 import { consoleOf, question } from "./consoles.js";
 import { Code, Level, fail, payloadOf } from "./errors.js";
 import { beforeSave, on } from "./events.js";
@@ -38,7 +38,7 @@ export { highlighter, httpResponses, serviceProvider } from "./services.js";
 const apex = {
   ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, client, fetch, provide, ask },
-  ...{ encode, decode, propose, finished, comparison, history },
+  ...{ encode, decode, propose, finished, comparison, changedLines, history },
   ...{ console: consoleOf, question },
   visibleText,
   ...{ terminal, secrets },
