@@ -90,7 +90,7 @@ impl Router {
     /// Goes on with whatever can change texts or open windows.
     fn finish_work(&mut self, ws: &mut Workspace) {
         // All that follows asks whether this UI leads.
-        self.lead.update(ws, !self.startup.is_finished());
+        self.lead.update(ws, self.startup.needs_lead());
         home::store(ws);
         self.resume_paste(ws);
         self.recovery.restore(ws);

@@ -105,6 +105,12 @@ impl Startup {
         Some(Target::file(path?, is_private || self.opening.is_private))
     }
 
+    /// Returns whether its next step needs the lead. The commands that open its files ask for that
+    /// themselves, and other UIs must be able to keep it while those files load.
+    pub(crate) const fn needs_lead(&self) -> bool {
+        !self.is_finished && self.ended_count >= self.opened_count
+    }
+
     /// Takes the next step. Returns the files to open once their time has come.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Vec<Invocation> {
         self.inheritance.settle(ws);

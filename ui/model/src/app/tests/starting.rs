@@ -82,3 +82,22 @@ fn keys_are_recovered_if_another_ui_closes_the_file_during_start_up() {
     assert_eq!(world.text_of("/t/f").unwrap(), "");
     assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
 }
+
+#[test]
+fn keys_are_recovered_if_another_ui_closes_the_file_while_it_loads() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "|");
+    world.disk.insert("/t/a".into(), "one\ntwo\n".into());
+    world.is_slow = true;
+    start_on(&mut world, "/t/a");
+    world.uis[1].app.router.startup.opening.files[0].address = "2".into();
+    world.act(1, "type words");
+
+    world.input(0, Input::command("New /t/a"));
+    world.pass(2000);
+    world.input(0, Input::command("Del"));
+    world.pass(2000);
+
+    assert_eq!(world.text_of("/t/f").unwrap(), "");
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
+}
