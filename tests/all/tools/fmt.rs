@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use apex_core::model::entry::SaveCause;
-use apex_tests::harness::home::{Daemon, tag_of, text};
+use apex_tests::harness::home::{Daemon, built, tag_of, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
 use crate::e2e::{PUT, TIDY, TO_END, wait_end, wait_fixed, wait_saved};
@@ -73,6 +73,30 @@ fn a_file_that_is_put_is_formatted_in_one_step_beside_tidy() {
     peer.wait_buffer(&path, |buffer| *buffer.text() == formatted.as_str().into());
     wait_fixed(&mut peer, &path);
     assert!(on_disk(&path) == formatted, "the file is the text");
+}
+
+#[test]
+fn a_copy_under_another_name_has_its_own_settings_and_formats_only_with_the_role() {
+    let home = Home::new();
+    let _daemon = daemon(&home);
+    let manifest = on_disk(&home.plugins().join("fmt.toml")).replace("org.apex.fmt", "org.a.neat");
+    fs::write(home.plugins().join("neat.toml"), manifest).unwrap();
+    fs::write(home.plugins().join("neat.wasm"), built("fmt", "wasm")).unwrap();
+    home.ok(&["tool", "grant", "neat"]);
+    let mut peer = Peer::follow(&home);
+    peer.wait_attached("fmt");
+    peer.wait_attached("neat");
+
+    let skipped = home.file("a.go", b"var  x\n");
+    let formatted = home.file("b.go", b"var  x\n");
+    home.ok(&["open", "a.go", "b.go"]);
+    home.ok(&["set", "role.format", "neat"]);
+    home.ok(&["set", "tool.neat.off", "*a.go"]);
+    home.ok(&["put", text(&skipped)]);
+    home.ok(&["put", text(&formatted)]);
+    peer.wait_buffer(&formatted, |buffer| *buffer.text() == "var x\n".into());
+    assert_eq!(on_disk(&skipped), "var  x\n");
+    assert!(!home.ok(&["tool", "log", "fmt"]).contains("gofmt"));
 }
 
 #[test]
