@@ -97,6 +97,12 @@ pub(crate) const NEEDS: &[Need] = &[
         install: || Ok(()),
     },
     Need {
+        what: "jj",
+        tests: &["tools::jj::"],
+        programs: "",
+        install: || toolchain::of("running").arg("jj").run_quietly(),
+    },
+    Need {
         what: "xterm",
         tests: &["e2e::keys::xterm::"],
         programs: "xdotool xterm Xvfb",

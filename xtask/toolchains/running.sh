@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs test runners, debug adapters and coding agents,
+# Installs test runners, debug adapters, coding agents and jj,
 # each in FOLDER/running/NAME: running.sh FOLDER NAME...
 set -eu
 here=$(dirname "$0")
@@ -36,6 +36,15 @@ install_lldb() {
   ln -sf "$(command -v "$program")" "$prefix/bin/lldb-dap"
 }
 
+install_jj() {
+  if ! command -v micromamba >/dev/null && installed=$(command -v jj); then
+    mkdir -p "$prefix/bin"
+    ln -sf "$installed" "$prefix/bin/jj"
+  else
+    sh "$here/conda.sh" "$prefix" jujutsu=0.40.0 jj
+  fi
+}
+
 # A first build of the standard library would outlast a test's wait. Delve builds it unoptimized.
 fill_go_cache() (
   export PATH="$tools/bin:$PATH" GOCACHE="$tools/go-cache"
@@ -55,6 +64,7 @@ for name; do
   # Debian 12's gdb has no debug adapter.
   gdb) sh "$here/conda.sh" "$prefix" gdb=18.1 gdb ;;
   lldb-dap) install_lldb ;;
+  jj) install_jj ;;
   agents)
     sh "$here/conda.sh" "$prefix" nodejs=22 node
     from_npm @agentclientprotocol/claude-agent-acp@0.117.1 @google/gemini-cli@0.72.0

@@ -46,7 +46,7 @@ fn open_trusted(name: &str, committed: &str, changed: &str) -> Editor {
 }
 
 #[track_caller]
-fn wait_sign(editor: &Editor, word: &str, sign: Option<char>) {
+pub(super) fn wait_sign(editor: &Editor, word: &str, sign: Option<char>) {
     editor
         .ui
         .wait(&format!("{sign:?} before {word}"), |screen| {
