@@ -23,6 +23,8 @@ declare module "apex" {
     ): void;
     /** Ends a command with a message for the user. Other exceptions also show a file and line. */
     fail(message: string): never;
+    /** Like `fail`, for a file that the tool does not support. The next fallback runs instead. */
+    decline(message: string): never;
 
     /** Adds a handler for an event. */
     on<Name extends keyof Events>(name: Name, handler: Events[Name]): void;

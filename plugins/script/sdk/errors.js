@@ -35,6 +35,14 @@ export function fail(message) {
 }
 
 /**
+ * @param {string} message
+ * @returns {never}
+ */
+export function decline(message) {
+  throw refusal({ code: Code.unsupported, message, retry: false }, new Failure());
+}
+
+/**
  * Notes the likely cause of a TypeError in the running handler.
  * @param {() => string} explain
  */

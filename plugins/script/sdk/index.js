@@ -12,7 +12,7 @@ import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";
 import { changedLines, comparison } from "./comparisons.js";
 import { consoleOf, question } from "./consoles.js";
-import { Code, Level, fail, payloadOf } from "./errors.js";
+import { Code, Level, decline, fail, payloadOf } from "./errors.js";
 import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
 import { history } from "./history.js";
@@ -36,7 +36,7 @@ export { highlighter, httpResponses, serviceProvider } from "./services.js";
 
 /** @type {import("apex").Apex} */
 const apex = {
-  ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
+  ...{ command, fail, decline, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, client, fetch, provide, ask },
   ...{ encode, decode, propose, finished, comparison, changedLines, history },
   ...{ console: consoleOf, question },
