@@ -4,8 +4,11 @@
 //! They are published apart from `[commands]`, because a released UI drops a command's whole
 //! declaration if it has an unknown key.
 
+use apex_core::editing::roles;
 use apex_core::model::meta::Meta;
-use apex_core::model::records::{BUNDLED_TOOL, TOOL_ACTIONS, TOOL_TITLES};
+use apex_core::model::records::{KNOWN_ACTIONS, TOOL_ACTIONS, TOOL_TITLES};
+use apex_core::model::released_tools;
+use apex_core::model::reserved::is_reserved;
 use toml::{Table, Value};
 
 const ROW_COUNT_MAX: usize = 128;
@@ -254,23 +257,37 @@ fn line(value: &Value, len_max: usize) -> Option<&str> {
     (text.len() <= len_max && !text.contains(char::is_control)).then_some(text)
 }
 
-/// Returns the records for a valid manifest. They leave out rows that every UI has built in.
+/// Returns the records for a valid manifest. `is_known` says that released UIs have its rows.
 #[must_use]
-pub fn records(tool: &str, manifest: &str, is_built_in: bool) -> Vec<(String, String)> {
-    let mut manifest: Table = manifest.parse().unwrap_or_default();
+pub fn records(tool: &str, manifest: &Table, is_known: bool) -> Vec<(String, String)> {
     let titles = manifest.get("titles").and_then(Value::as_table);
     let titles = titles.and_then(|titles| parse_titles(titles).ok());
     let mut records = Vec::from_iter(titles.map(|titles| TOOL_TITLES.at(tool).entry(titles)));
-    manifest.retain(|key, _| key == "actions");
-    if !manifest.is_empty() && !is_built_in {
-        records.push(TOOL_ACTIONS.at(tool).entry(&manifest.to_string()));
+    if let Some(rows) = manifest.get("actions") {
+        let table = Table::from_iter([("actions".into(), rows.clone())]);
+        let family = if is_known {
+            KNOWN_ACTIONS
+        } else {
+            TOOL_ACTIONS
+        };
+        records.push(family.at(tool).entry(&table.to_string()));
     }
     records
 }
 
+/// Returns whether a tool has rows of its own. An older daemon leaves out those of released tools.
+#[must_use]
+pub fn has_rows(meta: &Meta, tool: &str) -> bool {
+    TOOL_ACTIONS.at(tool).get(meta).is_some()
+        || roles::is_bundled(meta, tool) && released_tools::named(tool).is_some()
+}
+
 /// Returns each tool's published rows.
 pub fn published(meta: &Meta) -> impl Iterator<Item = (&str, Row)> {
-    TOOL_ACTIONS.members(meta).flat_map(|(tool, record)| {
+    let records = KNOWN_ACTIONS
+        .members(meta)
+        .chain(TOOL_ACTIONS.members(meta));
+    records.flat_map(|(tool, record)| {
         let mut record: Table = record.parse().unwrap_or_default();
         let rows = match record.remove("actions") {
             Some(Value::Array(rows)) => rows,
@@ -283,16 +300,17 @@ pub fn published(meta: &Meta) -> impl Iterator<Item = (&str, Row)> {
 }
 
 /// Returns the title for the last part of a window's name. `owner` is the tool whose panel it is.
-/// Only a bundled tool can name other windows.
+/// Only a tool with a role can name other windows.
 #[must_use]
 pub fn title<'a>(meta: &'a Meta, name: &str, owner: Option<&str>) -> Option<&'a str> {
     let may_name = |tool: &str| match owner {
         Some(owner) => owner == tool,
-        None => BUNDLED_TOOL.at(tool).get(meta).is_some(),
+        None => roles::is_standard(meta, tool) && !is_reserved(name),
     };
-    let tools = TOOL_TITLES.members(meta).filter(|(tool, _)| may_name(tool));
-    let mut titles = tools.flat_map(|(_, titles)| titles);
-    titles.find_map(|(known, title)| (known == name).then_some(title))
+    TOOL_TITLES.members(meta).find_map(|(tool, titles)| {
+        let (_, title) = titles.into_iter().find(|(known, _)| *known == name)?;
+        may_name(tool).then_some(title)
+    })
 }
 
 #[cfg(test)]
@@ -310,7 +328,8 @@ mod tests {
                         label = 'Go'\nmenu = 'X Space | G'\nwhen = 'file|panel status:on'\n\
                         in = 'help row'\nicon = 'go-1'";
         let mut meta = Meta::default();
-        meta.settings.extend(records("t", manifest, false));
+        meta.settings
+            .extend(records("t", &manifest.parse().unwrap(), false));
         let expected = Row {
             run: "Go far".into(),
             label: "Go".into(),

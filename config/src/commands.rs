@@ -1,20 +1,21 @@
 //! Internal: the `[commands]` table of a manifest, which tells UIs how a tool's commands behave.
 //!
-//! The daemon publishes each granted tool's table as a record. The bundled manifests are also built
-//! in, for a tool that is not running and for a daemon that publishes none.
+//! The daemon publishes each granted tool's table as a record. The table for compatibility stands
+//! in for a bundled tool that is not installed yet, and for a daemon that publishes none.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use apex_core::editing::roles;
+use apex_core::exec::absence::will_offer;
 use apex_core::model::meta::Meta;
 use apex_core::model::records::TOOL_COMMANDS;
-use apex_core::protocol::v2::ErrorCode;
+use apex_core::model::released_tools::{self, ReleasedTool};
+use apex_core::model::tool::ToolRole;
 use toml::{Table, Value};
 
 use crate::actions::{self, Row};
-
-/// The bundled tools whose names and commands users could give to their own in earlier releases.
-pub const LATECOMERS: [&str; 3] = ["agent", "debug", "test"];
+use crate::presets::ROLE_KEYS;
 
 const COMMAND_COUNT_MAX: usize = 128;
 const NAME_LEN_MAX: usize = 64;
@@ -56,36 +57,26 @@ const OCCASIONS: [&str; 3] = ["question", "transcript", "dismissal"];
 
 type Declarations = BTreeMap<String, Declaration>;
 
-struct Bundled {
-    tool: &'static str,
+struct Released {
+    tool: &'static ReleasedTool,
     commands: Declarations,
-    keys: Table,
     rows: Vec<Row>,
 }
 
-static BUNDLED: LazyLock<[Bundled; 9]> = LazyLock::new(|| {
-    [
-        ("agent", include_str!("../../plugins/agent/agent.toml")),
-        ("debug", include_str!("../../plugins/debug/debug.toml")),
-        ("find", include_str!("../../plugins/find/find.toml")),
-        ("fmt", include_str!("../../plugins/fmt/fmt.toml")),
-        ("git", include_str!("../../plugins/git/git.toml")),
-        ("lsp", include_str!("../../plugins/lsp/lsp.toml")),
-        ("syntax", include_str!("../../plugins/syntax/syntax.toml")),
-        ("test", include_str!("../../plugins/test/test.toml")),
-        ("tree", include_str!("../../plugins/tree/tree.toml")),
-    ]
-    .map(|(tool, manifest)| {
-        let manifest: Table = manifest.parse().expect("a test reads it");
-        let table = |name| manifest.get(name).and_then(Value::as_table).cloned();
-        let rows = manifest.get("actions").and_then(Value::as_array);
-        Bundled {
+static RELEASED: LazyLock<Vec<Released>> = LazyLock::new(|| {
+    let all: Table = released_tools::DECLARATIONS
+        .parse()
+        .expect("a test reads it");
+    let read = |tool: &'static ReleasedTool| {
+        let manifest = &all[tool.name];
+        Some(Released {
             tool,
-            rows: actions::parse(rows.map_or(&[], Vec::as_slice)).expect("a test reads it"),
-            commands: parse(&table("commands").unwrap_or_default()).expect("a test reads it"),
-            keys: table("keys").unwrap_or_default(),
-        }
-    })
+            commands: parse(manifest["commands"].as_table()?).ok()?,
+            rows: actions::parse(manifest["actions"].as_array()?).ok()?,
+        })
+    };
+    let tools: Option<_> = released_tools::TOOLS.iter().map(read).collect();
+    tools.expect("a test reads it")
 });
 
 /// Reads the table.
@@ -170,8 +161,7 @@ fn is_name(name: &str) -> bool {
 
 /// Returns the record for a valid manifest, if it has the table.
 #[must_use]
-pub fn record(tool: &str, manifest: &str) -> Option<(String, String)> {
-    let manifest: Table = manifest.parse().ok()?;
+pub fn record(tool: &str, manifest: &Table) -> Option<(String, String)> {
     let table = manifest.get("commands")?.as_table()?;
     Some(TOOL_COMMANDS.at(tool).entry(&table.to_string()))
 }
@@ -183,49 +173,39 @@ fn decode(record: &str) -> Declarations {
         .collect()
 }
 
-/// Returns the effect of a tool's command. A tool without the table may stand in for a bundled one.
+/// Returns the effect of a tool's command. A role's command has its usual effect by default, and a
+/// tool without the table may stand in for a bundled one.
 #[must_use]
 pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
-    match TOOL_COMMANDS.at(tool).get(meta) {
-        Some(record) => decode(record).get(name)?.effect,
-        None => {
-            let bundled = BUNDLED.iter().find(|it| it.commands.contains_key(name))?;
-            let is_namesake = LATECOMERS.contains(&bundled.tool) && meta.offers(tool, name);
-            bundled.commands[name].effect.filter(|_| !is_namesake)
-        }
+    let table = TOOL_COMMANDS.at(tool).get(meta).map(decode);
+    if let Some(declaration) = table.as_ref().and_then(|table| table.get(name)) {
+        return declaration.effect;
     }
+
+    let released = RELEASED.iter().find(|it| it.commands.contains_key(name))?;
+    let usual = released.commands[name].effect;
+    if ToolRole::of_command(name).is_some_and(|role| roles::provides(meta, tool, role)) {
+        // A menu would swallow the next key, so a tool has to ask for that.
+        return usual.filter(|effect| *effect != Effect::Menu);
+    }
+    let is_namesake = released.tool.is_latecomer && meta.offers(tool, name);
+    usual.filter(|_| table.is_none() && !is_namesake)
 }
 
-/// Returns the first such command that its tool offers, or else a bundled tool's.
-pub fn find(
-    meta: &Meta,
+/// Returns the first such command of the tools of 0.5.0.
+pub fn find_released(
     is_wanted: impl Fn(&Declaration) -> bool,
-) -> Option<(String, Declaration)> {
-    let offered = offered(meta).map(|(_, name, it)| (name, it));
-    let bundled = BUNDLED.iter().flat_map(|it| it.commands.clone());
-    offered.chain(bundled).find(|(_, it)| is_wanted(it))
+) -> Option<(&'static String, &'static Declaration)> {
+    let mut all = RELEASED.iter().flat_map(|it| &it.commands);
+    all.find(|(_, it)| is_wanted(it))
 }
 
-/// Internal: the code with which the tool host asks the daemon for a command's [`fallback`].
-/// Scripts never see it.
-#[doc(hidden)]
-pub const DECLINED: ErrorCode = ErrorCode::NotFound;
-
-/// Internal: returns the line that runs if a tool declines a script's, if another tool offers it.
-#[doc(hidden)]
-#[must_use]
-pub fn fallback(meta: &Meta, line: &str) -> Option<String> {
-    let word = line.split_whitespace().next()?;
-    let (_, name, _) = offered(meta).find(|it| it.2.fallback_for.as_deref() == Some(word))?;
-    Some(line.replacen(word, &name, 1))
-}
-
-/// Returns the tool, name and declaration of each command that its tool offers.
+/// Returns the tool, name and declaration of each command that its tool offers, or is about to.
 pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)> {
     TOOL_COMMANDS.members(meta).flat_map(move |(tool, record)| {
         // A tool must not make the UI run a built-in command or a program.
         let is_own =
-            move |name: &str| meta.offers(tool, name) && !apex_core::exec::is_reserved(name);
+            move |name: &str| will_offer(meta, tool, name) && !apex_core::exec::is_reserved(name);
         decode(record)
             .into_iter()
             .filter(move |(name, _)| is_own(name))
@@ -244,37 +224,23 @@ pub fn on(meta: &Meta, tool: &str, occasion: &str) -> Option<String> {
     (meta.offers(tool, &name) && !apex_core::exec::is_reserved(&name)).then_some(name)
 }
 
-/// Returns the granted tool that declares a command line's command, if no tool offers it now.
+/// Returns the tool that had a command in 0.5.0.
 #[must_use]
-pub fn absent_tool<'a>(meta: &'a Meta, line: &str) -> Option<&'a str> {
-    let name = line.split_whitespace().next()?;
-    // A declaration must not disable a program or a built-in command.
-    let is_free = name.starts_with(char::is_uppercase)
-        && apex_core::exec::find(name).is_none()
-        && meta.tool_of(name).is_none();
-    let mut tools = TOOL_COMMANDS.members(meta).filter(|_| is_free);
-    let (tool, _) = tools.find(|(_, record)| decode(record).contains_key(name))?;
-    Some(tool)
+pub fn released_tool(name: &str) -> Option<&'static str> {
+    let found = RELEASED.iter().find(|it| it.commands.contains_key(name));
+    found.map(|it| it.tool.name)
 }
 
-/// Returns the bundled tool that declares a command.
-#[must_use]
-pub fn bundled_tool(name: &str) -> Option<&'static str> {
-    let found = BUNDLED.iter().find(|it| it.commands.contains_key(name));
-    found.map(|it| it.tool)
-}
-
-/// Returns the rows of the bundled tools, each with its tool.
-pub fn bundled_rows() -> impl Iterator<Item = (&'static str, &'static Row)> {
-    BUNDLED
+/// Returns the rows of the tools of 0.5.0, each with its tool.
+pub fn released_rows() -> impl Iterator<Item = (&'static ReleasedTool, &'static Row)> {
+    RELEASED
         .iter()
-        .flat_map(|bundled| bundled.rows.iter().map(|row| (bundled.tool, row)))
+        .flat_map(|released| released.rows.iter().map(|row| (released.tool, row)))
 }
 
-/// Returns the default keys of the bundled tools, with their commands.
+/// Returns the keys that people expect of a complete installation, with their commands.
 pub fn bundled_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let bindings = BUNDLED.iter().flat_map(|it| &it.keys);
-    bindings.filter_map(|(key, command)| Some((key.as_str(), command.as_str()?)))
+    ROLE_KEYS.iter().copied().chain(released_tools::KEYS)
 }
 
 #[cfg(test)]
@@ -289,7 +255,18 @@ mod tests {
     #[test]
     fn each_bundled_key_runs_a_declared_command() {
         for (key, command) in bundled_keys() {
-            assert!(bundled_tool(command).is_some(), "{key}");
+            assert!(released_tool(command).is_some(), "{key}");
+        }
+    }
+
+    #[test]
+    fn the_presets_run_only_the_commands_of_roles() {
+        use crate::presets::{STANDARD_KEYS, VIM_COMMANDS, VIM_KEYS};
+
+        let pairs = [ROLE_KEYS, &STANDARD_KEYS, VIM_COMMANDS].concat();
+        let of_vim = VIM_KEYS.iter().flat_map(|it| it.1).map(|it| it.2);
+        for command in pairs.iter().map(|it| it.1).chain(of_vim) {
+            assert!(ToolRole::of_command(command).is_some(), "{command}");
         }
     }
 
@@ -303,11 +280,11 @@ mod tests {
             name: "t".into(),
         };
         meta.attachments.insert(AttachmentId::new(1), tool);
-        meta.settings.extend(record("t", manifest));
+        meta.settings
+            .extend(record("t", &manifest.parse().unwrap()));
         meta.settings
             .extend(["Delete", "tidy"].map(|it| COMMAND.at(it).entry(("t", ""))));
-        let found = find(&meta, |it| it.fallback_for.as_deref() == Some("X"));
-        assert_eq!(found.unwrap().0, "tidy");
+        assert_eq!(Vec::from_iter(offered(&meta).map(|it| it.1)), ["tidy"]);
         assert_eq!(effect(&meta, "t", "tidy"), Some(Effect::Menu));
         assert_eq!(effect(&meta, "t", "Git"), None);
         assert_eq!(effect(&meta, "git", "Git"), Some(Effect::Menu));

@@ -11,10 +11,13 @@ pub mod keys;
 pub mod actions;
 
 #[doc(hidden)]
+pub mod presets;
+
+#[doc(hidden)]
 pub mod commands;
 
 #[doc(hidden)]
-pub mod presets;
+pub mod fallbacks;
 
 pub mod statements;
 

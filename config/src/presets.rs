@@ -1,6 +1,35 @@
-//! Internal: the parts of the key presets that name commands of the bundled tools.
+//! Internal: the parts of the key presets that run the standard commands of roles.
 //!
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
+
+/// The keys that every preset has while some tool has their command.
+pub const ROLE_KEYS: &[(&str, &str)] = &[
+    ("Alt-Shift-A", "Agent"),
+    ("Ctrl-P", "Files"),
+    ("Alt-/", "Grep"),
+    ("Ctrl-Shift-G", "Status"),
+    ("Alt-J", "NextHunk"),
+    ("Alt-Shift-J", "PrevHunk"),
+    ("F12", "Def"),
+    ("Alt-F12", "Type"),
+    ("Ctrl-F12", "Impl"),
+    ("Shift-F12", "Refs"),
+    ("Alt-Shift-F12", "Callers"),
+    ("Ctrl-Shift-F12", "Callees"),
+    ("Ctrl-K", "Hover"),
+    ("Alt-Shift-K", "Signature"),
+    ("Alt-R", "Rename"),
+    ("Alt-Q", "Actions"),
+    ("Alt-=", "Format"),
+    ("Ctrl-T", "Symbols"),
+    ("Alt-Shift-T", "AllSymbols"),
+    ("Alt-Shift-Q", "Diagnostics"),
+    ("Alt-V", "Expand"),
+    ("Alt-Shift-V", "Shrink"),
+    ("Alt-U", "Structure"),
+    ("Alt-Shift-B", "Tree"),
+    ("Ctrl-Shift-E", "Tree"),
+];
 
 /// The keys that only the standard preset has, mostly VS Code's, and their commands.
 pub const STANDARD_KEYS: [(&str, &str); 13] = [

@@ -4,7 +4,9 @@
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
 use apex_core::model::records::{self, Owner, Scope};
+use apex_core::model::released_tools;
 pub use apex_core::model::switch::truth;
+use apex_core::model::tool::ToolRole;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 
 use crate::spelling::nearest;
@@ -76,6 +78,14 @@ impl Setting {
             reach: Reach::Session,
             is_for_tools: false,
         }
+    }
+
+    const fn of_role(role: ToolRole) -> Self {
+        Self::new(role.setting(), UNSET).per(Reach::Buffer)
+    }
+
+    const fn of_tool((key, help): (&'static str, &'static str)) -> Self {
+        Self::new(key, UNSET).help(help)
     }
 
     const fn help(self, help: &'static str) -> Self {
@@ -303,13 +313,21 @@ pub const SETTINGS: &[Setting] = &[
         .checked(history::check_file_size),
     Setting::new(history::EXCLUDE, UNSET)
         .help("Colon-separated patterns of files that get no versions."),
-    Setting::new("tool.tidy.off", UNSET).help("Patterns of files that tidy skips."),
-    Setting::new("tool.tidy.keep-blanks", UNSET)
-        .help("Patterns of files in which tidy keeps trailing whitespace."),
-    Setting::new("tool.tidy.keep-eof", UNSET)
-        .help("Patterns of files to which tidy adds no final newline."),
-    Setting::new("tool.fmt.off", UNSET).help("Patterns of files that fmt skips."),
-    Setting::new("tool.fmt.edition", UNSET).help("Rust edition for fmt, overriding the project's."),
+    Setting::of_role(ToolRole::Files).help("The tool that finds files."),
+    Setting::of_role(ToolRole::Search).help("The tool that searches the project."),
+    Setting::of_role(ToolRole::Tree).help("The tool that shows the file tree."),
+    Setting::of_role(ToolRole::VersionControl).help("The tool for version control."),
+    Setting::of_role(ToolRole::Format).help("The tool that formats."),
+    Setting::of_role(ToolRole::Highlight).help("The tool that highlights."),
+    Setting::of_role(ToolRole::Code).help("The tool for code intelligence."),
+    Setting::of_role(ToolRole::Tests).help("The tool that runs tests."),
+    Setting::of_role(ToolRole::Debug).help("The tool that debugs."),
+    Setting::of_role(ToolRole::Agent).help("The tool that talks to a coding agent."),
+    Setting::of_tool(released_tools::SETTINGS[0]),
+    Setting::of_tool(released_tools::SETTINGS[1]),
+    Setting::of_tool(released_tools::SETTINGS[2]),
+    Setting::of_tool(released_tools::SETTINGS[3]),
+    Setting::of_tool(released_tools::SETTINGS[4]),
 ];
 
 /// Returns the settings that tools get among a buffer's own.
@@ -352,7 +370,10 @@ pub fn warning(key: &str) -> Option<String> {
         return language_warning(name, key);
     }
     if servers::is_key(key) {
-        return Some(format!("{key} has no effect here; use tools/lsp.toml"));
+        return Some(format!(
+            "{key} has no effect here; use tools/{}.toml",
+            servers::TOOL
+        ));
     }
     let known = || SETTINGS.iter().map(|setting| setting.key);
     let is_foreign = tool_of(key).is_some() && known().all(|other| tool_of(other) != tool_of(key));

@@ -10,6 +10,9 @@ pub mod language;
 
 mod settings;
 
+#[doc(hidden)]
+pub mod roles;
+
 pub mod claims;
 
 pub mod indent;

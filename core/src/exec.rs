@@ -4,6 +4,8 @@
 //! [`Engine`], carries out the [`Effect`]s that it returns, and passes the replies back.
 //! To add a command, write one function in `builtins` and one row in `table`.
 
+#[doc(hidden)]
+pub mod absence;
 mod builtins;
 mod call;
 #[doc(hidden)]
@@ -49,7 +51,7 @@ pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
 pub use self::table::{
-    Command, Completion, commands, completions, directs_keys, find, help, is_reserved,
+    Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
     is_tool_command, kind_of, sets_variables,
 };
 

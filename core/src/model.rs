@@ -23,6 +23,12 @@ pub mod keymap;
 
 mod alerts;
 
+#[doc(hidden)]
+pub mod tool;
+
+#[doc(hidden)]
+pub mod released_tools;
+
 pub mod records;
 
 pub mod proposal;

@@ -3,6 +3,7 @@
 mod frozen;
 mod imports;
 mod rules;
+mod tool_names;
 
 use std::collections::BTreeSet;
 use std::fs;

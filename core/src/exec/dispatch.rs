@@ -305,6 +305,12 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
     cx.task().title = word.into();
     cx.task().kind = table::kind_of(word);
     cx.task().directory = cx.env.directory(view);
+    if line.may_use_tool
+        && let Some(absence) = table::absent_tool(cx.env.state(), word, view)
+    {
+        return Err(Error::alert(absence.into_error()));
+    }
+
     let is_for_tool = line.may_use_tool && table::is_tool_command(cx.env.state(), word);
     if let Some(address) = line.text.strip_prefix(':')
         && !is_for_tool

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::absence::Absence;
 use super::builtins::{
     build, catalogue, changes, clipboard, compare, dump, edit, files, history, local, look,
     next_error, open, permissions, reapply, settings, shell, versions, windows,
@@ -14,6 +15,7 @@ use super::context::Context;
 use super::effect::UiCommand;
 use super::error::Result;
 use super::kind::{Kind, Risk, ToolAccess};
+use crate::ids::ViewId;
 use crate::model::records;
 use crate::model::state::State;
 use crate::model::term::program_of;
@@ -505,6 +507,19 @@ pub fn sets_variables(line: &str) -> bool {
 pub fn is_tool_command(state: &State, line: &str) -> bool {
     let word = line.split_whitespace().next().unwrap_or_default();
     !is_reserved(word) && state.meta().tool_of(word).is_some()
+}
+
+/// Internal: returns the tool that a command line is for, if that cannot take it now.
+#[doc(hidden)]
+#[must_use]
+pub fn absent_tool<'a>(state: &'a State, line: &str, view: ViewId) -> Option<Absence<'a>> {
+    let word = line.split_whitespace().next()?;
+    match find(word) {
+        None => Absence::of(state, word, view),
+        Some(_) if is_reserved(word) => None,
+        // A tool that does not run must not disable a built-in command.
+        Some(_) => Absence::of_starting_owner(state, word, view),
+    }
 }
 
 /// Internal: returns whether a name always means the built-in command.

@@ -20,6 +20,7 @@ use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
 use crate::model::rule::Rule;
+use crate::model::tool::{Coverage, Launch, Standing, ToolRole};
 
 /// Declares a constant for each record, and lists them in [`ALL`].
 macro_rules! registry {
@@ -97,6 +98,38 @@ registry! {
     /// Internal: exists for each granted tool that ships with the daemon.
     #[doc(hidden)]
     BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;
+    /// Internal: the `actions` of a tool whose rows a released UI has built in. Such a UI would
+    /// misplace them if they were in [`TOOL_ACTIONS`].
+    #[doc(hidden)]
+    KNOWN_ACTIONS: Family<str, str> = "tool-rows.*", Session, Daemon, Mirror;
+    /// Internal: exists until the daemon has read its plugin directories.
+    #[doc(hidden)]
+    TOOLS_UNLISTED: Record<str> = "tools.unlisted", Session, Daemon, Mirror;
+    /// Internal: exists for each installed tool.
+    #[doc(hidden)]
+    TOOL_STANDING: Family<str, Standing> = "tool-standing.*", Session, Daemon, Mirror;
+    /// Internal: the commands that an installed tool is known to have, running or not.
+    #[doc(hidden)]
+    TOOL_WORDS: Family<str, Words> = "tool-words.*", Session, Daemon, Mirror;
+    /// Internal: the same for a tool that will replace the one of its name once it is granted.
+    #[doc(hidden)]
+    CANDIDATE_WORDS: Family<str, Words> = "tool-candidate.*", Session, Daemon, Mirror;
+    /// Internal: the languages in an enabled tool's manifest, running or not.
+    #[doc(hidden)]
+    DECLARED_LANGUAGES: Family<str, Words> = "tool-languages.*", Session, Daemon, Mirror;
+    /// Internal: where each enabled tool provides a role.
+    #[doc(hidden)]
+    TOOL_ROLE: Family<(ToolRole, &'static str), Coverage<'static>> = "tool-role.*",
+        Session, Daemon, Mirror;
+    /// Internal: exists for each tool that `FormatOnSave` may grant.
+    #[doc(hidden)]
+    FORMATS_ON_SAVE: Family<str, str> = "tool-on-save.*", Session, Daemon, Mirror;
+    /// Internal: exists for each tool that has registered its commands.
+    #[doc(hidden)]
+    TOOL_STARTED: Family<str, Launch> = "tool-started.*", Session, Tool, Attachment;
+    /// Internal: the names in a project's root that the coverage of some role asks for.
+    #[doc(hidden)]
+    PROJECT_MARKERS: Family<PathDigest, Words> = "project-markers.*", Session, Daemon, Mirror;
     /// The keymaps of running tools, by attachment and a name that the daemon chooses. One whose
     /// attachment has left is void.
     TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",
@@ -112,7 +145,7 @@ registry! {
     /// The colours with which the daemon answers the queries of programs in terminals. The leading
     /// UI publishes them, and a script may in a session without one.
     TERMINAL_COLOURS: Record<str> = "theme.colours", Session, User, Permanent;
-    /// The commands that a tool offers only in its own languages.
+    /// The commands that a tool offers where it has a language or a role.
     LANGUAGE_COMMANDS: Family<str, Words> = "tool.*.language-commands", Session, Tool, Attachment;
     /// A tool's commands that open a prompt or picker.
     DIALOG_COMMANDS: Family<str, Words> = "tool.*.overlay-commands", Session, Tool, Attachment;

@@ -7,6 +7,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 
+use apex_core::exec::absence::is_capitalized;
 use apex_core::limits::YIELD_LEN_MAX;
 use apex_core::protocol::v2::Run;
 use apex_core::protocol::v2::extension::shell::USER_SHELL;
@@ -158,12 +159,37 @@ pub(crate) fn start_in(job: &Job, environment: &Environment) -> Result<Running, 
     spawn(job, &directory, environment).map_err(ProcessError::System)
 }
 
+/// Keeps a line such as `Note a -> b` from emptying `b` if there is no program `Note`. It was
+/// probably meant for a missing tool, and the shell redirects before it looks for a program.
+fn guarded(line: &str) -> String {
+    let word = line.split_whitespace().next().unwrap_or_default();
+    let is_name = word.starts_with(char::is_alphabetic)
+        && word
+            .chars()
+            .all(|c| c.is_alphanumeric() || "-_".contains(c));
+    let is_at_risk = if is_capitalized(word) {
+        // The exceptions handle a missing program, or define a function.
+        line.contains(['>', ';', '|', '&', '$', '`'])
+            && !line.contains("||")
+            && !line.contains("()")
+    } else {
+        // A longer line, or one that redirects errors, may be written to survive its first command.
+        line.contains('>') && !line.contains([';', '|', '&', '(', '\n']) && !line.contains("2>")
+    };
+
+    if is_name && is_at_risk {
+        // Running the bare name gets the shell's usual message and exit code.
+        return format!("command -v {word} >/dev/null || '{word}' || exit; {line}");
+    }
+    line.into()
+}
+
 fn spawn(job: &Job, directory: &Path, environment: &Environment) -> io::Result<Running> {
     let script = files::path_of(&job.command);
     let mut command = if job.environment.iter().any(|(name, _)| name == USER_SHELL) {
         environment.user_shell(script)
     } else {
-        environment.shell(script)
+        environment.shell(files::path_of(&guarded(&job.command)))
     };
     command.current_dir(directory).process_group(0);
     // Programs check this before they colour or page their output.

@@ -261,6 +261,7 @@ impl Session {
             Origin::Imported(label) => ctx.append_meta(MetaOp::Label(label.clone())),
         }
         setup::record_home(ctx, &self.config);
+        self.tools.start(ctx);
         ctx.warn(warnings);
         // There are no followers yet, and their snapshots will include all of this.
         ctx.out.clear();

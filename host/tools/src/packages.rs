@@ -6,6 +6,8 @@ pub(super) mod keys;
 
 pub(crate) mod start;
 
+pub(crate) mod roles;
+
 pub mod manifest;
 
 mod sections;

@@ -27,7 +27,15 @@ fn a_command_of_a_tool_is_executed_by_a_click_and_goes_with_the_tool() {
     home.ok(&["tool", "revoke", "sink"]);
     peer.wait(|peer| (!offers(peer)).then_some(()));
     pty.catch_up(&home);
-    // Now it is a word like any other, and no program.
+    pty.click(Button::B2, cell);
+    pty.wait_for("sink needs permission");
+    pty.keys("\x1b[27u");
+    pty.wait_gone("sink needs permission");
+
+    // Without the tool it is a word like any other, and no program.
+    std::fs::remove_file(home.plugins().join("sink.wasm")).unwrap();
+    assert_eq!(home.tool("sink"), None);
+    pty.catch_up(&home);
     pty.click(Button::B2, cell);
     pty.wait_for("Alt-Shift-Y yes");
     pty.keys("\x1bY");

@@ -24,14 +24,14 @@ pub(super) fn trust_for(ui: &mut Pty, command: &str) {
     ui.keys("\x1bY");
 }
 
-fn program(home: &Home, name: &str, body: &str) {
+pub(super) fn program(home: &Home, name: &str, body: &str) {
     let path = home.path().join("bin").join(name);
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     fs::write(&path, format!("#!/bin/sh\n{body}\n")).unwrap();
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
-fn start(home: &Home, file: &str) -> Pty {
+pub(super) fn start(home: &Home, file: &str) -> Pty {
     let path = format!(
         "{}/bin:{}",
         text(home.path()),
@@ -41,7 +41,7 @@ fn start(home: &Home, file: &str) -> Pty {
 }
 
 /// Puts a scripted server on the path, which like pyright finds definitions but does not format.
-fn install_server(home: &Home) {
+pub(super) fn install_server(home: &Home) {
     let body = format!("exec '{}' utf-16", super::lsp::SERVER);
     program(home, "pyright-langserver", &body);
     let capabilities = json!({"definitionProvider": true, "textDocumentSync": 2});

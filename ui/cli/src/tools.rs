@@ -7,7 +7,7 @@ use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::{Output, table};
 
-/// Lists the tools and the status of each.
+/// Lists the tools, with the status and the roles of each.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Prints JSON.
@@ -44,6 +44,8 @@ pub(super) struct ToolJson<'a> {
     state: &'a str,
     asleep: bool,
     note: &'a str,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    roles: Vec<&'a str>,
     restarts: u64,
     calls: u64,
     entries: u64,
@@ -68,6 +70,7 @@ impl<'a> ToolJson<'a> {
                 attachment: attachment.raw(),
                 cursor: *cursor,
             });
+        let (note, roles) = info.split_note();
         Self {
             name: &info.name,
             id: &info.id,
@@ -75,13 +78,22 @@ impl<'a> ToolJson<'a> {
             sha256: &info.sha256,
             state: &info.state,
             asleep: info.note.starts_with(ToolInfo::ASLEEP_NOTE),
-            note: &info.note,
+            note,
+            roles: roles.collect(),
             restarts: info.restarts,
             calls: info.calls,
             entries: info.entries,
             memory_len: info.memory_len,
             attachments: attachments.collect(),
         }
+    }
+}
+
+fn note(tool: &ToolInfo) -> String {
+    let (note, roles) = tool.split_note();
+    match Vec::from_iter(roles).join(", ") {
+        roles if roles.is_empty() => note.into(),
+        roles => format!("[{roles}] {note}"),
     }
 }
 
@@ -101,7 +113,7 @@ fn text(tools: &[ToolInfo]) -> String {
             tool.entries.to_string(),
             tool.memory_len.div_ceil(1024).to_string(),
             // One line a tool, whatever a tool's error message holds.
-            tool.note.split_whitespace().collect::<Vec<_>>().join(" "),
+            note(tool).split_whitespace().collect::<Vec<_>>().join(" "),
         ]
     }));
     table(&rows)

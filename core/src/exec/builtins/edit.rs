@@ -19,9 +19,11 @@ use core::mem;
 use self::script::{Again, Script};
 use super::shell::{self, Variables};
 use super::{files, tools};
+use crate::exec::absence::Absence;
 use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
+use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};
@@ -173,6 +175,8 @@ fn start(
 enum Next {
     Compute,
     Fetch(Source),
+    /// The start of the tool that a pipe names.
+    Tool(String, ViewId),
     Lease(Shard),
     /// The replies to its requests and proposals.
     Replies,
@@ -223,6 +227,7 @@ fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
     match result.and_then(|()| advance(cx, &mut script)) {
         Ok(Next::Compute) => compute(cx, script),
         Ok(Next::Fetch(source)) => return fetch(cx, script, source),
+        Ok(Next::Tool(word, view)) => return await_tool(cx, script, word, view),
         Ok(Next::Lease(shard)) => {
             return cx.with_lead(vec![shard], |cx| resume(cx, script, Ok(())));
         }
@@ -268,6 +273,14 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         requests::serve_next(cx, script);
         return Ok(Next::Replies);
     }
+    if let Some((word, view)) = script.next_pipe()
+        && let Some(absence) = Absence::of(cx.env.state(), word, view)
+    {
+        return match absence.is_temporary() && !cx.env.is_offline() {
+            true => Ok(Next::Tool(word.into(), view)),
+            false => Err(Error::logged(absence.into_error())),
+        };
+    }
     if let Some(source) = script.next_source() {
         return Ok(Next::Fetch(source.clone()));
     }
@@ -294,6 +307,22 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         tools::run(cx, tools::entry(&cx.env, view, at, &command, None)?)?;
     }
     Ok(Next::Finished)
+}
+
+fn await_tool(cx: &mut Context<'_>, mut script: Script, word: String, view: ViewId) -> Result {
+    let is_settled = move |env: &Env<'_>| {
+        let absence = Absence::of(env.state(), &word, view);
+        env.is_offline() || !absence.is_some_and(|it| it.is_temporary())
+    };
+    cx.until(None, is_settled, |cx| {
+        // The pipe's range is a position in the text as it was.
+        if script.is_outdated(cx.env.state()) {
+            let message = "the text changed while a tool was starting; try again";
+            return resume(cx, script, Err(Error::logged(message)));
+        }
+        let result = script.extract_tool_commands(cx.env.state());
+        resume(cx, script, result)
+    })
 }
 
 /// Asks the host for the output of a command or the contents of a file.

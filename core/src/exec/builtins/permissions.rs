@@ -11,7 +11,9 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home};
 use crate::ids::ViewId;
-use crate::model::records::{FILES_QUESTION, TRUST_QUESTION};
+use crate::model::meta::Meta;
+use crate::model::records::{FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION};
+use crate::model::released_tools::{FORMATTER, TIDIER};
 use crate::model::reserved;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
@@ -26,11 +28,9 @@ pub const TRUST_WINDOW: &str = reserved::TRUST_WINDOW;
 const NEEDED: &str = "needed";
 /// The bundled tools that change a file when it is saved, once the user grants all that they
 /// request. That is an option, so apex does not remind the user of their requests.
-pub const ON_SAVE_TOOLS: [&str; 2] = [FMT, TIDY];
+pub const ON_SAVE_TOOLS: [&str; 2] = [FORMATTER, TIDIER];
 /// The option that limits an answer to one tool's access to files.
 const FILES: &str = "--files";
-const FMT: &str = "fmt";
-const TIDY: &str = "tidy";
 
 pub(crate) fn grant(cx: &mut Context<'_>, call: &Call) -> Result {
     answer_tool(cx, call, true)
@@ -72,37 +72,68 @@ fn order_of(answer: &str, is_granted: bool, is_known: impl Fn(&str) -> bool) -> 
 }
 
 pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
-    match call.argument.trim() {
-        "" | "on" => {
-            let orders = ON_SAVE_TOOLS.map(|name| ToolOrder::Grant(name.into()));
-            let done = "saving now formats and tidies; FormatOnSave off undoes this";
-            send_orders(cx, orders.into(), done)
+    let is_on = match call.argument.trim() {
+        "" | "on" => true,
+        "off" => false,
+        _ => return Err(Error::alert("usage: FormatOnSave [on|off]")),
+    };
+
+    let list = |request| ClientMessage::Query {
+        request,
+        session: None,
+        query: Query::Tools,
+    };
+    cx.ask(Purpose::Query, list, move |cx, reply| {
+        let Answer::Tools(all) = reply.answer? else {
+            return Ok(());
+        };
+        let tools = tools_for_saving(cx.env.state().meta(), &all);
+        if !is_on {
+            let orders = tools.filter_map(order_to_stop).collect();
+            return send_orders(cx, orders, "saving no longer formats or tidies");
         }
-        "off" => {
-            let list = |request| ClientMessage::Query {
-                request,
-                session: None,
-                query: Query::Tools,
-            };
-            cx.ask(Purpose::Query, list, |cx, reply| {
-                let orders = match reply.answer? {
-                    Answer::Tools(tools) => tools.iter().filter_map(order_to_stop).collect(),
-                    _ => Vec::new(),
-                };
-                send_orders(cx, orders, "saving no longer formats or tidies")
-            })
+
+        let orders = Vec::from_iter(tools.map(|(_, name)| ToolOrder::Grant(name)));
+        if orders.is_empty() {
+            return Err(Error::alert(
+                "no tool can format on save; see `apex doctor`",
+            ));
         }
-        _ => Err(Error::alert("usage: FormatOnSave [on|off]")),
-    }
+        send_orders(
+            cx,
+            orders,
+            "saving now formats and tidies; FormatOnSave off undoes this",
+        )
+    })
 }
 
-/// Returns the order that stops a tool from running on save. `fmt` still formats on request.
-fn order_to_stop(tool: &ToolInfo) -> Option<ToolOrder> {
-    match (tool.name.as_str(), tool.availability()) {
-        (_, Availability::NotGranted | Availability::Denied | Availability::Invalid) => None,
-        (FMT, _) => Some(ToolOrder::GrantNeeded(FMT.into())),
-        (TIDY, _) => Some(ToolOrder::Revoke(TIDY.into())),
-        _ => None,
+/// Returns the tools whose grants decide whether saving formats, each with its name in an order.
+fn tools_for_saving<'a>(
+    meta: &Meta,
+    all: &'a [ToolInfo],
+) -> impl Iterator<Item = (&'a ToolInfo, String)> {
+    all.chunk_by(|a, b| a.name == b.name)
+        .filter_map(move |namesakes| {
+            // A user's tool that is not granted comes first, and an order by name would go to it.
+            let active = namesakes
+                .iter()
+                .rposition(|it| it.availability() != Availability::Invalid)?;
+            let tool = &namesakes[active];
+            let name = if active == 0 { &tool.name } else { &tool.path };
+
+            let is_older_daemon = TOOL_STANDING.at(&tool.name).get(meta).is_none();
+            let is_for_saving = FORMATS_ON_SAVE.at(&tool.name).get(meta).is_some()
+                || is_older_daemon && ON_SAVE_TOOLS.contains(&tool.name.as_str());
+            is_for_saving.then(|| (tool, name.clone()))
+        })
+}
+
+/// Returns the order that stops a tool from running on save. A formatter still works on request.
+fn order_to_stop((tool, name): (&ToolInfo, String)) -> Option<ToolOrder> {
+    match tool.availability() {
+        Availability::NotGranted | Availability::Denied | Availability::Invalid => None,
+        _ if tool.name == TIDIER => Some(ToolOrder::Revoke(name)),
+        _ => Some(ToolOrder::GrantNeeded(name)),
     }
 }
 

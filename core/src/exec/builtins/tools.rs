@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::editing::claims;
 use crate::exec::context::{Context, Purpose, Then};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
@@ -98,6 +99,12 @@ pub(crate) fn run_own(
             format!("{tool} is not running; see `apex tools`")
         }));
     }
+    if let Some(other) = claims::command_tool(cx.env.state(), word, view).filter(|it| *it != tool) {
+        return Err(Error::alert(format!(
+            "{word} belongs to {other} here, not to {tool}; see `apex tools`"
+        )));
+    }
+
     cx.task().title = word.into();
     cx.in_turn(move |cx| {
         let mut exec = entry(&cx.env, view, cx.env.dot(view), &text, None)?;

@@ -9,6 +9,7 @@ use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::{Dock, Side};
 use crate::model::rule::Rule;
+use crate::model::tool::{Coverage, Launch, Standing, ToolRole};
 
 /// An encoding of values as text.
 pub trait Codec {
@@ -179,6 +180,79 @@ impl Codec for Offer {
 
     fn decode(text: &str) -> Option<Self::Value<'_>> {
         text.split_once(": ")
+    }
+}
+
+impl Codec for ToolRole {
+    type Value<'a> = Self;
+
+    fn encode(role: Self) -> String {
+        role.name().into()
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        Self::named(text)
+    }
+}
+
+/// A line of words for each list.
+impl Codec for Coverage<'_> {
+    type Value<'a> = Coverage<'a>;
+
+    fn encode(coverage: Coverage<'_>) -> String {
+        let lists = [coverage.files, coverage.languages, coverage.projects];
+        lists.map(Words::encode).join("\n")
+    }
+
+    fn decode(text: &str) -> Option<Coverage<'_>> {
+        let mut lists = text.split('\n').map(|it| it.split_whitespace().collect());
+        Some(Coverage {
+            files: lists.next()?,
+            languages: lists.next()?,
+            projects: lists.next()?,
+        })
+    }
+}
+
+impl Codec for Launch {
+    type Value<'a> = Self;
+
+    fn encode(launch: Self) -> String {
+        launch.0.to_string()
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        text.parse().ok().map(Self)
+    }
+}
+
+impl Codec for Standing {
+    type Value<'a> = Self;
+
+    fn encode(standing: Self) -> String {
+        match standing {
+            Self::Enabled { launch, is_new } if is_new => format!("new {}", launch.0),
+            Self::Enabled { launch, .. } => format!("enabled {}", launch.0),
+            Self::NotGranted => "waiting".into(),
+            Self::Denied => "denied".into(),
+            Self::Crashed => "failed".into(),
+            Self::Invalid => "invalid".into(),
+        }
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        let (word, launch) = text.split_once(' ').unwrap_or((text, ""));
+        Some(match word {
+            "new" | "enabled" => Self::Enabled {
+                launch: Launch::decode(launch)?,
+                is_new: word == "new",
+            },
+            "waiting" => Self::NotGranted,
+            "denied" => Self::Denied,
+            "failed" => Self::Crashed,
+            "invalid" => Self::Invalid,
+            _ => return None,
+        })
     }
 }
 

@@ -18,6 +18,22 @@ fn records_have_the_released_encoding() {
             "terminal.seen",
             "2 7",
         ),
+        (
+            TOOL_STANDING.at("a").entry(Standing::Enabled {
+                launch: Launch(2),
+                is_new: true,
+            }),
+            "tool-standing.a",
+            "new 2",
+        ),
+        (
+            TOOL_ROLE.at((ToolRole::Code, "a.b")).entry(Coverage {
+                languages: vec!["c", "go"],
+                ..Coverage::default()
+            }),
+            "tool-role.code.a.b",
+            "\nc go\n",
+        ),
         (OUTPUT_TERMINAL.entry("1"), "terminal.output", "1"),
         (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
         (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),

@@ -12,6 +12,9 @@ use super::{ErrorCode, ErrorMessage, ToolInfo, ToolLoad};
 /// Follows the description of a permission that a tool can do without.
 pub const OPTIONAL_MARK: &str = " (optional)";
 
+/// Precedes the roles in a tool's note.
+const ROLES_MARK: &str = "\troles: ";
+
 /// Tells a deliberate stop from a temporary refusal, which has the same code.
 const PREFIX: &str = "the daemon stopped;";
 /// The other ways in which released daemons announce a stop.
@@ -116,6 +119,24 @@ impl ToolInfo {
     /// Internal: starts the note of a running tool that has no instance in any session.
     #[doc(hidden)]
     pub const ASLEEP_NOTE: &str = "asleep until it is needed";
+
+    /// Internal: adds the roles that the tool has to its note.
+    #[doc(hidden)]
+    pub fn note_roles(&mut self, roles: &[String]) {
+        if !roles.is_empty() {
+            self.note = format!("{}{ROLES_MARK}{}", self.note, roles.join("; "));
+        }
+    }
+
+    /// Internal: returns the note without the roles, and the roles.
+    #[doc(hidden)]
+    pub fn split_note(&self) -> (&str, impl Iterator<Item = &str>) {
+        let (note, roles) = self
+            .note
+            .rsplit_once(ROLES_MARK)
+            .unwrap_or((&self.note, ""));
+        (note, roles.split_terminator("; "))
+    }
 
     /// Returns the meaning of the `state` field.
     #[must_use]

@@ -153,7 +153,7 @@ pub struct ToolHandle {
     /// Internal: notifies running tools that the trust of a project changed.
     #[doc(hidden)]
     pub trust_changes: watch::Sender<()>,
-    /// Internal: the default keys of granted tools. A change is announced through `grants`.
+    /// Internal: the records that describe the tools. A change is announced through `grants`.
     #[doc(hidden)]
     pub keys: watch::Sender<BTreeMap<String, String>>,
     /// Internal: the descriptions of the tools that wait for a grant, announced likewise.

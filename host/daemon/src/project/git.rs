@@ -14,6 +14,9 @@ pub(super) use self::config::Config;
 pub(super) use self::index::{INDEX_LEN_MAX, Index};
 use super::{CONFIG_LEN_MAX, read_bounded};
 
+/// The name of git's own program.
+pub const PROGRAM: &str = "git";
+
 #[derive(Debug)]
 pub(super) struct Repository {
     /// The directory with the index.

@@ -143,6 +143,8 @@ impl Manifest {
 
     pub(super) fn current(&self) -> manifest::Manifest {
         manifest::Manifest {
+            roles: std::collections::BTreeMap::new(),
+            commands: std::collections::BTreeSet::new(),
             id: self.id.clone(),
             version: self.version.clone(),
             summary: self.summary.clone(),

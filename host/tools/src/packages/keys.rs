@@ -10,8 +10,8 @@ const KEY_COUNT_MAX: usize = 64;
 const BINDING_LEN_MAX: usize = 200;
 
 #[derive(Deserialize)]
-struct File<Command> {
-    keys: BTreeMap<String, Command>,
+struct File {
+    keys: BTreeMap<String, toml::Spanned<String>>,
 }
 
 pub(crate) fn check(keys: &BTreeMap<String, String>) -> Result<(), String> {
@@ -38,7 +38,7 @@ pub(crate) fn check(keys: &BTreeMap<String, String>) -> Result<(), String> {
 
 /// Returns the byte offset of the binding that [`check`] rejects with this message.
 pub(super) fn locate(manifest: &str, message: &str) -> Option<usize> {
-    let File::<toml::Spanned<String>> { keys } = toml::from_str(manifest).ok()?;
+    let File { keys } = toml::from_str(manifest).ok()?;
     keys.into_iter().find_map(|(key, command)| {
         let offset = command.span().start;
         let error = check(&BTreeMap::from([(key, command.into_inner())])).err()?;
@@ -76,13 +76,12 @@ fn is_shortcut(mut name: &str) -> bool {
         )
 }
 
-/// Returns the record that tells UIs the keys of a valid manifest, if it has a `[keys]` table.
-pub(crate) fn setting(tool: &str, manifest: &str) -> Option<(String, String)> {
-    let File::<String> { keys } = toml::from_str(manifest).ok()?;
+/// Returns the record that tells UIs the keys of a manifest, if it has any.
+pub(crate) fn setting(tool: &str, keys: &BTreeMap<String, String>) -> Option<(String, String)> {
     let bindings = keys
         .iter()
         .map(|(key, command)| (key.as_str(), command.trim()));
-    Some(records::TOOL_KEYS.at(tool).entry(bindings.collect()))
+    (!keys.is_empty()).then(|| records::TOOL_KEYS.at(tool).entry(bindings.collect()))
 }
 
 #[cfg(test)]
@@ -93,7 +92,7 @@ mod tests {
     fn a_manifest_binds_only_shortcuts_to_single_lines() {
         let manifest = |keys| format!("id = 'a.b'\nversion = '1'\nsummary = ''\n[keys]\n{keys}");
         let valid = manifest("Alt-- = 'Less'\nShift-F12 = 'Refs all'");
-        Manifest::parse(&valid).unwrap();
+        let valid = Manifest::parse(&valid).unwrap().keys;
         assert_eq!(
             super::setting("a", &valid).unwrap().1,
             "Alt-- Less\nShift-F12 Refs all"

@@ -89,6 +89,11 @@ impl PackageManager {
         Ok(prompt::list(heading, granted))
     }
 
+    /// Stores an answer that the user has given before.
+    pub(crate) fn restore(&self, package: &Package, answer: Extent) -> Result<()> {
+        Ok(self.grants()?.record(package, answer)?)
+    }
+
     pub(crate) fn grant_dev(&self, path: &Path) -> Result<()> {
         Ok(self.grants()?.grant_dev(path)?)
     }
@@ -130,7 +135,7 @@ impl PackageManager {
     }
 
     /// Forgets where a tool may access files, so that no other tool of its name inherits that.
-    fn forget_projects(&self, path: &Path) -> Result<()> {
+    pub(crate) fn forget_projects(&self, path: &Path) -> Result<()> {
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         Ok(trust::forget_tool(&self.grants_path, &name)?)
     }

@@ -2,10 +2,11 @@
 //!
 //! Unknown keys and capabilities are errors, so that a typo cannot silently drop a permission.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
+use super::roles::{self, Provision, Roles};
 use super::start::Triggers;
 use crate::limits;
 use crate::permissions::capability::{self, Cap, Permission, is_variable};
@@ -36,6 +37,9 @@ pub struct Manifest {
     pub(crate) languages: Vec<String>,
     /// The triggers that wake the tool. Without them it starts with the session.
     pub(crate) start: Option<Triggers>,
+    pub(crate) roles: Roles,
+    /// The names of the commands that any of its tables mentions.
+    pub(crate) commands: BTreeSet<String>,
 }
 
 /// An invalid manifest.
@@ -101,6 +105,8 @@ struct File {
     actions: Vec<toml::Value>,
     #[serde(default)]
     titles: toml::Table,
+    #[serde(default)]
+    roles: BTreeMap<String, Provision>,
     start: Option<Triggers>,
 }
 
@@ -138,7 +144,7 @@ impl Manifest {
         check_id(&file.id)?;
         super::keys::check(&file.keys).map_err(ManifestError::Toml)?;
         apex_config::commands::parse(&file.commands).map_err(ManifestError::Toml)?;
-        apex_config::actions::parse(&file.actions).map_err(ManifestError::Toml)?;
+        let rows = apex_config::actions::parse(&file.actions).map_err(ManifestError::Toml)?;
         apex_config::actions::parse_titles(&file.titles).map_err(ManifestError::Toml)?;
         check_text("version", &file.version)?;
         check_text("summary", &file.summary)?;
@@ -166,7 +172,16 @@ impl Manifest {
             (limits::CALL_MS_DEFAULT, limits::CALL_MS_MAX),
             &mut clamped,
         )?;
+
+        let languages = check_languages(&file.languages)?;
+        let lines = (file.commands.keys())
+            .chain(file.keys.values())
+            .chain(rows.iter().map(|row| &row.run))
+            .chain(file.start.iter().flat_map(|start| start.commands.keys()));
+        let names = lines.filter_map(|line| line.split_whitespace().next());
         Ok(Self {
+            commands: names.map(String::from).collect(),
+            roles: roles::check(file.roles, &languages).map_err(ManifestError::Toml)?,
             id: file.id,
             version: file.version,
             summary: file.summary,
@@ -175,7 +190,7 @@ impl Manifest {
             call_ms,
             clamped,
             keys: file.keys,
-            languages: check_languages(&file.languages)?,
+            languages,
             start: file.start,
         })
     }

@@ -18,7 +18,7 @@ const DIGEST_LEN: usize = 32;
 #[derive(Debug)]
 pub(crate) struct Owner {
     root: PathBuf,
-    package: Arc<Package>,
+    pub(crate) package: Arc<Package>,
     origin: PathBuf,
     directory: OnceLock<PathBuf>,
 }

@@ -65,6 +65,9 @@ impl<'a> Request<'a> {
             format!("{}, {}", prompt::release(id, version), self.origin),
             format!("Summary: {}", prompt::summary(&self.manifest.summary)),
         ];
+        let roles = self.manifest.roles.iter();
+        let roles = Vec::from_iter(roles.map(|(role, provision)| provision.describe(*role)));
+        lines.extend((!roles.is_empty()).then(|| format!("Roles: {}", roles.join("; "))));
         lines.extend(self.update());
         lines
     }

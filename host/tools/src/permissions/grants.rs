@@ -27,6 +27,7 @@ pub(crate) trait Applicant {
 }
 
 /// What an answer applies to.
+#[derive(PartialEq, Eq)]
 pub(crate) struct GrantKey {
     pub(crate) id: String,
     /// The hash of the component.

@@ -20,8 +20,9 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Viewport;
 use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
 use apex_core::model::proposal::{Change, Landed};
-use apex_core::model::records::ANSWERS_OFFERS;
+use apex_core::model::records::{ANSWERS_OFFERS, TOOL_STARTED};
 use apex_core::model::state::State;
+use apex_core::model::tool::Launch;
 use apex_core::protocol::features::Features;
 use apex_core::protocol::request::{FileRequest, Request};
 use apex_core::protocol::v2::adapter::NO_REPLY;
@@ -115,6 +116,8 @@ fn replay(
         registry: Registry::default(),
         services: services::Directory::default(),
         report_language: Box::new(drop),
+        launch: Launch::default(),
+        report_commands: Box::new(drop),
         restart_wait_ms: RESTART_WAIT_MS,
         trust: None,
         trial_end: None,
@@ -418,7 +421,8 @@ fn describe_splices(splices: &[Splice]) -> String {
 
 /// Returns whether a request is none of the tool's doing.
 fn is_from_host(op: &MetaOp) -> bool {
-    matches!(op, MetaOp::Setting { key, .. } if ANSWERS_OFFERS.parameter(key).is_some())
+    matches!(op, MetaOp::Setting { key, .. }
+        if ANSWERS_OFFERS.parameter(key).is_some() || TOOL_STARTED.parameter(key).is_some())
 }
 
 fn describe_op(op: &MetaOp) -> String {

@@ -12,8 +12,11 @@ use apex_core::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
 use apex_core::model::preset;
-use apex_core::model::records::{ANSWERS_OFFERS, PROJECT_SETTING, TOOL_LANGUAGES};
+use apex_core::model::records::{
+    self, ANSWERS_OFFERS, PROJECT_MARKERS, PROJECT_SETTING, TOOL_LANGUAGES, TOOL_ROLE,
+};
 use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use serde_json::json;
@@ -114,13 +117,18 @@ impl ToolEvent {
         let Some(MetaOp::Setting { key, .. }) = self.meta_op() else {
             return false;
         };
-        if TOOL_LANGUAGES.parameter(key).is_some() {
+        let moves_roles =
+            TOOL_ROLE.parameter(key).is_some() || PROJECT_MARKERS.parameter(key).is_some();
+        if moves_roles || TOOL_LANGUAGES.parameter(key).is_some() {
             return true;
         }
         let key = PROJECT_SETTING
             .parameter(key)
             .map_or(&**key, |(_, key)| key);
-        let is_read = |key| settings::for_tools().any(|setting| setting.key == key);
+        let is_read = |key| {
+            settings::for_tools().any(|setting| setting.key == key)
+                || ToolRole::ALL.iter().any(|role| role.setting() == key)
+        };
         match language::split_key(key) {
             Some((_, key)) => Property::parse(key).is_some() || is_read(key),
             None => key == preset::SETTING || is_read(key) || servers::is_key(key),
@@ -383,10 +391,19 @@ fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
     })
 }
 
+/// Returns whether a record only tells UIs about tools. Released tools do not expect its events.
+fn is_for_uis(key: &str) -> bool {
+    ANSWERS_OFFERS.parameter(key).is_some()
+        || records::TOOL_STARTED.parameter(key).is_some()
+        || records::TOOL_STANDING.parameter(key).is_some()
+        || records::TOOL_WORDS.parameter(key).is_some()
+        || records::CANDIDATE_WORDS.parameter(key).is_some()
+        || key == records::TOOLS_UNLISTED.key()
+}
+
 fn meta_event(op: &MetaOp, state: &State) -> Option<Event> {
     Some(match op {
-        // This record is between the host and UIs.
-        MetaOp::Setting { key, .. } if ANSWERS_OFFERS.parameter(key).is_some() => return None,
+        MetaOp::Setting { key, .. } if is_for_uis(key) => return None,
         MetaOp::Setting { key, value } => {
             Event::Setting((key.clone(), value.clone().unwrap_or_default()))
         }

@@ -11,6 +11,7 @@ use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Change;
 use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
@@ -44,6 +45,7 @@ use super::storage::Storage;
 use super::stream::{ChildEvent, Stream};
 use crate::log::{Printed, ToolLog, visible};
 use crate::packages::owner::Owner;
+use crate::packages::roles::Provision;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
 use crate::permissions::trust_gate::{self, Cause, Need, TrustError};
@@ -77,6 +79,17 @@ pub(super) struct Identity {
     pub(super) services: Directory,
     /// `None` in a dry run.
     pub(super) owner: Option<Arc<Owner>>,
+}
+
+impl Identity {
+    /// Returns the roles in the tool's manifest. A dry run has none.
+    pub(super) fn roles(&self) -> impl Iterator<Item = (&ToolRole, &Provision)> {
+        self.owner.iter().flat_map(|it| &it.package.manifest.roles)
+    }
+
+    pub(super) fn provides(&self, role: ToolRole) -> bool {
+        self.roles().any(|(own, _)| *own == role)
+    }
 }
 
 #[derive(Debug, Default)]

@@ -6,17 +6,22 @@
 mod admin;
 mod catalog;
 mod compiler;
+mod declarations;
 mod demand;
 mod mirror;
 mod report;
 mod runner;
+mod vocabulary;
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::ConnectionId;
-use apex_core::protocol::v2::ServerMessage;
+use apex_core::model::meta::Meta;
+use apex_core::model::records::TOOLS_UNLISTED;
+use apex_core::protocol::v2::{ServerMessage, ToolInfo};
 use apex_core::timeouts::Deadline;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_host::{
@@ -35,6 +40,7 @@ use self::catalog::Catalog;
 use self::compiler::{Compiled, Compiler, Queue};
 use self::report::Report;
 use self::runner::{Runner, RunnerEvent, Spawner};
+use self::vocabulary::Vocabularies;
 use super::actor::Registry;
 use super::loader::Loader;
 use super::starting::Starts;
@@ -43,7 +49,7 @@ use crate::packages::bundled;
 use crate::packages::filters::Scripts;
 use crate::packages::receipts::Receipts;
 use crate::packages::script::write_support_files;
-use crate::packages::watch::{WatchEvent, watch_with};
+use crate::packages::watch::{WatchEvent, tool_files, watch_with};
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
 const WORKER_COUNT: usize = 2;
@@ -73,12 +79,21 @@ impl ToolHost {
             details: handle.details.clone(),
             compiling: handle.compiling.clone(),
         };
+        if !tool_files(&config.plugin_dirs).is_empty() {
+            published
+                .keys
+                .send_replace([TOOLS_UNLISTED.entry("on")].into());
+        }
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tasks::spawn(async move {
             if let Ok(Ok(workers)) = tasks::run_blocking(Workers::start).await {
                 let (supervisor, inputs) =
                     blocking(|| Supervisor::new(config, &workers.handle, published, trust));
                 supervisor.run(messages, inputs).await;
+            } else {
+                // Commands must not wait for a list that will never come.
+                published.keys.send_replace(BTreeMap::new());
+                published.grants.send_replace(Some(Arc::default()));
             }
         });
         handle
@@ -164,6 +179,9 @@ struct Supervisor {
     config: ToolConfig,
     catalog: Catalog,
     runner: Runner,
+    vocabularies: Vocabularies,
+    /// When to publish the tools found so far, until the first scan has ended.
+    first_scan_deadline: Option<Instant>,
     registry: Registry,
     starts: Arc<Starts>,
     published: Published,
@@ -223,6 +241,8 @@ impl Supervisor {
                 config.data_dir.clone(),
             ),
             runner: Runner::new(spawner),
+            vocabularies: Vocabularies::new(&config.cache_dir),
+            first_scan_deadline: Some(scan_deadline()),
             config,
             registry,
             starts,
@@ -248,7 +268,8 @@ impl Supervisor {
     ) {
         let mut inbox = Vec::new();
         let reply = loop {
-            let deadline = self.queries.front().map(|query| query.deadline);
+            let of_query = self.queries.front().map(|query| query.deadline);
+            let deadline = self.first_scan_deadline.or(of_query);
             tokio::select! {
                 count = messages.recv_many(&mut inbox, INBOX_COUNT_MAX) => {
                     let reply = self.receive(inbox.drain(..));
@@ -256,15 +277,7 @@ impl Supervisor {
                         break reply;
                     }
                 }
-                Some(event) = inputs.runner.recv() => match event {
-                    RunnerEvent::ActorStopped(session) => {
-                        for (failed, why) in self.runner.actor_stopped(session) {
-                            self.catalog.rolled_back(failed, why);
-                        }
-                    }
-                    RunnerEvent::TrialEnded => self.runner.end_trials(),
-                    RunnerEvent::Previewed(session, it) => self.runner.note_preview(session, &it),
-                },
+                Some(event) = inputs.runner.recv() => self.runner_event(event),
                 Some(event) = inputs.files.recv() => blocking(|| self.file_event(event)),
                 Some(compiled) = inputs.compiled.recv() => blocking(|| {
                     self.runner.apply(self.catalog.compiled(compiled));
@@ -287,11 +300,38 @@ impl Supervisor {
         reply.map(|reply| reply.send(()));
     }
 
+    fn runner_event(&mut self, event: RunnerEvent) {
+        match event {
+            RunnerEvent::ActorStopped(session) => {
+                for (failed, why) in self.runner.actor_stopped(session) {
+                    self.catalog.rolled_back(failed, why);
+                }
+                blocking(|| self.publish());
+            }
+            RunnerEvent::TrialEnded => self.runner.end_trials(),
+            RunnerEvent::Previewed(session, it) => self.runner.note_preview(session, &it),
+            RunnerEvent::Registered(path, package, names) => blocking(|| {
+                let is_current = self
+                    .runner
+                    .get(&path)
+                    .is_some_and(|it| it.version.package == package);
+                let is_new =
+                    is_current && self.vocabularies.register(&path, &package.sha256, names);
+                if is_new {
+                    self.publish();
+                }
+            }),
+        }
+    }
+
     /// Answers the oldest query without its scan. After a stall, that may have ended meanwhile.
     fn answer_late(&mut self, files: &mut mpsc::UnboundedReceiver<WatchEvent>) {
         let scan = self.queries.front().map(|query| query.scan);
         while let Ok(event) = files.try_recv() {
             self.file_event(event);
+        }
+        if self.first_scan_deadline.take().is_some() {
+            return self.publish();
         }
         self.answer_queries(scan.unwrap_or_default());
     }
@@ -299,11 +339,16 @@ impl Supervisor {
     fn file_event(&mut self, event: WatchEvent) {
         match event {
             WatchEvent::Found(found) => {
+                self.vocabularies.found(&found);
                 let running = self.runner.get(&found.path).map(|it| &it.version);
                 self.runner.apply(self.catalog.found(found, running));
             }
-            WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
+            WatchEvent::Gone(path) => {
+                self.vocabularies.removed(&path);
+                self.runner.apply(self.catalog.removed(path));
+            }
             WatchEvent::Settled(scan) => {
+                self.first_scan_deadline = None;
                 self.wake_tools();
                 self.publish();
                 self.answer_queries(scan);
@@ -386,7 +431,7 @@ impl Supervisor {
             message => {
                 self.scans.send_modify(|scan| *scan += 1);
                 let scan = *self.scans.borrow();
-                let deadline = Instant::now() + Deadline::Answer.scale_duration(SCAN_TIMEOUT);
+                let deadline = scan_deadline();
                 self.queries.push_back(Query {
                     scan,
                     deadline,
@@ -407,17 +452,9 @@ impl Supervisor {
                     self.publish();
                     drop(reply.send(answer));
                 }
-                ToolHostMessage::List { reply } => {
-                    drop(
-                        reply.send(
-                            self.reports()
-                                .map(|tool| tool.row(self.reports()))
-                                .collect(),
-                        ),
-                    );
-                }
+                ToolHostMessage::List { reply } => drop(reply.send(self.rows())),
                 ToolHostMessage::Log { tool, reply } => {
-                    drop(reply.send(admin.find(&tool).map(|tool| tool.slot.log.newest())));
+                    drop(reply.send(admin.find_active(&tool).map(|tool| tool.slot.log.newest())));
                 }
                 _ => {}
             }
@@ -428,19 +465,41 @@ impl Supervisor {
         Report::all(&self.catalog, &self.runner)
     }
 
-    /// Publishes the tools' permission requests and key bindings to the sessions.
+    /// Returns the rows of `apex tools`.
+    fn rows(&self) -> Vec<ToolInfo> {
+        let mut published = Meta::default();
+        published.settings.clone_from(&self.published.keys.borrow());
+        let sessions = Vec::from_iter(self.runner.states());
+
+        let row = |tool: Report<'_>| {
+            let mut row = tool.row(self.reports());
+            row.note_roles(&declarations::held_roles(&tool, &published, &sessions));
+            row
+        };
+        self.reports().map(row).collect()
+    }
+
+    /// Publishes the tools' permission requests and declarations to the sessions.
     fn publish(&self) {
+        // With a part of the list, the other tools' commands would count as programs.
+        if self.first_scan_deadline.is_some() {
+            return;
+        }
+
         let (mut grants, mut details) = (BTreeMap::new(), BTreeMap::new());
         let grants_path = &self.config.grants_path;
         for question in self
             .reports()
             .filter_map(|it| it.question(grants_path, self.reports()))
         {
-            grants.insert(question.tool, question.grant);
-            details.extend(question.details);
+            // An answer goes to the first tool of a name.
+            if let Entry::Vacant(entry) = grants.entry(question.tool) {
+                entry.insert(question.grant);
+                details.extend(question.details);
+            }
         }
         let has_new_details = self.published.details.send_replace(details.clone()) != details;
-        let keys: BTreeMap<_, _> = self.reports().flat_map(|it| it.declarations()).collect();
+        let keys = declarations::of_all(self.reports(), &self.vocabularies);
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
         let compiling = self.catalog.compiling();
         let has_progressed = self.published.compiling.send_replace(compiling.clone()) != compiling;
@@ -455,6 +514,10 @@ impl Supervisor {
             has_changed
         });
     }
+}
+
+fn scan_deadline() -> Instant {
+    Instant::now() + Deadline::Answer.scale_duration(SCAN_TIMEOUT)
 }
 
 /// Runs work that may wait for a disk, without delaying the sessions.

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use apex_client::config;
+use apex_core::model::released_tools::tables;
 use serde::Deserialize;
 
 use super::programs::Programs;
 use super::report::Finding;
 use crate::sources;
 
-const BUILT_IN: &str = "plugins/fmt/src/formatters.toml";
+const BUILT_IN: &str = tables::FORMATTERS;
 /// The formatters that get a warning of their own if they are missing, and their languages.
 const COMMON: [(&str, &str); 5] = [
     ("rustfmt", "Rust"),

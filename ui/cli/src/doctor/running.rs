@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_client::config;
+use apex_core::model::released_tools::tables;
 use serde::Deserialize;
 use tokio::process::Command;
 
@@ -35,7 +36,7 @@ pub(super) async fn check_runners(programs: &Programs) -> Vec<Finding> {
 }
 
 pub(super) async fn check_adapters(programs: &Programs) -> Vec<Finding> {
-    check("plugins/debug/src/launch/adapters.toml", programs).await
+    check(tables::ADAPTERS, programs).await
 }
 
 async fn check(file: &str, programs: &Programs) -> Vec<Finding> {

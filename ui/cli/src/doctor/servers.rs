@@ -9,6 +9,7 @@ use std::{env, fs};
 
 use apex_client::config;
 use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
+use apex_core::model::released_tools::tables;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::process::Command;
@@ -19,9 +20,9 @@ use super::programs::Programs;
 use super::report::Finding;
 use crate::sources;
 
-const BUILT_IN: &str = "plugins/lsp/src/servers.toml";
-const CLIENT: &str = "plugins/lsp/src/protocol/client.json";
-const USER_FILE: &str = "tools/lsp.toml";
+const BUILT_IN: &str = tables::SERVERS;
+const CLIENT: &str = tables::CLIENT_CAPABILITIES;
+const USER_FILE: &str = tables::USER_SERVERS;
 /// The built-in servers that get a warning of their own if they are missing.
 const COMMON: [&str; 5] = [
     "clangd",

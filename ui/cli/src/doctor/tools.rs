@@ -35,12 +35,9 @@ pub(super) fn unknown() -> Finding {
 
 fn check_tool(tool: &ToolInfo) -> Finding {
     let ToolInfo {
-        name,
-        path,
-        state,
-        note,
-        ..
+        name, path, state, ..
     } = tool;
+    let (note, _) = tool.split_note();
     let argument = apex_core::text::name::quote(name);
     match state.as_str() {
         "waiting" if ON_SAVE_TOOLS.contains(&name.as_str()) => Finding::ok(format!(

@@ -97,22 +97,30 @@ async fn wait(
     session: &mut Session,
     buffers: &Buffers,
 ) -> Result<BTreeMap<String, String>, Failure> {
-    let (node, ids) = (
-        session.following.node(),
-        buffers.keys().map(BufferId::to_string),
-    );
-    let window = buffers
-        .keys()
-        .find_map(|id| windows::window_of_buffer(node, *id));
-    let Some(window) = window.filter(|_| lsp::provides(session, "Diagnostics")) else {
-        return Ok(ids.map(|id| (id, "none".into())).collect());
-    };
-    let text = format!("Diagnostics --wait {}", Vec::from_iter(ids).join(" "));
-    let output = lsp::run(session, window, text).await?;
-    let states = output.lines().filter_map(|line| line.split_once(' '));
-    Ok(states
-        .map(|(id, state)| (id.into(), state.into()))
-        .collect())
+    let mut by_tool: BTreeMap<Option<String>, Vec<BufferId>> = BTreeMap::new();
+    for &id in buffers.keys() {
+        let tool = lsp::provider(session.following.node().state(), id);
+        by_tool.entry(tool.map(String::from)).or_default().push(id);
+    }
+
+    let mut states = BTreeMap::new();
+    for served in by_tool.values() {
+        let node = session.following.node();
+        let ids = served.iter().map(BufferId::to_string);
+        let window = served
+            .iter()
+            .find_map(|id| windows::window_of_buffer(node, *id));
+        let Some(window) = window.filter(|it| lsp::provides(session, *it, "Diagnostics")) else {
+            states.extend(ids.map(|id| (id, "none".into())));
+            continue;
+        };
+
+        let text = format!("Diagnostics --wait {}", Vec::from_iter(ids).join(" "));
+        let output = lsp::run(session, window, text).await?;
+        let lines = output.lines().filter_map(|line| line.split_once(' '));
+        states.extend(lines.map(|(id, state)| (id.into(), state.into())));
+    }
+    Ok(states)
 }
 
 fn reason(state: &str) -> &'static str {

@@ -1,8 +1,13 @@
-//! Runs commands of the `lsp` tool. Its side of a query is `plugins/lsp/src/features/query.rs`.
+//! Runs commands of the tool that has the role `code`. `docs/language-servers.md` has the queries.
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{BufferId, Version, WindowId};
+use apex_core::editing::claims;
+use apex_core::editing::roles::{self, Site};
+use apex_core::ids::{BufferId, Version, ViewId, WindowId};
+use apex_core::model::released_tools::LANGUAGE_CLIENT;
+use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
 use apex_core::replica::windows;
@@ -31,6 +36,18 @@ pub(super) enum Query<'a> {
         name: &'a str,
         checked: &'a BTreeSet<String>,
     },
+}
+
+impl Query<'_> {
+    const fn buffer(&self) -> Option<BufferId> {
+        match self {
+            Self::Definition(at) | Self::References(at) | Self::Rename { at, .. } => {
+                Some(at.buffer)
+            }
+            Self::Outline(buffer) => Some(*buffer),
+            Self::Symbols { .. } => None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Serialize)]
@@ -151,18 +168,32 @@ pub(super) async fn ask(session: &mut Session, query: &Query<'_>) -> Result<Answ
     let node = session.following.node();
     // A server can outlive the windows of its project.
     let others = node.state().buffers().filter(|(_, it)| !it.is_private());
-    let window = (buffers.into_keys().chain(others.map(|(id, _)| id)))
-        .find_map(|id| windows::window_of_buffer(node, id));
-    let Some(window) = window.filter(|_| provides(session, "Lsp")) else {
+    let candidates = (query.buffer().into_iter())
+        .chain(buffers.into_keys())
+        .chain(others.map(|(id, _)| id));
+    let wanted = query.buffer().and_then(|id| provider(node.state(), id));
+    let window = candidates
+        .filter(|id| wanted.is_none() || provider(node.state(), *id) == wanted)
+        .filter_map(|id| windows::window_of_buffer(node, id))
+        .find(|window| provides(session, *window, "Lsp"));
+    let Some(window) = window else {
         return Ok(Answer::Problem(Problem::NoServer));
     };
     let output = run(session, window, format!("Lsp query {}", json!(query))).await?;
     Ok(serde_json::from_str(&output).unwrap_or(Answer::Problem(Problem::Failed)))
 }
 
-/// Returns whether the tool has a command. Otherwise, the shell would run it.
-pub(super) fn provides(session: &Session, command: &str) -> bool {
-    session.following.node().state().meta().tool_of(command) == Some("lsp")
+/// Returns the tool that has the role for a buffer.
+pub(super) fn provider(state: &State, buffer: BufferId) -> Option<&str> {
+    Site::of_buffer(state, state.buffer(buffer)?).holder(ToolRole::Code)
+}
+
+/// Returns whether a command from a window would reach a tool for code intelligence.
+pub(super) fn provides(session: &Session, window: WindowId, command: &str) -> bool {
+    let state = session.following.node().state();
+    claims::command_tool(state, command, ViewId::Body(window)).is_some_and(|tool| {
+        tool == LANGUAGE_CLIENT || roles::provides(state.meta(), tool, ToolRole::Code)
+    })
 }
 
 /// Returns the output of a command, which is empty if it failed.

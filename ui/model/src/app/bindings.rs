@@ -5,11 +5,9 @@ mod stranded;
 pub(crate) mod tool_keymaps;
 pub(super) mod window_keys;
 
-use std::cell::OnceCell;
-
-use apex_config::presets::STANDARD_KEYS;
-use apex_core::editing::BufferSettings;
-use apex_core::exec::{self, Kind};
+use apex_config::presets::{ROLE_KEYS, STANDARD_KEYS};
+use apex_core::editing::{BufferSettings, roles};
+use apex_core::exec::Kind;
 use apex_core::ids::{Millis, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::state::State;
@@ -19,7 +17,7 @@ use apex_core::sort::Sort;
 use self::tool_keymaps::{Offer, ToolKeymaps};
 use self::window_keys::WindowKeys;
 use super::intent::is_listing;
-use super::table::{Row, Table, capitalized};
+use super::table::{Row, Table, Tables, capitalized};
 use super::workspace::geometry::catalog::is_help;
 use crate::app::part::Part;
 use crate::app::terminal::{self, win};
@@ -52,8 +50,8 @@ pub(crate) struct Bindings {
     pub(crate) key_note: String,
     pub(crate) tools: ToolKeymaps,
     pub(crate) window: WindowKeys,
-    /// It is built when it is first needed, because each command that a tool offers changes it.
-    table: OnceCell<Table>,
+    /// They are built on demand, because each command that a tool offers changes them.
+    tables: Tables,
     /// The keys that have led to the open part of the menu.
     menu: Option<Vec<char>>,
     /// The key of the row that is selected there, which Enter stands for.
@@ -162,8 +160,7 @@ impl Bindings {
     }
 
     pub(crate) fn table(&self, ws: &Workspace) -> &Table {
-        self.table
-            .get_or_init(|| Table::new(ws.state(), self.keymap.actions()))
+        self.tables.get(ws, self.keymap.actions())
     }
 
     /// Drops the table after a change to the session, unless that is known not to affect it.
@@ -171,12 +168,18 @@ impl Bindings {
     pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) -> bool {
         let families = [
             &records::TOOL_ACTIONS,
+            &records::KNOWN_ACTIONS,
             &records::TOOL_COMMANDS,
             &records::BUNDLED_TOOL,
         ];
         let is_affected = match change {
             Some(MetaOp::Setting { key, .. }) => {
                 records::COMMAND.parameter(key).is_some()
+                    || records::LANGUAGE_COMMANDS.parameter(key).is_some()
+                    || records::TOOL_WORDS.parameter(key).is_some()
+                    || records::TOOL_STANDING.parameter(key).is_some()
+                    || records::TOOL_STARTED.parameter(key).is_some()
+                    || records::TOOL_ROLE.parameter(key).is_some()
                     || families
                         .iter()
                         .any(|family| family.parameter(key).is_some())
@@ -185,7 +188,7 @@ impl Bindings {
             None => true,
         };
         if is_affected {
-            self.table.take();
+            self.tables = Tables::default();
         }
         is_affected
     }
@@ -877,47 +880,43 @@ pub(crate) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
     found.map(Binding::label).collect()
 }
 
-/// Returns the default keys of tools, and below them the standard preset's for tools' commands.
+/// Returns the default keys of tools, and below them the presets' for the commands of roles.
 /// A tool can bind only commands that it offers or is about to offer, and no key that types.
 pub(crate) fn tool_layer(state: &State) -> Layer {
     let meta = state.meta();
     let mut layer = Layer::default();
+    let mut bind = |name: &str, input: &dyn Fn() -> Option<Input>| {
+        if let Ok(keys) = Sequence::parse(name)
+            && (keys[0].ctrl || keys[0].alt || matches!(keys[0].code, Code::F(_)))
+            && layer.lookup(&keys).is_none()
+            && let Some(input) = input()
+        {
+            layer.extend([Binding::new(keys, input)]);
+        }
+    };
+
     let mut all: Vec<_> = records::TOOL_KEYS.members(meta).collect();
-    // A key goes to a bundled tool, or else to the first by name.
-    all.order_by_key(|(tool, _)| records::BUNDLED_TOOL.at(tool).get(meta).is_none());
+    all.order_by_cached_key(|(tool, _)| {
+        let is_bundled = roles::is_bundled(meta, tool);
+        roles::KeyRank::new(is_bundled, !is_bundled && roles::has_roles(meta, tool))
+    });
     for (tool, bindings) in all {
-        for (name, command) in bindings {
-            let word = command.split(' ').next().unwrap_or_default();
-            let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)
-                || tools::starting_tool(state, word) == Some(tool);
-            if let Ok(keys) = Sequence::parse(name)
-                && is_own
-                && (keys[0].ctrl || keys[0].alt || matches!(keys[0].code, Code::F(_)))
-                && layer.lookup(&keys).is_none()
-            {
-                layer.extend([Binding::new(keys, Input::command(command.to_owned()))]);
-            }
+        for (name, line) in bindings {
+            bind(name, &|| tools::input_for_key(state, tool, line));
         }
     }
-    for (name, command) in STANDARD_KEYS {
-        if let Ok(keys) = Sequence::parse(name)
-            && !preset::is_acme(state)
-            && layer.lookup(&keys).is_none()
-        {
-            layer.extend([Binding::new(keys, Input::command(command))]);
-        }
+    for &(name, command) in ROLE_KEYS {
+        bind(name, &|| {
+            meta.tool_of(command).map(|_| Input::command(command))
+        });
     }
-    // Released tools may have these keys, so outside terminals they are not among the defaults.
-    let copy = (!preset::is_acme(state)).then_some(("Shift-F9", Action::ALLOW_COPY));
-    for (name, action) in copy
-        .into_iter()
-        .chain([(CANCEL_KEY, Action("cancel-wait"))])
-    {
-        if let Ok(keys) = Sequence::parse(name)
-            && layer.lookup(&keys).is_none()
-        {
-            layer.extend([Binding::new(keys, Input::Action(action))]);
+    if !preset::is_acme(state) {
+        for (name, command) in STANDARD_KEYS {
+            bind(name, &|| Some(Input::command(command)));
         }
+        bind("Shift-F9", &|| Some(Input::Action(Action::ALLOW_COPY)));
     }
+    // Released tools may have the last two, so outside terminals they are not among the defaults.
+    bind(CANCEL_KEY, &|| Some(Input::Action(Action("cancel-wait"))));
     layer
 }

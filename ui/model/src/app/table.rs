@@ -9,34 +9,149 @@ mod conditions;
 mod of_tools;
 mod row;
 
-use apex_config::actions::Place;
+use std::cell::OnceCell;
+
+use apex_config::actions::{self, Place};
+use apex_core::editing::roles::{self, Site};
 use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 
 pub(crate) use self::conditions::section;
+use self::of_tools::Declared;
 pub(crate) use self::row::{Row, capitalized};
 use super::workspace::Workspace;
 use crate::input::{Definition, Input};
+
+/// The tables that have been needed so far: one for each assignment of tools to roles.
+#[derive(Debug, Default)]
+pub(crate) struct Tables {
+    /// The roles whose tool depends on the window. Usually there are none.
+    variable: OnceCell<Vec<ToolRole>>,
+    first: OnceCell<Box<Variant>>,
+}
+
+/// A link of a list that can grow while its tables are borrowed.
+#[derive(Debug)]
+struct Variant {
+    holders: Vec<Option<String>>,
+    table: Table,
+    next: OnceCell<Box<Self>>,
+}
+
+impl Tables {
+    /// Returns the table for the focused window.
+    pub(crate) fn get(&self, ws: &Workspace, actions: &[Definition]) -> &Table {
+        let state = ws.state();
+        let site = || Site::of_view(state, ws.command_view());
+        let is_variable = |role: &ToolRole| {
+            let mut providers = roles::providers(state.meta(), *role).enumerate();
+            providers.any(|(index, (_, coverage))| index > 0 || !coverage.is_general())
+        };
+        let variable = self
+            .variable
+            .get_or_init(|| ToolRole::ALL.into_iter().filter(is_variable).collect());
+        let holder = |role: &ToolRole| site().holder(*role).map(String::from);
+        let holders = Vec::from_iter(variable.iter().map(holder));
+
+        let mut link = &self.first;
+        loop {
+            let variant = link.get_or_init(|| {
+                Box::new(Variant {
+                    holders: holders.clone(),
+                    table: Table::new(state, &site(), actions),
+                    next: OnceCell::new(),
+                })
+            });
+            if variant.holders == holders {
+                return &variant.table;
+            }
+            link = &variant.next;
+        }
+    }
+}
 
 /// The rows in the order in which they are listed.
 #[derive(Debug, Default)]
 pub(crate) struct Table {
     rows: Vec<Row>,
+    /// The submenus of tools that lack their role here. Their keys open the one in their place.
+    replaced: Vec<Row>,
 }
 
 impl Table {
-    pub(crate) fn new(state: &State, actions: &[Definition]) -> Self {
-        let mut rows = of_tools::bundled(state);
-        rows.extend(built_in::rows(state, actions));
-        let mut table = Self { rows };
-        for mut row in of_tools::others(state, &table.rows) {
-            // Without this, a tool could take a key from apex or hide a part of the menu.
-            row.listing.menu.retain(|path| table.is_free(path));
-            if row.listing.menu.is_empty() {
-                of_tools::place_in_menu(&mut row, |path| table.is_free(path));
+    /// The menu's keys go to apex, then to the tools with roles, then to the others.
+    pub(crate) fn new(state: &State, site: &Site<'_>, actions: &[Definition]) -> Self {
+        let Declared {
+            mut standard,
+            excluded,
+            others,
+        } = Declared::read(state, site);
+        let (offered, missing): (Vec<_>, Vec<_>) =
+            of_tools::released(state).partition(|rows| rows.iter().any(|row| row.is_offered));
+        standard.extend(offered.concat());
+        standard.extend(of_tools::usual(state, site, &standard));
+
+        let mut table = Self {
+            rows: built_in::rows(state, actions),
+            replaced: submenus(&excluded),
+        };
+        let built_in_count = table.rows.len();
+        standard.into_iter().for_each(|row| table.add_standard(row));
+        // The main jobs are listed first.
+        table.rows.rotate_left(built_in_count);
+
+        others.into_iter().for_each(|row| table.add_other(row));
+        for row in of_tools::implied(state, site, &table.rows) {
+            // Such a tool has arranged its part of the menu.
+            let is_arranged = roles::is_standard(state.meta(), &row.tool)
+                && actions::has_rows(state.meta(), &row.tool);
+            match is_arranged {
+                true => table.rows.push(row),
+                false => table.add_other(row),
             }
-            table.rows.push(row);
         }
+        table.add_missing(missing.concat());
         table
+    }
+
+    /// Adds the hidden rows of absent tools, with whatever keys are left.
+    fn add_missing(&mut self, mut rows: Vec<Row>) {
+        rows.retain(|row| row.name().is_empty() || self.named(row.name()).is_none());
+        let count = rows.len();
+        for mut row in rows {
+            row.listing
+                .menu
+                .retain(|path| self.is_free_for(&row.tool, path));
+            self.rows.push(row);
+        }
+        self.rows.rotate_right(count);
+    }
+
+    /// Adds a row of a tool with a role, which is in the menu only if it asks for that.
+    fn add_standard(&mut self, mut row: Row) {
+        if let Some(&[parent, _]) = row.path()
+            && self.at(&[parent]).is_none()
+        {
+            self.rows.push(of_tools::submenu(&row.tool, parent));
+        }
+
+        let wants_keys = !row.listing.menu.is_empty();
+        row.listing
+            .menu
+            .retain(|path| self.is_free_for(&row.tool, path));
+        if wants_keys && row.listing.menu.is_empty() {
+            of_tools::place_in_menu(&mut row, |path| self.is_free(path));
+        }
+        self.rows.push(row);
+    }
+
+    fn add_other(&mut self, mut row: Row) {
+        // Without this, a tool could take a key from apex or hide a part of the menu.
+        row.listing.menu.retain(|path| self.is_free(path));
+        if row.listing.menu.is_empty() {
+            of_tools::place_in_menu(&mut row, |path| self.is_free(path));
+        }
+        self.rows.push(row);
     }
 
     pub(crate) fn rows(&self) -> &[Row] {
@@ -98,7 +213,8 @@ impl Table {
 
     /// Returns the part of the menu that opens in place of an input.
     pub(crate) fn submenu_for(&self, input: &Input) -> Option<&[char]> {
-        let rows = self.rows.iter().filter(|row| row.matches(input, Input::eq));
+        let all = self.rows.iter().chain(&self.replaced);
+        let rows = all.filter(|row| row.matches(input, Input::eq));
         rows.filter_map(Row::path)
             .find(|path| self.is_submenu(path))
     }
@@ -107,6 +223,12 @@ impl Table {
         let continues = move |own: &Vec<char>| own.len() > path.len() && own.starts_with(path);
         let rows = self.rows.iter();
         rows.filter(move |row| row.listing.menu.iter().any(continues))
+    }
+
+    /// Like [`Self::is_free`], but the tool's own command may become the submenu.
+    fn is_free_for(&self, tool: &str, path: &[char]) -> bool {
+        let parent = self.at(&path[..path.len() - 1]);
+        parent.is_some_and(|it| it.tool == tool) && self.at(path).is_none() || self.is_free(path)
     }
 
     /// Returns whether keys lead nowhere yet, and pass only through a submenu.
@@ -118,4 +240,15 @@ impl Table {
             || self.at(parent).is_some_and(may_have_rows);
         is_reachable && self.at(path).is_none()
     }
+}
+
+fn submenus(rows: &[Row]) -> Vec<Row> {
+    let has_children = |path: &[char]| {
+        let mut all = rows.iter().filter_map(Row::path);
+        all.any(|other| other.len() > path.len() && other.starts_with(path))
+    };
+    let found = rows
+        .iter()
+        .filter(|row| row.path().is_some_and(has_children));
+    found.cloned().collect()
 }

@@ -14,12 +14,15 @@ pub(super) mod viewports;
 
 use apex_config::commands::{self, Effect};
 use apex_core::editing::claims;
+use apex_core::editing::roles::{self, Site};
+use apex_core::exec::absence::{Absence, is_capitalized, is_ready, will_offer};
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::records::Family;
 use apex_core::model::reserved::is_reserved;
 use apex_core::model::state::State;
+use apex_core::model::tool::{Standing, ToolRole};
 use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::Event;
@@ -94,11 +97,23 @@ pub(super) fn providers(ws: &Workspace, family: &Family<str, str>) -> Vec<Attach
         .collect()
 }
 
-/// Returns the tool that has announced a key for a command, or is bundled with it, but does not
-/// offer it yet. Such a command waits for the tool, and never reaches the shell.
-pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
-    let is_name = name.starts_with(char::is_uppercase) && name.chars().all(char::is_alphanumeric);
-    if !is_name || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
+/// Returns the tool that a command is for, if that cannot take it now. Such a command waits or
+/// fails, and never reaches the shell.
+pub(super) fn absent_tool<'a>(state: &'a State, name: &str, view: ViewId) -> Option<Absence<'a>> {
+    exec::absent_tool(state, name, view).or_else(|| {
+        let tool = presumed_tool(state, name)?;
+        // Otherwise it may be on its way, as it is while the bundled tools are being built.
+        let is_installed = records::TOOL_STANDING.at(tool).get(state.meta()).is_some();
+        let refusal =
+            is_installed.then(|| format!("no tool has the command {name}; see `apex tools`"));
+        Some(Absence { tool, refusal })
+    })
+}
+
+/// Guesses the tool of a command that nobody offers, from keys and from the released tools. An
+/// older daemon gives no more to go by.
+fn presumed_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
+    if !is_capitalized(name) || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
         return None;
     }
     records::TOOL_KEYS
@@ -112,15 +127,41 @@ pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str>
                 .then_some(tool)
         })
         // Users of acme may have scripts with these names.
-        .or_else(|| commands::bundled_tool(name).filter(|_| !preset::is_acme(state)))
+        .or_else(|| commands::released_tool(name).filter(|_| !preset::is_acme(state)))
 }
 
-/// Returns the command of an unbound key that a bundled tool would bind if it were running.
+/// Returns the input for one of a tool's default keys, unless the command is not its own.
+pub(super) fn input_for_key(state: &State, tool: &str, line: &str) -> Option<Input> {
+    let meta = state.meta();
+    let word = line.split(' ').next().unwrap_or_default();
+    let is_own = meta.tool_of(word) == Some(tool) && !exec::is_reserved(word)
+        || presumed_tool(state, word) == Some(tool);
+    if is_own {
+        return Some(Input::command(line.to_owned()));
+    }
+    if exec::is_reserved(word) || !will_offer(meta, tool, word) {
+        return None;
+    }
+
+    // Another tool has the command too. Only a trusted or a standard line may follow it there.
+    Some(
+        if roles::is_bundled(meta, tool) || ToolRole::of_command(line).is_some() {
+            Input::command(line.to_owned())
+        } else {
+            Input::Tool {
+                tool: tool.into(),
+                line: line.into(),
+            }
+        },
+    )
+}
+
+/// Returns the command of an unbound key that would be bound if its tool were running.
 pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Intent> {
     let Input::Key(key) = input else { return None };
     let (_, name) =
         commands::bundled_keys().find(|(it, _)| Key::parse(it) == Ok(key.canonical()))?;
-    starting_tool(ws.state(), name)?;
+    absent_tool(ws.state(), name, ws.command_view())?;
     Some(Intent::command(ws.command_view(), name))
 }
 
@@ -169,11 +210,12 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
 }
 
 /// Returns the command that a Ctrl-click runs.
-pub(super) fn definition_command(ws: &Workspace) -> Option<String> {
-    let found = commands::find(ws.state().meta(), |it| {
-        it.effect == Some(Effect::Definition)
-    });
-    found.map(|(name, _)| name)
+pub(super) fn definition_command(ws: &Workspace) -> String {
+    let site = Site::of_view(ws.state(), ws.command_view());
+    let mut all = commands::offered(ws.state().meta());
+    let found =
+        all.find(|(tool, _, it)| it.effect == Some(Effect::Definition) && !site.excludes(tool));
+    found.map_or_else(|| ToolRole::Code.commands()[0].into(), |(_, name, _)| name)
 }
 
 /// A command line that is meant for a tool.
@@ -188,17 +230,24 @@ impl ToolCommand {
         if let Invocation::Tool { tool, text, .. } = invocation {
             let tool = tool.clone();
             let line = text.trim().to_owned();
-            return Some(Self { tool, line }).filter(|it| it.is_offered(ws));
+            let is_own = |it: &Self| will_offer(ws.state().meta(), &it.tool, it.name());
+            return Some(Self { tool, line }).filter(is_own);
         }
         let (view, line) = command_line(ws, invocation)?;
-        let word = line.split_whitespace().next()?;
-        let tool = if exec::is_tool_command(ws.state(), word) {
-            claims::command_tool(ws.state(), word, view)
-        } else {
-            starting_tool(ws.state(), word)
-        };
-        let tool = tool?.to_owned();
-        Some(Self { tool, line })
+        Self::of_line(ws, view, &line)
+    }
+
+    pub(super) fn of_line(ws: &Workspace, view: ViewId, line: &str) -> Option<Self> {
+        let word = line
+            .split_whitespace()
+            .next()
+            .filter(|it| !exec::is_reserved(it))?;
+        let absent = absent_tool(ws.state(), word, view).map(|it| it.tool);
+        let tool = absent.or_else(|| claims::command_tool(ws.state(), word, view))?;
+        Some(Self {
+            tool: tool.into(),
+            line: line.trim().into(),
+        })
     }
 
     pub(super) fn name(&self) -> &str {
@@ -211,7 +260,7 @@ impl ToolCommand {
     }
 
     pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
-        ws.state().meta().offers(&self.tool, self.name())
+        is_ready(ws.state().meta(), &self.tool, self.name())
     }
 
     /// Returns whether later keys are meant for the place that the command goes to.
@@ -238,7 +287,14 @@ impl ToolCommand {
     }
 
     pub(super) fn is_bundled(&self, ws: &Workspace) -> bool {
-        badge(ws, &self.tool).is_empty() || commands::bundled_tool(self.name()) == Some(&self.tool)
+        let meta = ws.state().meta();
+        // A tool that runs under a bundled one's name may be the user's.
+        let is_enabled = matches!(
+            records::TOOL_STANDING.at(&self.tool).get(meta),
+            Some(Standing::Enabled { .. })
+        );
+        roles::is_bundled(meta, &self.tool)
+            || !is_enabled && commands::released_tool(self.name()) == Some(&self.tool)
     }
 
     /// Returns whether going somewhere is all that it does. With arguments, it may do other work.

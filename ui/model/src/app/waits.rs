@@ -5,6 +5,7 @@
 
 use apex_core::exec::Engine;
 use apex_core::ids::Shard;
+use apex_core::model::records::TOOLS_UNLISTED;
 
 use super::commands::running::{Awaited, Goal};
 use super::input::wait::{Manner, Wait};
@@ -25,6 +26,11 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         holds: |ui, _, _| !ui.startup.is_finished(),
         target: |ui, ws| ui.startup.target(ws),
         cancel: |ui, _| ui.startup.abandon(),
+        ..Wait::PLAIN
+    },
+    Wait {
+        reason: |_| "the list of tools",
+        holds: |ui, ws, input| input.is_some_and(|input| lacks_tools(ui, ws, input)),
         ..Wait::PLAIN
     },
     Wait {
@@ -196,6 +202,20 @@ fn cancel_commands(ui: &mut Router, ws: &mut Workspace) {
     for ticket in tickets {
         ui.call_engine(ws, |engine, env| engine.cancel_watched(env, ticket));
     }
+}
+
+/// Returns whether a key could be a tool's, while the daemon is still reading their manifests.
+fn lacks_tools(ui: &Router, ws: &Workspace, input: &Input) -> bool {
+    let is_unbound = || {
+        matches!(
+            ui.bindings.keymap.resolve(input.clone()),
+            None | Some(Input::Key(_))
+        )
+    };
+    ws.session.is_attached()
+        && TOOLS_UNLISTED.get(ws.state().meta()).is_some()
+        && ws.session.is_live()
+        && (is_unbound() || ui.bindings.shown_menu(ws).is_some())
 }
 
 /// Returns whether an input depends on earlier typing that has yet to have its full effect.

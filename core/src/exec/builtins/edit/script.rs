@@ -305,6 +305,23 @@ impl Script {
         Ok(())
     }
 
+    /// Returns the first word of the next source and the view of its input, if it is a pipe.
+    pub(super) fn next_pipe(&self) -> Option<(&str, ViewId)> {
+        let Source::Shell { command, input } = self.next_source()? else {
+            return None;
+        };
+        let (file, _) = (*input)?;
+        Some((command.split_whitespace().next()?, self.drafts[file].view))
+    }
+
+    /// Returns whether somebody has edited a buffer that the pending outcome changes.
+    pub(super) fn is_outdated(&self, state: &State) -> bool {
+        self.drafts.iter().enumerate().any(|(file, draft)| {
+            let buffer = state.buffer(draft.buffer);
+            self.will_change(file) && buffer.is_none_or(|it| it.version() != draft.base)
+        })
+    }
+
     /// Takes pipes to the commands of tools, such as `,|Fmt`, out of the pending outcome.
     pub(super) fn extract_tool_commands(&mut self, state: &State) -> Result {
         let Some(outcome) = &self.outcome else {

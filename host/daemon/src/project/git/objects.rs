@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use sha1::{Digest, Sha1};
 use sha2::Sha256;
 
-use super::{Config, INDEX_LEN_MAX, Index, Repository};
+use super::{Config, INDEX_LEN_MAX, Index, PROGRAM, Repository};
 use crate::storage::files::path_of;
 
 /// The largest object that is relied on. It has to fit in memory.
@@ -105,7 +105,7 @@ fn start(root: &Path) -> io::Result<Child> {
         clippy::disallowed_methods,
         reason = "it is part of the store, not a user's command"
     )]
-    let mut command = Command::new("git");
+    let mut command = Command::new(PROGRAM);
     let directories = std::env::var_os("PATH").unwrap_or_default();
     let absolute = std::env::split_paths(&directories).filter(|it| it.is_absolute());
     command

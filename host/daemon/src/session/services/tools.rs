@@ -4,6 +4,7 @@ mod decorations;
 mod feed;
 mod grants;
 mod leases;
+mod markers;
 
 use std::collections::BTreeSet;
 
@@ -23,6 +24,7 @@ use tokio::task::JoinSet;
 use self::decorations::Decorations;
 use self::feed::Feed;
 use self::leases::Leases;
+use self::markers::Markers;
 use crate::channels::decorations::Update;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session_link::SessionLink;
@@ -35,6 +37,7 @@ use crate::session::context::{Context, Then};
 pub(in crate::session) enum Event {
     Decorations(Update),
     GrantsChanged,
+    MarkersChanged,
     /// The tool host, which fell behind, has processed every record that it was sent.
     CaughtUp,
 }
@@ -46,6 +49,7 @@ pub(in crate::session) struct Tools {
     feed: Feed,
     decorations: Decorations,
     leases: Leases,
+    markers: Markers,
     /// Watches the grants until it is dropped.
     _watch: JoinSet<()>,
 }
@@ -60,6 +64,7 @@ impl Tools {
         link.channel = Channel::new(mailbox.map(Event::Decorations));
         let caught_up = mailbox.map(|()| Event::CaughtUp);
         let feed = Feed::new(host.clone(), link.buffers.clone(), caught_up);
+        let markers = Markers::new(mailbox.map(|()| Event::MarkersChanged));
         let (mut watch, mut grants) = (JoinSet::new(), host.grants().subscribe());
         watch.spawn(async move {
             while mailbox.post(Event::GrantsChanged) && grants.changed().await.is_ok() {}
@@ -70,8 +75,15 @@ impl Tools {
             decorations: Decorations::new(link.channel.clone()),
             link,
             leases: Leases::default(),
+            markers,
             _watch: watch,
         }
+    }
+
+    /// Records the tools in a session that has no followers yet.
+    pub(in crate::session) fn start(&mut self, ctx: &mut Context) {
+        grants::start(ctx, &self.host);
+        self.markers.advance(ctx);
     }
 
     /// Introduces the session to the tool host.
@@ -97,6 +109,7 @@ impl Tools {
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: Vec<SharedRecord>) {
         self.decorations.advance(ctx.authority.node());
+        self.markers.published(&records);
         for record in &records {
             if let Op::Meta(MetaOp::Exec(exec)) = &record.entry.op
                 && let Some(cause) = ctx.authority.cause_of_program(exec.id)
@@ -111,13 +124,21 @@ impl Tools {
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
         match event {
             Event::Decorations(update) => self.decorations.apply(ctx.authority.node(), update),
-            Event::GrantsChanged => grants::publish(ctx, &self.host),
+            Event::GrantsChanged => {
+                grants::publish(ctx, &self.host);
+                // A command that has waited for a role must also see where that applies.
+                self.markers.outdate();
+                self.markers.advance(ctx);
+                ctx.settle();
+            }
+            Event::MarkersChanged => self.markers.outdate(),
             Event::CaughtUp => self.feed.caught_up(&ctx.authority),
         }
     }
 
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.leases.advance(ctx);
+        self.markers.advance(ctx);
     }
 
     pub(in crate::session) fn request(

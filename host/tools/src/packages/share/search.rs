@@ -71,7 +71,10 @@ pub(super) fn search(
             is_removable: pin.is_some(),
             ..available(&name, &package, &request::origin(&package, &path))
         };
-        tools.entry(name).or_insert(tool);
+        // Commands that name a bundled tool manage the user's own, if there is one.
+        if tool.is_removable || !tools.contains_key(&name) {
+            tools.insert(name, tool);
+        }
     }
     for (name, offer) in catalogues.offers {
         let origin = format!("in the {} catalogue", offer.catalogue);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_config::commands;
+use apex_config::fallbacks;
 use apex_core::editing::claims;
 use apex_core::exec;
 use apex_core::ids::{ExecId, ViewId};
@@ -46,10 +46,11 @@ impl RunningCommands {
         }
         let caller = state.meta().attachments.get(&exec.asked_by);
         let is_script = caller.is_some_and(|caller| caller.kind != AttachmentKind::Ui);
+        let word = exec.text.split_whitespace().next().unwrap_or_default();
         let command = Running {
             errors_window: errors_window(exec, state),
             script_output: is_script.then(String::new),
-            has_fallback: is_script && commands::fallback(state.meta(), &exec.text).is_some(),
+            has_fallback: is_script && fallbacks::may_follow(state, word, exec.view),
             caller: origin.map(|origin| (exec.asked_by, origin.request)),
         };
         self.0.insert(exec.id.raw(), command);
@@ -86,7 +87,7 @@ impl RunningCommands {
         };
         let error = result.error.map(|error| {
             if command.has_fallback && result.is_unsupported {
-                ErrorMessage::new(commands::DECLINED, pending.error_line(&error))
+                ErrorMessage::new(fallbacks::DECLINED, pending.error_line(&error))
             } else {
                 let line = pending.show_error(command.errors_window, &error);
                 ErrorMessage::new(ErrorCode::BadOp, line)

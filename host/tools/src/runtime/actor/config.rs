@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use apex_core::ids::SessionId;
+use apex_core::model::tool::Launch;
 use apex_daemon::channels::session::SessionGone;
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::trust::TrustStore;
@@ -32,6 +33,7 @@ pub(crate) struct Tool {
 
 pub(in crate::runtime) struct Config {
     pub(crate) tool: Tool,
+    pub(crate) launch: Launch,
     /// `None` in a dry run.
     pub(crate) trust: Option<TrustStore>,
     pub(crate) session: SessionId,
@@ -42,6 +44,8 @@ pub(in crate::runtime) struct Config {
     pub(in crate::runtime) services: Directory,
     /// Reports the language of a preview, which another tool may be waiting for.
     pub(crate) report_language: Box<dyn Fn(String) + Send + Sync>,
+    /// Reports the names of the commands that the tool has registered.
+    pub(crate) report_commands: Box<dyn Fn(Vec<String>) + Send + Sync>,
     /// The delay before the first restart.
     pub(crate) restart_wait_ms: u64,
     /// A crash before this time is final, and the previous version runs again.

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use apex_core::editing::roles::is_bundled;
 use apex_core::exec::is_reserved;
 use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
 use apex_core::limits::MESSAGE_LEN_MAX;
@@ -14,6 +15,7 @@ use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
 use apex_core::model::state::State;
+use apex_core::model::tool::{Launch, ToolRole};
 use apex_core::protocol::request::{CommandRequest, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::text::name::quote;
@@ -24,6 +26,7 @@ use super::config::End;
 use super::registrations::Registrations;
 use super::steps::Steps;
 use crate::log::visible;
+use crate::packages::manifest::Manifest;
 use crate::permissions::trust_gate::{Need, Topic, TrustGate};
 use crate::runtime::bindings::exports::commands::Command;
 use crate::runtime::bindings::{Entry, Event};
@@ -257,9 +260,16 @@ impl PendingRequests {
     pub(super) fn register_commands(
         &mut self,
         commands: &[Command],
-        languages: &[String],
+        manifest: &Manifest,
         state: &State,
     ) {
+        // Elsewhere, and for released UIs, such a command stays with the general tool.
+        let is_local = |name: &str| {
+            let provision = ToolRole::of_command(name).and_then(|role| manifest.roles.get(&role));
+            !manifest.languages.is_empty()
+                || provision.is_some_and(|it| !it.coverage().is_general())
+        };
+
         let mut words = Vec::new();
         for Command { name, summary } in commands {
             let is_word = (1..=COMMAND_LEN_MAX).contains(&name.len())
@@ -267,9 +277,12 @@ impl PendingRequests {
             if is_reserved(name) {
                 let line = format!("ignored command {name}: apex has one of that name; rename it");
                 self.identity.log.push_host(&line);
-            } else if is_word && !languages.is_empty() {
+            } else if is_word && is_local(name) {
                 words.push(name.as_str());
             } else if is_word {
+                // Its role can give it a command that another tool has taken.
+                words.extend((!manifest.roles.is_empty()).then_some(name.as_str()));
+
                 let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);
                 let summary = visible(summary, SUMMARY_LEN_MAX);
                 let setting = record.set((tool, &summary));
@@ -290,11 +303,20 @@ impl PendingRequests {
         }
     }
 
+    /// Tells the session that this version has no commands but those that it has registered.
+    pub(super) fn mark_started(&mut self, launch: Launch) {
+        let setting = records::TOOL_STARTED.at(&self.identity.tool).set(launch);
+        if !self.settings.contains(&setting.key) {
+            self.set(setting);
+        }
+    }
+
     /// Returns whether the session expects nothing of the tool but to run its commands.
     pub(super) fn offers_only_commands(&self) -> bool {
         let is_for_commands = |key: &String| {
             records::COMMAND.parameter(key).is_some()
                 || records::ANSWERS_OFFERS.parameter(key).is_some()
+                || records::TOOL_STARTED.parameter(key).is_some()
                 || records::GUTTER_CLICK.parameter(key).is_some()
                 || records::TOOL_KEYMAP.parameter(key).is_some()
                 || records::TOOL_TERMINALS.parameter(key).is_some()
@@ -346,6 +368,7 @@ impl PendingRequests {
     pub(super) fn set(&mut self, setting: Setting) {
         if records::CLAIM.parameter(&setting.key).is_some()
             || records::COMMAND.parameter(&setting.key).is_some()
+            || records::LANGUAGE_COMMANDS.parameter(&setting.key).is_some()
         {
             self.promise_answers();
         }
@@ -388,7 +411,10 @@ impl PendingRequests {
     }
 
     pub(super) fn remove_settings(&mut self) {
-        for key in std::mem::take(&mut self.settings) {
+        // Commands must wait for a successor as soon as the first of them is gone.
+        let mut keys = Vec::from_iter(std::mem::take(&mut self.settings));
+        keys.sort_by_key(|key| records::TOOL_STARTED.parameter(key).is_none());
+        for key in keys {
             self.request(MetaOp::Setting { key, value: None });
         }
     }
@@ -530,10 +556,6 @@ fn holder<'a>(meta: &'a Meta, name: &str) -> Option<&'a str> {
 
 fn outranks(meta: &Meta, tool: &str, other: &str) -> bool {
     !is_bundled(meta, tool) && is_bundled(meta, other)
-}
-
-fn is_bundled(meta: &Meta, tool: &str) -> bool {
-    records::BUNDLED_TOOL.at(tool).get(meta).is_some()
 }
 
 fn may_end_offers(message: &ClientMessage) -> bool {

@@ -54,9 +54,11 @@ impl<'a> Sleeper<'a> {
         }
         let commands = self.triggers.commands.clone().into_iter();
         let commands = Vec::from_iter(commands.map(|(name, summary)| Command { name, summary }));
-        let languages = &self.config.tool.code.manifest().languages;
-        pending.register_commands(&commands, languages, state);
-        pending.claim_languages(languages);
+        let manifest = self.config.tool.code.manifest();
+        pending.register_commands(&commands, manifest, state);
+        pending.claim_languages(&manifest.languages);
+        pending.mark_started(self.config.launch);
+        (self.config.report_commands)(self.triggers.commands.keys().cloned().collect());
     }
 
     /// Publishes the command for clicks in the gutter, where the tool may read the buffer.

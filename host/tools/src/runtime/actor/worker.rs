@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use apex_core::editing::roles::Site;
 use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::model::records::TOOL_TERMINALS;
@@ -146,7 +147,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 .map_err(|why| End::Failed(format!("failed to start: {why}")))?;
         }
         instance.guest().effects.splice(..0, effects);
-        pending.register_commands(&commands, &manifest.languages, &feed.state);
+        pending.register_commands(&commands, manifest, &feed.state);
         let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
         let mut worker = Self {
             subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
@@ -172,6 +173,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         worker.commit().await?;
         worker.pending.claim_languages(&manifest.languages);
         worker.apply_reset().await?;
+        worker.pending.mark_started(config.launch);
+        (config.report_commands)(worker.command_names.clone());
         // The session must have the commands by the time that the tool counts as running.
         worker.connection.send(worker.pending).await?;
         worker.usage_at_start = Usage::of(status);
@@ -832,7 +835,11 @@ fn may_hook(guest: &Guest, put: HeldPut) -> bool {
     let buffer = guest.state.buffer(BufferId::new(put.buffer));
     buffer.is_some_and(|buffer| {
         let has = |cap| guest.check_buffer(cap, buffer.name()).is_ok();
-        buffer.version().raw() == put.version && has(Cap::Follow) && has(Cap::Propose)
+        let is_replaced = Site::of_buffer(&guest.state, buffer).excludes(&guest.identity.tool);
+        buffer.version().raw() == put.version
+            && has(Cap::Follow)
+            && has(Cap::Propose)
+            && !is_replaced
     })
 }
 

@@ -2,6 +2,7 @@
 
 use apex_config::servers;
 use apex_core::model::records::{PROJECT_SETTING, PathDigest};
+use apex_core::model::tool::ToolRole;
 use apex_daemon::project;
 use apex_daemon::storage::files::name_of;
 use toml::Value;
@@ -66,7 +67,7 @@ fn read(identity: &Identity) -> Result<UserFile> {
 /// Returns a project's `[server.NAME]` tables, if they are for this tool. A project that is not
 /// trusted has none.
 pub(super) fn project_servers(guest: &Guest, project: PathDigest) -> Option<String> {
-    if *guest.identity.tool != *servers::TOOL {
+    if *guest.identity.tool != *servers::TOOL && !guest.identity.provides(ToolRole::Code) {
         return None;
     }
     let all = PROJECT_SETTING.members(guest.state.meta());

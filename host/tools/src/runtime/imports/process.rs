@@ -188,7 +188,7 @@ fn inherited(identity: &Identity, program: &Program) -> Environment {
     granted.retain(|it| it.covers_run(program) || it.covers_project_run(program));
     let is_inherited = |name: &str| {
         let mut globs = granted.iter().flat_map(|it| programs::inherited(&it.scope));
-        let is_git = program.words[0] == "git";
+        let is_git = program.words[0] == project::git::PROGRAM;
         let must_be_named = is_git && programs::misleads_git(name);
         programs::is_passed_on(name)
             || is_git && programs::configures_git(name)

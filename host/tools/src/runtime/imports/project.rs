@@ -7,12 +7,14 @@ use std::path::PathBuf;
 
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
+use apex_core::editing::roles::Site;
 use apex_core::editing::{BufferSettings, claims};
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::model::tool::ToolRole;
 use apex_core::model::{preset, records};
-use apex_daemon::project;
+use apex_daemon::project::{self, git};
 use apex_daemon::storage::files::{self, Known, name_of, path_of};
 
 use crate::permissions::capability::Cap;
@@ -64,7 +66,7 @@ impl Host for Guest {
             settings.retain(|key, _| records::EDITORCONFIG.parameter(key).is_none());
             settings.extend(project::settings(&path));
             // The check reads the whole file, so it is made only for tools that can stage it.
-            if may_run_git(self) && is_outdated(self, id, buffer) {
+            if keeps_versions(self) && is_outdated(self, id, buffer) {
                 settings.insert("outdated".into(), "on".into());
             }
             let typing = self.identity.link.typing.lines_in(id);
@@ -85,10 +87,8 @@ impl Host for Guest {
                 settings.insert("language.formatter".into(), own.into());
                 settings.insert("project.formatter".into(), own.into());
             }
-            let other = claims::highlighter(self.state.meta(), name);
-            let other = other.filter(|tool| **tool != *self.identity.tool);
-            settings.extend(other.map(|tool| ("coloured-by".into(), tool.into())));
         }
+        settings.extend(role_settings(self, buffer));
         for setting in apex_config::settings::for_tools() {
             let default = || setting.default_in(preset::is_acme(&self.state));
             let value = effective.get(setting.key).unwrap_or_else(default);
@@ -172,11 +172,31 @@ fn own_formatter<'a>(
     formatter::of_project(&file, top.as_deref().or(file.parent())?, &lineage)
 }
 
-fn may_run_git(guest: &Guest) -> bool {
+/// Returns the settings that tell a tool whether a buffer is another tool's job.
+fn role_settings(guest: &Guest, buffer: &Buffer) -> Vec<(String, String)> {
+    let me = &*guest.identity.tool;
+    let site = Site::of_buffer(&guest.state, buffer);
+    let other = claims::highlighter_at(guest.state.meta(), &site).filter(|tool| *tool != me);
+
+    let mut settings = Vec::from_iter(other.map(|tool| ("coloured-by", tool)));
+    if guest.identity.roles().next().is_some() {
+        let holder = |role: ToolRole| Some((role.setting(), site.holder(role)?));
+        settings.extend(ToolRole::ALL.into_iter().filter_map(holder));
+        settings.push(("tool", me));
+    }
+    Vec::from_iter(
+        settings
+            .into_iter()
+            .map(|(key, value)| (key.into(), value.into())),
+    )
+}
+
+fn keeps_versions(guest: &Guest) -> bool {
     let granted = guest.identity.permissions.granted(Cap::Run);
-    granted
-        .iter()
-        .any(|it| programs::allows_program(&it.scope, "git"))
+    guest.identity.provides(ToolRole::VersionControl)
+        || granted
+            .iter()
+            .any(|it| programs::allows_program(&it.scope, git::PROGRAM))
 }
 
 /// Returns whether a buffer lacks a change that another program has made to its file.

@@ -3,9 +3,12 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use apex_core::editing::{BufferSettings, claims};
+use apex_core::editing::claims;
+use apex_core::editing::roles::{self, Site};
 use apex_core::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
 use apex_core::model::records;
+use apex_core::model::released_tools;
+use apex_core::model::tool::ToolRole;
 use tokio::sync::oneshot;
 
 use crate::log::visible;
@@ -53,7 +56,7 @@ impl Host for Guest {
         let invalid = || Code::OutOfRange.error("name the service as TOOL.SERVICE");
         let (tool, name) = service.rsplit_once('.').ok_or_else(invalid)?;
         let find = |tool| self.identity.services.find(tool, name);
-        let substitute = buffer.and_then(|buffer| substitute(self, tool, buffer));
+        let substitute = substitute(self, tool, buffer);
         let provider = substitute.and_then(|it| find(it).ok());
         let provider = provider.map_or_else(|| find(tool), Ok)?;
         let (reply, answer) = oneshot::channel();
@@ -116,11 +119,25 @@ pub(crate) fn check_call(guest: &Guest, call: &Call) -> Result {
     buffer.map_or(Ok(()), |id| guest.readable(id).map(drop))
 }
 
-/// Returns the tool that takes the place of a highlighter in a buffer's language.
-fn substitute<'a>(guest: &'a Guest, tool: &str, buffer: u64) -> Option<&'a str> {
-    records::HIGHLIGHTER.at(tool).get(guest.state.meta())?;
-    let settings = BufferSettings::new(&guest.state, guest.readable(buffer).ok()?);
-    claims::highlighter(guest.state.meta(), settings.language()?)
+/// Returns the tool that has the role for which a name stands: a role's own, or a released tool's.
+fn substitute<'a>(guest: &'a Guest, name: &str, buffer: Option<u64>) -> Option<&'a str> {
+    let meta = guest.state.meta();
+    let site = match buffer {
+        Some(id) => Site::of_buffer(&guest.state, guest.readable(id).ok()?),
+        None => Site::anywhere(meta),
+    };
+
+    // A user's tool may have had the name first.
+    let is_namesake = meta.has_tool(name) && !roles::is_standard(meta, name);
+    let released = || Some(released_tools::named(name)?.roles[0]);
+    let role = ToolRole::named(name)
+        .or_else(released)
+        .filter(|_| !is_namesake);
+    let highlights =
+        role == Some(ToolRole::Highlight) || records::HIGHLIGHTER.at(name).get(meta).is_some();
+    claims::highlighter_at(meta, &site)
+        .filter(|_| highlights)
+        .or_else(|| site.holder(role?))
 }
 
 fn send(provider: &Weak<Provider>, call: Call) {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
 use apex_daemon::channels::tool_host::ToolConfig;
 
-use super::catalog::{Catalog, FileState};
+use super::catalog::{Catalog, FileState, Seat};
 use super::report::Report;
 use super::runner::Runner;
 use crate::packages::manager::PackageManager;
@@ -52,7 +52,13 @@ impl<'a> Admin<'a> {
             ToolOrder::Revoke(name) => self.revoke(&name),
             ToolOrder::Reload(name) => self.reload(&name),
             ToolOrder::Install(path) => self.manager.install(Path::new(&path)).map(Answer::Lines),
-            ToolOrder::Remove(name) => self.manager.remove(&name).map(Answer::Lines),
+            ToolOrder::Remove(name) => {
+                let lines = self.manager.remove(&name)?;
+                if let Ok(tool) = self.find(&name) {
+                    self.keep_bundled_answer(&tool)?;
+                }
+                Ok(Answer::Lines(lines))
+            }
             ToolOrder::Wants(name) => {
                 let tool = self.find(&name)?;
                 let request = tool.request(&self.config.grants_path);
@@ -63,9 +69,33 @@ impl<'a> Admin<'a> {
         }
     }
 
-    pub(super) fn find(&self, name: &str) -> Result<Report<'_>> {
+    /// Returns the tool of a name that runs, or would if it could.
+    pub(super) fn find_active(&self, name: &str) -> Result<Report<'_>> {
         let mut tools = Report::all(self.catalog, self.runner);
-        tools.find(|tool| &*tool.slot.name == name).ok_or_else(|| {
+        let active = tools.find(|it| &*it.slot.name == name && it.slot.seat == Seat::Active);
+        active.map_or_else(|| self.find(name), Ok)
+    }
+
+    /// Call this after changing a tool's grant. Grants are kept by id, and a changed copy of a
+    /// bundled tool may share that with the original, whose answer must stay as it was.
+    fn keep_bundled_answer(&self, tool: &Report<'_>) -> Result<()> {
+        if let Some(bundled) = self.catalog.contested(&tool.slot.name)
+            && bundled.path != tool.slot.path
+            && let Some((original, own)) = bundled.package().zip(tool.current())
+            && original.manifest.id == own.manifest.id
+            && let GrantStatus::Answered(answer) = bundled.status
+        {
+            self.manager.restore(original, answer)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the tool of a name that a grant is for: the user's own before a bundled one. A path
+    /// names either.
+    fn find(&self, name: &str) -> Result<Report<'_>> {
+        let mut tools = Report::all(self.catalog, self.runner);
+        let is_named = |it: &Report<'_>| &*it.slot.name == name || it.slot.path == Path::new(name);
+        tools.find(is_named).ok_or_else(|| {
             let mut names: Vec<&str> = self.catalog.slots().iter().map(|it| &*it.name).collect();
             names.dedup();
             let names = if names.is_empty() {
@@ -85,8 +115,13 @@ impl<'a> Admin<'a> {
 
     fn grant(&mut self, name: &str, extent: Extent) -> Result {
         let tool = self.find(name)?;
+        let name = &Arc::clone(&tool.slot.name);
         let package = grantable(&tool)?;
+        if tool.slot.seat == Seat::Candidate {
+            self.manager.forget_projects(&tool.slot.path)?;
+        }
         let mut lines = self.manager.grant(&tool.slot.path, &package, extent)?;
+        self.keep_bundled_answer(&tool)?;
         lines.extend(tool.clashes(Report::all(self.catalog, self.runner)));
         let running = tool.running.filter(|it| it.version.package == package);
         if running.is_some_and(|running| running.failure().is_none()) {
@@ -105,6 +140,13 @@ impl<'a> Admin<'a> {
             // The grant is written before the catalog learns of the link.
             None => self.manager.link(component)?,
         };
+        let is_replaced = |other: &Path| other != path && other.file_stem() == path.file_stem();
+        if slots
+            .iter()
+            .any(|it| it.seat == Seat::Active && is_replaced(&it.path))
+        {
+            self.manager.forget_projects(&path)?;
+        }
         self.manager.grant_dev(&path)?;
         self.restart(&path);
         Ok(Answer::Lines(vec![format!(
@@ -115,8 +157,11 @@ impl<'a> Admin<'a> {
 
     fn deny(&mut self, name: &str) -> Result {
         let tool = self.find(name)?;
+        let name = &Arc::clone(&tool.slot.name);
         let (path, package) = (tool.slot.path.clone(), grantable(&tool)?);
-        if self.manager.deny(&path, &package, tool.slot.status)? == Extent::None {
+        let remaining = self.manager.deny(&path, &package, tool.slot.status)?;
+        self.keep_bundled_answer(&tool)?;
+        if remaining == Extent::None {
             self.runner.revoke(&path, &package);
         }
         self.runner.apply(self.catalog.resolve(name));
@@ -125,23 +170,34 @@ impl<'a> Admin<'a> {
 
     fn revoke(&mut self, name: &str) -> Result {
         let tool = self.find(name)?;
+        let name = &Arc::clone(&tool.slot.name);
+        if let Some(bundled) = self.catalog.contested(name)
+            && tool.slot.seat == Seat::Candidate
+        {
+            let path = bundled.path.display();
+            let message = format!("your {name} has no grant; for the bundled one, name {path}");
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        }
+
         let package = Arc::clone(tool.current().ok_or_else(|| unavailable(&tool))?);
         let path = tool.slot.path.clone();
         self.manager.revoke(&path, &package)?;
+        self.keep_bundled_answer(&tool)?;
+        self.catalog.revoked(&path);
         self.runner.revoke(&path, &package);
         self.runner.apply(self.catalog.resolve(name));
         Ok(Answer::Done)
     }
 
     fn reload(&mut self, name: &str) -> Result {
-        let tool = self.find(name)?;
+        let tool = self.find_active(name)?;
         if matches!(tool.slot.file, FileState::Invalid { .. }) && tool.running.is_none() {
             return Err(unavailable(&tool));
         }
         let path = tool.slot.path.clone();
         self.catalog.retry(&path);
         self.restart(&path);
-        let tool = self.find(name)?;
+        let tool = self.find_active(name)?;
         if tool.running.is_none() && !tool.slot.status.is_granted() {
             return Err(ErrorMessage::new(ErrorCode::Denied, tool.info().note));
         }
@@ -159,7 +215,11 @@ impl<'a> Admin<'a> {
         let before = self.runner.get(path).map(|it| it.version.clone());
         self.runner.apply(self.catalog.resolve(&name));
         // The new version takes over once it is compiled, and inherits the running one's state.
-        if is_compiling && self.find(&name).is_ok_and(|it| it.slot.status.is_granted()) {
+        if is_compiling
+            && self
+                .find_active(&name)
+                .is_ok_and(|it| it.slot.status.is_granted())
+        {
             return;
         }
         // A different version has just been started.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_config::commands::LATECOMERS;
+use apex_core::model::released_tools;
 
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version, conclude_update};
@@ -16,7 +16,7 @@ use crate::packages::package::Package;
 use crate::packages::receipts::Stamp;
 use crate::packages::script::is_script;
 use crate::packages::watch::{Contents, Found};
-use crate::permissions::grants::{GrantStatus, Grants};
+use crate::permissions::grants::{Applicant as _, GrantStatus, Grants};
 use crate::permissions::live::Permissions;
 use crate::runtime::actor::Tool;
 use crate::runtime::code::{Code, Source};
@@ -28,8 +28,9 @@ pub(super) struct Slot {
     pub(super) name: Arc<str>,
     /// The index of its directory.
     pub(super) rank: usize,
-    /// Whether it gives way to a user's tool of its name, which may be older than it.
-    yields: bool,
+    pub(super) seat: Seat,
+    /// Whether a version of it was started, which keeps running while the file is not granted.
+    has_run: bool,
     /// Shared by all versions.
     pub(super) log: Arc<ToolLog>,
     pub(super) file: FileState,
@@ -39,6 +40,19 @@ pub(super) struct Slot {
     pub(super) generation: u64,
     /// The hash of the version that was restored after an update, and why the update failed.
     pub(super) restored: Option<(String, String)>,
+}
+
+/// A file's place among the tools of its name, in the order in which they are listed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Seat {
+    /// The user's tool, which replaces the bundled one once it is granted.
+    Candidate,
+    /// The one that runs, if any does.
+    Active,
+    /// It comes after another of its kind, and counts as invalid.
+    Hidden,
+    /// The bundled tool, which returns when the user's goes.
+    Replaced,
 }
 
 pub(super) enum FileState {
@@ -80,8 +94,38 @@ impl Slot {
     }
 
     /// Among tools of one name the lowest wins: the earlier directory, and there the component.
-    fn precedence(&self) -> (bool, usize, bool) {
-        (self.yields, self.rank, is_script(&self.path))
+    fn precedence(&self) -> (usize, bool) {
+        (self.rank, is_script(&self.path))
+    }
+
+    fn read_status(&mut self, grants: Option<&Grants>) {
+        self.status = match (grants, self.package()) {
+            (Some(grants), Some(package)) => grants.status(&self.path, &**package),
+            _ => GrantStatus::Unknown,
+        };
+    }
+
+    /// Returns whether the user has chosen it over the bundled tool.
+    fn replaces_bundled(&self) -> bool {
+        match &self.file {
+            FileState::Filter { package: None, .. } => {
+                released_tools::named(&self.name).is_some_and(|it| it.is_latecomer)
+            }
+            FileState::Invalid { .. } => self.has_run,
+            _ => self.status.is_granted() || self.has_run && self.status == GrantStatus::Changed,
+        }
+    }
+
+    fn hide_behind(&mut self, winner: &Path) {
+        let why = format!(
+            "another tool of this name comes first: {}",
+            winner.display()
+        );
+        let sha256 = self
+            .package()
+            .map(|it| it.sha256.clone())
+            .unwrap_or_default();
+        self.replace(FileState::Invalid { why, sha256 });
     }
 
     fn replace(&mut self, file: FileState) {
@@ -164,12 +208,29 @@ impl Catalog {
         }
     }
 
-    /// Returns the slots by name, each winner before those that it hides and that do not yield.
+    /// Returns the slots by name and seat, without the bundled tools that are replaced.
     pub(super) fn slots(&self) -> Vec<&Slot> {
-        let mut slots: Vec<&Slot> = self.slots.values().collect();
-        slots.sort_by_key(|slot| (&slot.name, slot.precedence()));
-        slots.dedup_by(|later, first| later.yields && later.name == first.name);
+        let listed = self.slots.values().filter(|it| it.seat != Seat::Replaced);
+        let mut slots: Vec<&Slot> = listed.collect();
+        slots.sort_by_key(|slot| (&slot.name, slot.seat, slot.precedence()));
         slots
+    }
+
+    /// Returns the bundled tool of a name, if the user has one of that name too.
+    pub(super) fn contested(&self, name: &str) -> Option<&Slot> {
+        let find = |seat| {
+            self.slots
+                .values()
+                .find(|it| &*it.name == name && it.seat == seat)
+        };
+        find(Seat::Replaced).or_else(|| find(Seat::Candidate).and(find(Seat::Active)))
+    }
+
+    /// Notes that no version of a file runs any more.
+    pub(super) fn revoked(&mut self, path: &Path) {
+        if let Some(slot) = self.slots.get_mut(path) {
+            slot.has_run = false;
+        }
     }
 
     /// Handles a new or changed file. `running` is the version that runs from its path.
@@ -188,7 +249,8 @@ impl Catalog {
             path: path.clone(),
             name: Arc::clone(&name),
             rank,
-            yields: false,
+            seat: Seat::Active,
+            has_run: false,
             log: Arc::new(ToolLog::new()),
             file: FileState::Invalid {
                 why: String::new(),
@@ -199,6 +261,10 @@ impl Catalog {
             restored: None,
         });
         slot.rank = rank;
+        // The new contents get another chance.
+        if slot.seat == Seat::Hidden {
+            slot.seat = Seat::Candidate;
+        }
         match contents {
             Err(why) => slot.reject(why, String::new()),
             Ok(contents) if is_filter(&contents.bytes) => {
@@ -209,8 +275,6 @@ impl Catalog {
                 Err(why) => slot.reject(why, contents.sha256),
                 Ok(package) if slot.package() == Some(&package) => return Plan::default(),
                 Ok(package) => {
-                    slot.yields = LATECOMERS.contains(&&*name)
-                        && package.manifest.id.strip_prefix("org.apex.") == Some(&*name);
                     for warning in &package.manifest.clamped {
                         slot.log.push_host(warning);
                     }
@@ -335,31 +399,27 @@ impl Catalog {
         let slots = self.slots.values_mut().filter(|slot| &*slot.name == name);
         let mut slots: Vec<&mut Slot> = slots.collect();
         slots.sort_by_key(|slot| slot.precedence());
-        let Some((winner, hidden)) = slots.split_first_mut() else {
+        let grants = Grants::read(&self.grants_path);
+        for slot in &mut slots {
+            slot.read_status(grants.as_ref().ok());
+        }
+        assign_seats(&mut slots);
+
+        let Some(winner) = slots.extract_if(.., |it| it.seat == Seat::Active).next() else {
             self.scripts.remove(name);
             return plan;
         };
-        for slot in hidden {
-            let why = format!(
-                "another tool of this name comes first: {}",
-                winner.path.display()
-            );
-            let sha256 = slot
-                .package()
-                .map(|it| it.sha256.clone())
-                .unwrap_or_default();
-            slot.replace(FileState::Invalid { why, sha256 });
+        for slot in slots {
+            if slot.seat == Seat::Hidden {
+                slot.hide_behind(&winner.path);
+            }
+            slot.has_run = false;
             plan.stop.push(slot.path.clone());
         }
-        let grants = Grants::read(&self.grants_path);
-        winner.status = match (&grants, winner.package()) {
-            (Ok(grants), Some(package)) => grants.status(&winner.path, &**package),
-            (Ok(_), None) => GrantStatus::Unknown,
-            (Err(error), _) => {
-                winner.log.push_host(&error.to_string());
-                GrantStatus::Unknown
-            }
-        };
+
+        if let Err(error) = &grants {
+            winner.log.push_host(&error.to_string());
+        }
         if !matches!(winner.file, FileState::Filter { .. }) {
             self.scripts.remove(name);
         } else if let Err(error) = self.scripts.add(name, &winner.path) {
@@ -369,8 +429,41 @@ impl Catalog {
         let version = grants
             .ok()
             .and_then(|it| winner.runnable(&self.data_dir, &it));
+        winner.has_run |= version.is_some();
         plan.run = version.map(|version| (version, winner.status));
         plan
+    }
+}
+
+/// Seats the tools of one name, which are in order of precedence.
+fn assign_seats(slots: &mut [&mut Slot]) {
+    let first = |test: &dyn Fn(&Slot, &Package) -> bool| {
+        slots
+            .iter()
+            .position(|slot| slot.package().is_some_and(|it| test(slot, it)))
+    };
+    // `--plugins` may name a directory with another build of the bundled tools.
+    let bundled = first(&|slot, it| slots.len() > 1 && it.is_bundled(&slot.path))
+        .or_else(|| first(&|slot, it| released_tools::is_id_of(&slot.name, &it.manifest.id)));
+    // A copy with the same code, id and permissions would have the bundled tool's grant.
+    let key = |slot: &Slot| slot.package().map(|it| it.key());
+    let own = bundled.filter(|_| slots.len() > 1).and_then(|bundled| {
+        let original = key(slots[bundled]);
+        slots
+            .iter()
+            .position(|slot| slot.seat != Seat::Hidden && key(slot) != original)
+    });
+
+    let seats = match bundled.zip(own) {
+        Some((bundled, own)) if slots[own].replaces_bundled() => {
+            vec![(own, Seat::Active), (bundled, Seat::Replaced)]
+        }
+        Some((bundled, own)) => vec![(own, Seat::Candidate), (bundled, Seat::Active)],
+        None => vec![(bundled.unwrap_or(0), Seat::Active)],
+    };
+    for (index, slot) in slots.iter_mut().enumerate() {
+        let seat = seats.iter().find(|(seated, _)| *seated == index);
+        slot.seat = seat.map_or(Seat::Hidden, |(_, seat)| *seat);
     }
 }
 

@@ -87,7 +87,7 @@ impl Mirror {
         self.replica()
     }
 
-    fn replica(&self) -> Option<&Replica> {
+    pub(super) fn replica(&self) -> Option<&Replica> {
         match &self.state {
             State::Following(replica) => Some(replica),
             _ => None,

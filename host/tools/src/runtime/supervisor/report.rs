@@ -5,17 +5,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_config::keys::KeyName;
-use apex_config::{actions, commands};
+use apex_core::editing::roles::KeyRank;
 use apex_core::model::meta::Grant;
 use apex_core::model::records;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::v2::{ToolInfo, ToolLoad};
 
-use super::catalog::{Catalog, FileState, Slot};
+use super::catalog::{Catalog, FileState, Seat, Slot};
 use super::runner::{Runner, Running};
 use crate::hash::digest;
+use crate::packages::filters;
 use crate::packages::package::Package;
 use crate::packages::request::Request;
-use crate::packages::{filters, keys};
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Extent, GrantStatus};
 use crate::permissions::prompt;
@@ -49,36 +50,26 @@ impl<'a> Report<'a> {
         running.or_else(|| self.slot.package())
     }
 
-    /// Returns the records with the keys, the commands and the origin of a running or granted tool.
-    pub(super) fn declarations(&self) -> Vec<(String, String)> {
-        let Some(package) = self.current().filter(|_| self.is_enabled()) else {
-            return Vec::new();
-        };
-        let name = &*self.slot.name;
-        let manifest = &package.manifest_text;
-        let is_bundled = package.is_bundled(&self.slot.path);
-        let is_built_in = is_bundled && commands::bundled_rows().any(|(tool, _)| tool == name);
-        let mut all = actions::records(name, manifest, is_built_in);
-        all.extend(keys::setting(name, manifest));
-        all.extend(commands::record(name, manifest));
-        all.extend(is_bundled.then(|| records::BUNDLED_TOOL.at(name).entry("on")));
-        all
-    }
-
-    fn is_enabled(&self) -> bool {
+    pub(super) fn is_enabled(&self) -> bool {
         self.running.is_some() || self.slot.status.is_granted()
     }
 
-    /// Describes each key in its manifest that an enabled tool also has.
+    /// Describes the name and each key that another tool also has.
     pub(super) fn clashes(&self, all: impl Iterator<Item = Self>) -> Vec<String> {
         let own = self
             .slot
             .package()
             .into_iter()
-            .flat_map(|it| it.manifest.keys.keys());
+            .flat_map(|it| &it.manifest.keys);
         let mut lines = Vec::new();
+        if self.slot.seat == Seat::Candidate {
+            lines.push(format!(
+                "it replaces the bundled {} while it is granted",
+                self.slot.name
+            ));
+        }
         for other in all.filter(|it| it.is_enabled() && it.slot.name != self.slot.name) {
-            for key in own.clone().filter(|key| other.binds(key)) {
+            for (key, _) in own.clone().filter(|(key, line)| other.contests(key, line)) {
                 let (_, winner) = self.rank().min(other.rank());
                 let name = &other.slot.name;
                 lines.push(format!(
@@ -89,20 +80,22 @@ impl<'a> Report<'a> {
         lines
     }
 
-    fn binds(&self, key: &str) -> bool {
-        let mut keys = self
-            .current()
-            .into_iter()
-            .flat_map(|it| it.manifest.keys.keys());
-        keys.any(|it| KeyName::parse(it) == KeyName::parse(key))
+    /// Tools can share the key for a role's command, which goes to whichever has the role.
+    fn contests(&self, key: &str, line: &str) -> bool {
+        let mut keys = self.current().into_iter().flat_map(|it| &it.manifest.keys);
+        let is_shared = |own: &str| own == line && ToolRole::of_command(line).is_some();
+        keys.any(|(name, own)| KeyName::parse(name) == KeyName::parse(key) && !is_shared(own))
     }
 
     /// UIs give a key to the tool with the lowest rank.
-    fn rank(&self) -> (bool, &'a str) {
+    fn rank(&self) -> (KeyRank, &'a str) {
         let is_bundled = self
             .current()
             .is_some_and(|it| it.is_bundled(&self.slot.path));
-        (!is_bundled, &self.slot.name)
+        let has_roles = self
+            .current()
+            .is_some_and(|it| !it.manifest.roles.is_empty());
+        (KeyRank::new(is_bundled, has_roles), &self.slot.name)
     }
 
     /// Returns the row of `apex tools`.

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::SessionId;
+use apex_core::model::state::State;
+use apex_core::model::tool::Launch;
 use apex_core::timeouts::Deadline;
 use apex_daemon::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
 use apex_daemon::trust::TrustStore;
@@ -56,6 +58,7 @@ impl Plan {
 
 pub(super) struct Running {
     pub(super) version: Version,
+    pub(super) launch: Launch,
     pub(super) actors: BTreeMap<SessionId, ActorHandle>,
     /// The previous version, which runs again if this one fails before the deadline.
     fallback: Option<(Version, Instant)>,
@@ -96,6 +99,8 @@ pub(super) enum RunnerEvent {
     TrialEnded,
     /// A preview or popup has code in this language.
     Previewed(SessionId, String),
+    /// A version of the tool at this path has registered these commands.
+    Registered(PathBuf, Arc<Package>, Vec<String>),
 }
 
 /// What all actors share.
@@ -152,6 +157,7 @@ impl Spawner {
         };
         let config = Config {
             tool: version.tool.clone(),
+            launch: tool.launch,
             session,
             link: mirror.link.clone(),
             backlog: Arc::clone(&backlog),
@@ -159,6 +165,7 @@ impl Spawner {
             registry: self.registry.clone(),
             services: mirror.services.clone(),
             report_language: self.language_reporter(session),
+            report_commands: self.command_reporter(version),
             restart_wait_ms: self.restart_wait_ms,
             trust: Some(self.trust.clone()),
             trial_end,
@@ -216,6 +223,17 @@ impl Spawner {
         );
     }
 
+    fn command_reporter(&self, version: &Version) -> Box<dyn Fn(Vec<String>) + Send + Sync> {
+        let events = self.events.clone();
+        let path = version.path.clone();
+        let package = Arc::clone(&version.package);
+        Box::new(move |names| {
+            let event = RunnerEvent::Registered(path.clone(), Arc::clone(&package), names);
+            // The supervisor may have stopped.
+            drop(events.send(event));
+        })
+    }
+
     fn language_reporter(&self, session: SessionId) -> Box<dyn Fn(String) + Send + Sync> {
         let events = self.events.clone();
         // The supervisor may have stopped.
@@ -225,9 +243,13 @@ impl Spawner {
 
 pub(super) struct Runner {
     tools: BTreeMap<PathBuf, Running>,
+    /// The actors that were last told to stop, by tool. They remove records that bear its name, so
+    /// the next tool of that name waits for them.
+    stopping: BTreeMap<Arc<str>, BTreeMap<SessionId, Task>>,
     sessions: BTreeMap<SessionId, Mirror>,
     /// The languages in the manifests of granted tools.
     languages: BTreeSet<String>,
+    last_launch: Launch,
     spawner: Spawner,
 }
 
@@ -235,8 +257,10 @@ impl Runner {
     pub(super) const fn new(spawner: Spawner) -> Self {
         Self {
             tools: BTreeMap::new(),
+            stopping: BTreeMap::new(),
             sessions: BTreeMap::new(),
             languages: BTreeSet::new(),
+            last_launch: Launch(0),
             spawner,
         }
     }
@@ -247,6 +271,13 @@ impl Runner {
 
     pub(super) fn mirror(&self, session: SessionId) -> Option<&Mirror> {
         self.sessions.get(&session)
+    }
+
+    /// Returns the states of the sessions that have tools.
+    pub(super) fn states(&self) -> impl Iterator<Item = &State> {
+        self.sessions
+            .values()
+            .filter_map(|it| Some(it.replica()?.state()))
     }
 
     pub(super) fn apply(&mut self, plan: Plan) {
@@ -311,7 +342,8 @@ impl Runner {
     }
 
     fn replace(&mut self, version: Version, fallback: Option<Version>, is_upgrade: bool) {
-        let mut predecessors = self.stop(&version.path);
+        self.stop(&version.path);
+        let mut predecessors = self.stopping.remove(&version.tool.name).unwrap_or_default();
         let Package {
             manifest, sha256, ..
         } = &*version.package;
@@ -321,8 +353,10 @@ impl Runner {
         );
         version.tool.log.push_host(&line);
         let fallback = fallback.map(|version| (version, self.spawner.begin_trial()));
+        self.last_launch.0 += 1;
         let mut tool = Running {
             version,
+            launch: self.last_launch,
             actors: BTreeMap::new(),
             fallback,
             is_upgrade,
@@ -334,10 +368,15 @@ impl Runner {
         self.tools.insert(tool.version.path.clone(), tool);
     }
 
-    /// Asks a tool's actors to stop, and returns their tasks.
-    fn stop(&mut self, path: &Path) -> BTreeMap<SessionId, Task> {
-        let actors = self.tools.remove(path).into_iter().flat_map(|it| it.actors);
-        actors.map(|(id, actor)| (id, actor.stop())).collect()
+    /// Asks a tool's actors to stop.
+    fn stop(&mut self, path: &Path) {
+        if let Some(Running {
+            version, actors, ..
+        }) = self.tools.remove(path)
+        {
+            let tasks = actors.into_iter().map(|(id, actor)| (id, actor.stop()));
+            self.stopping.insert(version.tool.name, tasks.collect());
+        }
     }
 
     /// Stops a version if it is running. A call in progress fails from its next import.

@@ -1,12 +1,13 @@
 //! The keymaps and modes that tools have published, and where they apply.
 
+use apex_core::editing::roles;
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::console::FIELD_SUFFIX;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::keymap::{self, Scope, VimMode};
 use apex_core::model::preset;
-use apex_core::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_TERMINALS};
+use apex_core::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_ROLE, TOOL_TERMINALS};
 use apex_core::model::state::State;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -75,6 +76,7 @@ impl ToolKeymaps {
                 key == preset::SETTING
                     || TOOL_KEYMAP.parameter(key).is_some()
                     || BUNDLED_TOOL.parameter(key).is_some()
+                    || TOOL_ROLE.parameter(key).is_some()
             }
             op => matches!(op, MetaOp::Detach { .. }),
         }
@@ -108,8 +110,8 @@ impl ToolKeymaps {
             let shortcuts = layer
                 .iter()
                 .filter(|binding| !is_typing_key(binding.keys[0]));
-            let is_bundled = BUNDLED_TOOL.at(&attached.name).get(state.meta()).is_some();
-            let yields = is_bundled && matches!(scope, Scope::Output(_));
+            let yields = roles::is_standard(state.meta(), &attached.name)
+                && matches!(scope, Scope::Output(_));
             self.all.push(ToolKeymap {
                 beside_motions: yields
                     .then(|| [false, true].map(|is_list| without_motions(&layer, is_list))),

@@ -1,8 +1,11 @@
 //! The bars around the windows: the tabs, the toolbar, the launcher and the status.
 
 use apex_config::actions::Place;
+use apex_core::editing::roles;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::decoration::Severity;
+use apex_core::model::released_tools;
+use apex_core::model::tool::ToolRole;
 use apex_core::sort::Sort;
 
 use super::buttons::Offers;
@@ -23,9 +26,6 @@ use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
 use crate::view::file_row::{self, Segment};
 use crate::view::{Frame, Status};
-
-/// The first buttons of the launcher. The others follow in the order of the table.
-const LAUNCHER_ORDER: [&str; 6] = ["Tree", "Files", "Grep", "Status", "Test", ""];
 
 /// The message of the status bar.
 #[derive(Debug)]
@@ -206,8 +206,15 @@ fn launcher(offers: Offers<'_>) -> Vec<Button> {
         _ => applies(row),
     };
     let mut rows = Vec::from_iter(offers.listed_in(Place::Launcher).filter(has_use));
-    let rank = |row: &&Row| LAUNCHER_ORDER.iter().position(|name| *name == row.name());
-    rows.order_by_key(|row| rank(row).unwrap_or(LAUNCHER_ORDER.len()));
+    // The views of roles come first. The others follow in the order of the table.
+    rows.order_by_cached_key(|row| {
+        let of_tool = || roles::roles_of(ws.state().meta(), &row.tool).min();
+        let released = || Some(released_tools::named(&row.tool)?.roles[0]);
+        let role = ToolRole::of_command(row.name())
+            .or_else(of_tool)
+            .or_else(released);
+        (role.is_none(), role)
+    });
     let is_shown = |tool: &str| {
         let docks = ws.geometry.visible_bodies();
         let mut docks = docks.filter_map(|view| ws.state().any_dock_of(view));

@@ -1,9 +1,14 @@
 //! Decides what follows when a tool cannot run the user's command: a question about trust, another
 //! tool's fallback, or an error.
 
-use apex_config::commands;
+use std::collections::VecDeque;
+
+use apex_config::{commands, fallbacks};
+use apex_core::editing::roles;
 use apex_core::exec::Invocation;
+use apex_core::exec::absence::is_starting;
 use apex_core::ids::ViewId;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_core::text::name::quote;
 
@@ -33,30 +38,30 @@ struct Attempt {
     view: ViewId,
     /// Whether there has been no input since.
     is_current: bool,
-    /// What runs in place of the command if that cannot. It has no fallback of its own.
-    fallback: Option<ToolCommand>,
-    /// Why the command could not run, once it has been handed over.
-    first_failure: Option<Failure>,
+    /// The name under which it is running, if that is no longer its first.
+    handed_to: Option<String>,
+    /// The commands to try if this one cannot run.
+    remaining: VecDeque<ToolCommand>,
+    /// Why the earlier ones could not.
+    failure: Option<Failure>,
 }
 
 impl Attempt {
     fn awaits(&self, name: &str) -> bool {
-        match (&self.first_failure, &self.fallback) {
-            (Some(_), Some(fallback)) => name == fallback.name(),
-            _ => name == self.command.name,
-        }
+        name == self.handed_to.as_ref().unwrap_or(&self.command.name)
     }
 
-    fn has_fallback(&self, ws: &Workspace, may_wait: bool) -> bool {
-        let is_usable = |it: &ToolCommand| may_wait || it.is_offered(ws);
-        self.first_failure.is_none() && self.fallback.as_ref().is_some_and(is_usable)
-    }
-
-    fn hand_over(&mut self, failure: Failure) -> Option<Invocation> {
-        self.first_failure = Some(failure);
+    /// Moves on to the next command that can run, if there is one.
+    fn hand_over(&mut self, ws: &Workspace, may_wait: bool) -> Option<Invocation> {
+        let index = self
+            .remaining
+            .iter()
+            .position(|it| may_wait || it.is_offered(ws))?;
+        let next = self.remaining.drain(..=index).next_back()?;
+        self.handed_to = Some(next.name().into());
         Some(Invocation::Command {
             view: self.view,
-            text: self.fallback.as_ref()?.line.clone(),
+            text: next.line,
         })
     }
 }
@@ -83,17 +88,26 @@ impl Obstacles {
             },
             view,
             is_current: true,
-            fallback: fallback(ws, view, &command),
-            first_failure: None,
+            handed_to: None,
+            remaining: chain(ws, view, &command),
+            failure: None,
         });
-        if command.is_offered(ws) || !attempt.has_fallback(ws, false) {
+
+        let is_first = attempt
+            .remaining
+            .pop_front_if(|it| it.line == command.line)
+            .is_some();
+        if is_first && (command.is_offered(ws) || has_role(ws, &command)) {
             return invocation;
         }
-        let failure = Failure {
+        let Some(substitute) = attempt.hand_over(ws, !is_first) else {
+            return invocation;
+        };
+        attempt.failure = (!command.is_offered(ws)).then(|| Failure {
             error: format!("{} is not running (see `apex tools`)", command.tool),
             obstacle: Obstacle::Unsupported,
-        };
-        attempt.hand_over(failure).unwrap_or(invocation)
+        });
+        substitute
     }
 
     pub(crate) fn on_finished(&mut self, name: &str) {
@@ -104,7 +118,7 @@ impl Obstacles {
 
     fn is_handed_to(&self, name: &str) -> bool {
         let attempt = self.attempt.as_ref();
-        attempt.is_some_and(|attempt| attempt.first_failure.is_some() && attempt.awaits(name))
+        attempt.is_some_and(|attempt| attempt.handed_to.as_deref() == Some(name))
     }
 
     /// Handles the failure of the command `name`.
@@ -115,24 +129,33 @@ impl Obstacles {
         failure: Failure,
     ) -> Option<Remedy> {
         // The user has repeated the key, and the fallback is already at work.
-        let is_repeated = |it: &Attempt| it.command.name == name && it.first_failure.is_some();
+        let is_repeated = |it: &Attempt| it.command.name == name && !it.awaits(name);
         if self.attempt.as_ref().is_some_and(is_repeated) {
             return None;
         }
-        let Some(attempt) = self.attempt.take_if(|attempt| attempt.awaits(name)) else {
+        let Some(mut attempt) = self.attempt.take_if(|attempt| attempt.awaits(name)) else {
             let view = ws.command_view();
             return explain(ws, view, name, failure);
         };
-        // Waiting for a tool takes the keyboard, so it is the last resort.
-        let may_wait = attempt.is_current && failure.obstacle == Obstacle::Unsupported;
-        if attempt.has_fallback(ws, may_wait) {
-            let attempt = self.attempt.insert(attempt);
-            return attempt.hand_over(failure).map(Remedy::HandOver);
-        }
-        let failure = match attempt.first_failure {
-            Some(first) if failure.obstacle == Obstacle::Unsupported => combine(first, &failure),
+
+        let is_declined = failure.obstacle == Obstacle::Unsupported;
+        let failure = match attempt.failure.take() {
+            Some(first) if is_declined => combine(first, &failure),
             _ => failure,
         };
+        // A fallback or a role's tool that only lacks trust is still the right one for the file.
+        let is_final = !is_declined
+            && (attempt.handed_to.is_some()
+                || ToolCommand::of_line(ws, attempt.view, name)
+                    .is_some_and(|it| has_role(ws, &it)));
+        // Waiting for a tool takes the keyboard, so it is the last resort.
+        let may_wait = attempt.is_current && is_declined;
+        if !is_final && let Some(next) = attempt.hand_over(ws, may_wait) {
+            attempt.failure = Some(failure);
+            self.attempt = Some(attempt);
+            return Some(Remedy::HandOver(next));
+        }
+
         let (root, need) = match failure.obstacle {
             Obstacle::Undecided { root, reason } if attempt.is_current => {
                 (root, Need::Code(reason))
@@ -159,12 +182,45 @@ impl Obstacles {
     }
 }
 
-/// Returns the declared fallback of a command. It may name the selected lines, because the
+/// Returns whether a command's tool provides the role that the command belongs to.
+fn has_role(ws: &Workspace, command: &ToolCommand) -> bool {
+    let role = ToolRole::of_command(command.name());
+    role.is_some_and(|role| roles::provides(ws.state().meta(), &command.tool, role))
+}
+
+/// Returns a command and its fallbacks, in the order in which they are tried.
+fn chain(ws: &Workspace, view: ViewId, command: &ToolCommand) -> VecDeque<ToolCommand> {
+    let meta = ws.state().meta();
+    let declared = fallbacks::of(ws.state(), command.name(), view);
+    let line = |it: &fallbacks::Fallback| fallback(ws, view, command, &it.name, it.takes_lines);
+    let (before, after) = declared.split_at(declared.partition_point(|it| it.comes_first));
+
+    let mut chain: VecDeque<_> = before.iter().filter_map(line).collect();
+    if chain.is_empty() || command.is_offered(ws) || is_starting(meta, &command.tool) {
+        chain.push_back(command.clone());
+    }
+    chain.extend(after.iter().filter_map(line));
+
+    // A bundled fallback that does not run can still say why.
+    let is_fallback =
+        |it: &commands::Declaration| it.fallback_for.as_deref() == Some(command.name());
+    if declared.is_empty()
+        && let Some((name, it)) = commands::find_released(is_fallback)
+    {
+        chain.extend(fallback(ws, view, command, name, it.takes_lines));
+    }
+    chain
+}
+
+/// Returns a command under the name of its fallback. It may name the selected lines, because the
 /// selection can be gone by the time that the first tool has declined.
-fn fallback(ws: &Workspace, view: ViewId, command: &ToolCommand) -> Option<ToolCommand> {
-    let (name, declared) = commands::find(ws.state().meta(), |it| {
-        it.fallback_for.as_deref() == Some(command.name())
-    })?;
+fn fallback(
+    ws: &Workspace,
+    view: ViewId,
+    command: &ToolCommand,
+    name: &str,
+    takes_lines: bool,
+) -> Option<ToolCommand> {
     let arguments = command.line.strip_prefix(command.name())?;
     let body = view.window().map_or(view, ViewId::Body);
     let at = ws.dot(body);
@@ -173,14 +229,14 @@ fn fallback(ws: &Workspace, view: ViewId, command: &ToolCommand) -> Option<ToolC
         word => word == "selection",
     };
     let text = match ws.text(body) {
-        Some((_, buffer, _)) if declared.takes_lines && is_range && ws.pending.is_applied() => {
+        Some((_, buffer, _)) if takes_lines && is_range && ws.pending.is_applied() => {
             let first = buffer.text().line_of(at.q0) + 1;
             let last = buffer.text().line_of(at.q1 - u64::from(!at.is_empty())) + 1;
             format!("{name} {first},{last}")
         }
         _ => format!("{name}{arguments}"),
     };
-    ToolCommand::of(ws, &Invocation::Command { view, text })
+    ToolCommand::of_line(ws, view, &text)
 }
 
 /// Returns the failure of a command and its fallback. Trust may still make the first work.

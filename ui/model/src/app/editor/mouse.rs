@@ -19,7 +19,7 @@ use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::workspace::kind::WindowKind;
 
 use crate::app::part::Part;
-use crate::app::tools::{definition_command, starting_tool};
+use crate::app::tools::{absent_tool, definition_command};
 use crate::app::windows::scroll::{
     Reveal, is_below, reveal, scroll_rows, scroll_to_part, sideways,
 };
@@ -505,9 +505,9 @@ fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
         let at = shown.dot;
         return Ok(Some(Intent::Run(Invocation::Look { view, at })));
     }
-    let name = definition_command(ws).ok_or(Failure::Evident)?;
+    let name = definition_command(ws);
     // Waiting for the tool would take the keyboard, and the click may have been a slip.
-    if let Some(tool) = starting_tool(ws.state(), &name) {
+    if let Some(tool) = absent_tool(ws.state(), &name, view).map(|it| it.tool) {
         return miss(format!(
             "no definition: {tool} is not running; see `apex tools`"
         ));

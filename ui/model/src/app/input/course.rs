@@ -1,7 +1,7 @@
 //! Follows keys that have not been interpreted through the menus, fields and vim modes that they
 //! would open, to tell whether the keys after them may be a password.
 
-use apex_core::exec::{Invocation, Kind};
+use apex_core::exec::Kind;
 
 use super::secrets;
 use crate::app::bindings::{Bindings, tool_layer};
@@ -283,11 +283,8 @@ impl Purpose {
             (_, Kind::Palette) => Some(Self::Palette),
             (_, Kind::Windows) => Some(Self::Window),
             (Input::Command(line), _) => {
-                let invocation = Invocation::Command {
-                    view: ws.command_view(),
-                    text: line.to_string(),
-                };
-                let has_dialog = ToolCommand::of(ws, &invocation)?.opens_dialog(ws);
+                let has_dialog =
+                    ToolCommand::of_line(ws, ws.command_view(), line)?.opens_dialog(ws);
                 (has_dialog && !secrets::follows_command(ws, line)).then_some(Self::File)
             }
             _ => None,

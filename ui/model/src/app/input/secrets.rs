@@ -1,7 +1,7 @@
 //! Says whether an input that has not run leads to a place where a password may be typed: a
 //! terminal, a private buffer or a tool's prompt.
 
-use apex_core::exec::{Invocation, Kind, kind_of};
+use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{ViewId, WindowId};
 
 use crate::app::bindings::Bindings;
@@ -45,11 +45,7 @@ fn follows_action(ws: &Workspace, bindings: &Bindings, Action(name): Action) -> 
 }
 
 pub(crate) fn follows_command(ws: &Workspace, line: &str) -> bool {
-    let invocation = Invocation::Command {
-        view: ws.command_view(),
-        text: line.into(),
-    };
-    if let Some(command) = ToolCommand::of(ws, &invocation) {
+    if let Some(command) = ToolCommand::of_line(ws, ws.command_view(), line) {
         return command.target(ws).secrecy != Secrecy::Plain;
     }
 

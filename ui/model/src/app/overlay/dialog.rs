@@ -459,7 +459,16 @@ impl Dialogs {
             let is_closable =
                 held.typed_count() == 0 || command.opens_dialog(ws) && !held.typed().any(is_enter);
             dialog.picker.cancel_key = Some(if is_closable { "Esc" } else { CANCEL_KEY });
-            return Ok(unsent.take_if(|_| command.is_offered(ws)).map(Intent::Run));
+            match unsent.as_ref().map(|it| waiting::is_over(ws, command, it)) {
+                None | Some(Ok(false)) => {}
+                Some(Err(refusal)) => dialog.abandon(&refusal),
+                Some(Ok(true)) => {
+                    let intent = unsent.take().map(Intent::Run);
+                    self.open = None;
+                    return Ok(intent);
+                }
+            }
+            return Ok(None);
         }
         let was_accepted = dialog.picker.is_accepted();
         let choice = dialog.picker.advance(ws);
@@ -606,7 +615,7 @@ impl Dialogs {
             && *inquiry == Some(request)
             && let Ok(Answer::Tools(all)) = answer
         {
-            match waiting::explain(&command.tool, all) {
+            match waiting::explain(ws, command, all) {
                 Ok(status) => dialog.picker.status = status,
                 Err(remedy) => dialog.abandon(&remedy),
             }
@@ -725,9 +734,10 @@ impl Dialogs {
         let Some(dialog) = &mut self.open else { return };
         let is_affected = match &dialog.owner {
             Owner::Tool { tool, .. } => stopped.is_none_or(|id| id == *tool),
-            Owner::Expected { command, .. } => {
-                stopped.is_none_or(|id| tools::name(ws, id) == command.tool)
-            }
+            // A command that has not been sent waits for the tool's next version.
+            Owner::Expected {
+                command, unsent, ..
+            } => stopped.is_none_or(|id| unsent.is_none() && tools::name(ws, id) == command.tool),
             Owner::Sessions(..) => stopped.is_none(),
             _ => false,
         };

@@ -30,7 +30,7 @@ use crate::view::below_top_row;
 use crate::view::floating::start::{Entry, Page, Section};
 use crate::view::grid::Grid;
 
-/// The rows of the table that lead to everything else.
+/// The actions and the commands of roles that lead to everything else.
 const MAIN_ROWS: [&str; 7] = ["menu", "Files", "Grep", "Tree", "Status", "help", "quit"];
 const FILE_COUNT_MAX: usize = 20;
 /// The cells that are left to the listing.
@@ -41,6 +41,8 @@ const WIDTH_MIN: u16 = 34;
 pub(crate) struct Start {
     /// The project that it is shown for, and whether that is with vim keys.
     shown: Option<(Rc<str>, bool)>,
+    /// The tools of the rows that it was filled from.
+    tools: Vec<String>,
     /// Its entries have the input that a click performs, or the path to open.
     page: Page<Target>,
     /// The lists that tools have yet to be asked for, each with its heading and its command.
@@ -64,9 +66,16 @@ impl Start {
     pub(crate) fn update(&mut self, ws: &mut Workspace, bindings: &Bindings) {
         let root = ws.own_project().filter(|_root| area(ws).is_some());
         let shown = root.map(|root| (root.clone(), ws.has_vim_keys()));
-        if shown != self.shown {
+        let rows = shown.iter().flat_map(|_| {
+            let table = bindings.table(ws);
+            let main = MAIN_ROWS.into_iter().filter_map(|name| table.named(name));
+            main.chain(table.listed_in(Place::StartFiles))
+        });
+        let tools = Vec::from_iter(rows.filter(|it| it.is_offered).map(|it| it.tool.clone()));
+        if shown != self.shown || tools != self.tools {
             *self = Self {
                 shown,
+                tools,
                 ..Self::default()
             };
             if let Some((root, _)) = self.shown.clone() {
@@ -82,7 +91,7 @@ impl Start {
         let table = bindings.table(ws);
         let active = bindings.in_editor(ws);
         let key = |name| {
-            let row = table.named(name)?;
+            let row = table.named(name).filter(|row| row.is_offered)?;
             Some(Entry {
                 key: bindings.keys_of(ws, &active, row).into_iter().next()?,
                 label: row.label().into(),

@@ -1,5 +1,6 @@
 //! Starts commands, and carries out their effects and results.
 
+use apex_core::editing::roles::has_roles;
 use apex_core::exec::{self, Engine, Env, Invocation, Ticket, UiCommand};
 use apex_core::ids::ViewId;
 
@@ -89,8 +90,9 @@ impl Router {
         // Only a row's own line qualifies, because arguments could be private text.
         let row = self.bindings.table(ws).named(&command.line);
         let applies_anywhere = row.is_some_and(|row| row.listing.when.0.is_empty());
-        // Other tools need not say that a command acts on its window.
-        if applies_anywhere && (command.is_bundled(ws) || command.opens_dialog(ws)) {
+        // A tool without roles need not say that a command acts on its window.
+        let is_described = command.is_bundled(ws) || has_roles(ws.state().meta(), &command.tool);
+        if applies_anywhere && (is_described || command.opens_dialog(ws)) {
             match &mut invocation {
                 Invocation::Command { view, .. } | Invocation::NoShell { view, .. } => {
                     *view = ViewId::Top;

@@ -1,10 +1,16 @@
 //! The rows that tools declare, and those made for commands without one.
 
+use std::collections::BTreeMap;
+
 use apex_config::actions::{self, Condition, Place, Row as Listing, When};
-use apex_config::commands::{self, Declaration, LATECOMERS};
+use apex_config::commands::{self, Declaration};
+use apex_core::editing::roles::{self, Site};
 use apex_core::exec;
-use apex_core::model::records::{BUNDLED_TOOL, COMMAND, TOOL_ACTIONS};
+use apex_core::exec::absence::{is_capitalized, is_starting, will_offer};
+use apex_core::model::records::{COMMAND, TOOL_ACTIONS, TOOL_WORDS};
+use apex_core::model::released_tools::{self, ReleasedTool};
 use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 
 use super::row::{Row, capitalized};
 use crate::input::Input;
@@ -12,55 +18,160 @@ use crate::input::Input;
 /// The key of the submenu for rows that have no place of their own.
 const OTHER_TOOLS: char = 'X';
 
-/// Returns the rows of the bundled tools, running or not. They apply to whichever tool offers their
-/// command, unless that tool may have had the name first, or replaces the bundled one.
-pub(super) fn bundled(state: &State) -> Vec<Row> {
-    let is_namesake = |tool: &str, line: &str| {
-        let owner = state.meta().tool_of(first_word(line));
-        LATECOMERS.contains(&tool) && owner.is_some_and(|owner| owner != tool)
-    };
-    let meta = state.meta();
-    let is_replaced = |tool: &str| {
-        let is_users = meta.has_tool(tool) && BUNDLED_TOOL.at(tool).get(meta).is_none();
-        is_users && LATECOMERS.contains(&tool) || TOOL_ACTIONS.at(tool).get(meta).is_some()
-    };
-    let rows = commands::bundled_rows()
-        .filter(|(tool, row)| !is_replaced(tool) && !is_namesake(tool, &row.run));
-    let row = |(tool, listing): (&str, &Listing)| {
-        let input = Input::command(listing.run.clone());
-        new_row(state, tool, listing.clone(), input)
-    };
-    rows.map(row).collect()
+/// The rows in the manifests of the tools that run or are starting.
+#[derive(Debug, Default)]
+pub(super) struct Declared {
+    /// Those of the tools that have a role at the site.
+    pub(super) standard: Vec<Row>,
+    /// Those of the tools whose roles are for other sites, or have gone to other tools.
+    pub(super) excluded: Vec<Row>,
+    pub(super) others: Vec<Row>,
 }
 
-/// Returns the rows of other tools, then one for each command that is in none of these or `known`.
-pub(super) fn others(state: &State, known: &[Row]) -> Vec<Row> {
-    let meta = state.meta();
-    let mut rows = Vec::new();
-    for (tool, mut listing) in actions::published(meta) {
-        // A tool must not make the UI run a built-in command or a program.
-        let word = first_word(&listing.run);
-        if word.is_empty() || meta.offers(tool, word) && !exec::is_reserved(word) {
-            if listing.group.is_empty() {
-                listing.group = tool.into();
+impl Declared {
+    pub(super) fn read(state: &State, site: &Site<'_>) -> Self {
+        let meta = state.meta();
+        let published = Vec::from_iter(actions::published(meta));
+        let has_row =
+            |tool: &str, line: &str| published.iter().any(|it| it.0 == tool && it.1.run == line);
+
+        let mut all = Self::default();
+        for rows in published.chunk_by(|a, b| a.0 == b.0) {
+            let tool = rows[0].0;
+            if !meta.has_tool(tool) && !is_starting(meta, tool) {
+                continue;
             }
-            let input = Input::Tool {
-                tool: tool.into(),
-                line: listing.run.clone(),
+
+            let is_standard = roles::is_standard(meta, tool);
+            let is_excluded = site.excludes(tool);
+            for (_, listing) in rows {
+                let holder = ToolRole::of_command(&listing.run).and_then(|role| site.holder(role));
+                let is_superseded =
+                    holder.is_some_and(|it| it != tool && has_row(it, &listing.run));
+                let list = if !is_standard {
+                    &mut all.others
+                } else if is_excluded || is_superseded {
+                    &mut all.excluded
+                } else {
+                    &mut all.standard
+                };
+                list.extend(declared_row(state, tool, listing.clone(), is_standard));
+            }
+        }
+        all
+    }
+}
+
+fn declared_row(state: &State, tool: &str, mut listing: Listing, is_standard: bool) -> Option<Row> {
+    // A tool must not make the UI run a built-in command, a program or another tool's command.
+    let word = first_word(&listing.run);
+    if !word.is_empty() && (exec::is_reserved(word) || !will_offer(state.meta(), tool, word)) {
+        return None;
+    }
+    let follows_role = is_standard && ToolRole::of_command(&listing.run).is_some();
+    let input = if follows_role || roles::is_bundled(state.meta(), tool) {
+        Input::command(listing.run.clone())
+    } else {
+        Input::Tool {
+            tool: tool.into(),
+            line: listing.run.clone(),
+        }
+    };
+
+    let is_in_menu = !is_standard || !listing.menu.is_empty();
+    if listing.group.is_empty() && is_in_menu {
+        listing.group = tool.into();
+    }
+    Some(new_row(state, tool, listing, input))
+}
+
+/// Returns the usual rows for the commands of roles, as far as `known` lacks them.
+pub(super) fn usual(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for role in ToolRole::ALL {
+        let Some(tool) = site.holder(role) else {
+            continue;
+        };
+        let can_run = |name: &str| {
+            will_offer(state.meta(), tool, name)
+                || commands::offered(state.meta())
+                    .any(|it| it.0 == tool && it.2.fallback_for.as_deref() == Some(name))
+        };
+        let is_missing = |name: &&str| known.iter().all(|row| row.name() != *name);
+        for name in role.commands().iter().copied().filter(is_missing) {
+            let mut all = commands::released_rows();
+            let found = all.find(|(_, it)| it.run == name && !it.places.is_empty());
+            let Some((released, listing)) = found.filter(|_| can_run(name)) else {
+                continue;
             };
-            rows.push(new_row(state, tool, listing, input));
+
+            let mut listing = listing.clone();
+            if role == ToolRole::VersionControl {
+                listing.label =
+                    capitalized(&listing.label.to_lowercase().replace(released.name, tool));
+            }
+            listing.places.push(Place::Palette);
+            rows.push(new_row(state, tool, listing, Input::command(name)));
         }
     }
+    rows
+}
+
+/// Returns the rows of each released tool whose roles nobody provides. They apply to whichever tool
+/// offers their command, and otherwise let the familiar keys say what is missing.
+pub(super) fn released(state: &State) -> impl Iterator<Item = Vec<Row>> {
+    let meta = state.meta();
+    let is_needed = move |tool: &&ReleasedTool| {
+        let is_provided = |role: &ToolRole| roles::providers(meta, *role).next().is_some();
+        let is_users = meta.has_tool(tool.name) && !roles::is_bundled(meta, tool.name);
+        let is_replaced =
+            is_users && tool.is_latecomer || TOOL_ACTIONS.at(tool.name).get(meta).is_some();
+        !is_replaced && !tool.roles.iter().any(is_provided)
+    };
+
+    released_tools::TOOLS
+        .iter()
+        .filter(is_needed)
+        .map(move |tool| {
+            let listings = commands::released_rows().filter(|(own, _)| own.name == tool.name);
+            let rows = listings.filter_map(|(_, listing)| {
+                let owner = meta.tool_of(first_word(&listing.run));
+                let is_namesake = tool.is_latecomer && owner.is_some_and(|it| it != tool.name);
+                let input = Input::command(listing.run.clone());
+                (!is_namesake).then(|| Row {
+                    is_offered: owner.is_some()
+                        || listing.run.is_empty() && meta.has_tool(tool.name),
+                    ..new_row(state, tool.name, listing.clone(), input)
+                })
+            });
+            rows.collect()
+        })
+}
+
+/// Returns a row for each command that `known` lacks.
+pub(super) fn implied(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
+    let meta = state.meta();
+    let mut offers = BTreeMap::new();
+    for (tool, words) in TOOL_WORDS.members(meta) {
+        if is_starting(meta, tool) && Site::anywhere(meta).starts(tool) {
+            let free = words
+                .into_iter()
+                .filter(|it| is_capitalized(it) && exec::find(it).is_none());
+            offers.extend(free.map(|name| (name, (tool, ""))));
+        }
+    }
+    offers.extend(COMMAND.members(meta));
+
     let declared: Vec<_> = commands::offered(meta).collect();
-    for (name, (tool, summary)) in COMMAND.members(meta) {
-        let mut all = known.iter().chain(&rows);
-        let has_row = all.any(|row| !row.tool.is_empty() && row.name() == name);
-        let declaration = declared
+    let mut rows = Vec::new();
+    for (name, (tool, summary)) in offers {
+        let has_row = known
             .iter()
-            .find(|entry| entry.0 == tool && entry.1 == name);
-        let declaration = declaration.map(|entry| entry.2.clone()).unwrap_or_default();
-        if exec::is_tool_command(state, name) && !has_row && !declaration.is_hidden {
-            let listing = implied(name, tool, summary, declaration);
+            .any(|row| !row.tool.is_empty() && row.name() == name);
+        let declaration = declared.iter().find(|it| it.0 == tool && it.1 == name);
+        let declaration = declaration.map(|it| it.2.clone()).unwrap_or_default();
+        if !has_row && !declaration.is_hidden && !exec::is_reserved(name) && !site.excludes(tool) {
+            let listing = describe(name, tool, summary, declaration);
             rows.push(new_row(
                 state,
                 tool,
@@ -72,10 +183,23 @@ pub(super) fn others(state: &State, known: &[Row]) -> Vec<Row> {
     rows
 }
 
+/// Returns a submenu for a tool's rows.
+pub(super) fn submenu(tool: &str, key: char) -> Row {
+    let listing = Listing {
+        label: capitalized(tool),
+        group: "More".into(),
+        menu: vec![vec![key]],
+        ..Listing::default()
+    };
+    Row {
+        tool: tool.into(),
+        ..Row::new(listing, Input::command(""))
+    }
+}
+
 /// Gives a row the first free letter of its name, in the submenu for other tools.
 pub(super) fn place_in_menu(row: &mut Row, is_free: impl Fn(&[char]) -> bool) {
-    let is_bundled = commands::bundled_rows().any(|(tool, _)| tool == row.tool);
-    if is_bundled || !row.listing.places.contains(&Place::Palette) {
+    if !row.listing.places.contains(&Place::Palette) {
         return;
     }
     let name = row.name().to_ascii_lowercase();
@@ -100,7 +224,7 @@ fn new_row(state: &State, tool: &str, listing: Listing, input: Input) -> Row {
 }
 
 /// Describes a command by its summary, or by its label in a context menu.
-fn implied(name: &str, tool: &str, summary: &str, declaration: Declaration) -> Listing {
+fn describe(name: &str, tool: &str, summary: &str, declaration: Declaration) -> Listing {
     let mut listing = Listing {
         run: name.into(),
         label: capitalized(if summary.is_empty() { name } else { summary }),

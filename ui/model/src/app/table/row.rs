@@ -2,7 +2,6 @@
 
 use apex_config::actions::Row as Listing;
 use apex_core::ids::ViewId;
-use apex_core::model::state::State;
 
 use super::conditions;
 use crate::app::workspace::Workspace;
@@ -19,6 +18,8 @@ pub(crate) struct Row {
     pub(crate) help: String,
     /// The tool that has supplied it, or empty.
     pub(crate) tool: String,
+    /// Whether something would run it. Otherwise no list shows it.
+    pub(crate) is_offered: bool,
 }
 
 impl Row {
@@ -30,6 +31,7 @@ impl Row {
             input,
             arguments: "",
             tool: String::new(),
+            is_offered: true,
         }
     }
 
@@ -47,12 +49,6 @@ impl Row {
         (!self.listing.group.is_empty()).then_some(first)
     }
 
-    /// Returns whether something would run it. A bundled tool may be absent or not granted.
-    pub(crate) fn is_offered(&self, state: &State) -> bool {
-        let word = self.name().split(' ').next().unwrap_or_default();
-        self.tool.is_empty() || word.is_empty() || state.meta().tool_of(word).is_some()
-    }
-
     pub(crate) fn applies(&self, ws: &Workspace) -> bool {
         let view = ws.focused_body().unwrap_or_else(|| ws.command_view());
         self.applies_in(ws, view, None)
@@ -60,8 +56,7 @@ impl Row {
 
     /// Returns whether it applies to a window, and to a row of its panel or else the current one.
     pub(crate) fn applies_in(&self, ws: &Workspace, view: ViewId, row: Option<u64>) -> bool {
-        self.is_offered(ws.state())
-            && conditions::hold(ws, (view, row), &self.listing.when, &self.tool)
+        self.is_offered && conditions::hold(ws, (view, row), &self.listing.when, &self.tool)
     }
 
     /// Returns whether it stands for an input. A tool's command is the same wherever it is bound.

@@ -4,7 +4,7 @@ mod habits;
 mod screen;
 
 use apex_config::actions::Place;
-use apex_config::commands::bundled_rows;
+use apex_config::commands::released_rows;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS};
 use apex_core::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
@@ -37,7 +37,7 @@ impl World {
     }
 
     fn add_bundled_tools(&mut self) {
-        let all = Vec::from_iter(bundled_rows());
+        let all = Vec::from_iter(released_rows().map(|(tool, row)| (tool.name, row)));
         for rows in all.chunk_by(|a, b| a.0 == b.0) {
             let names = rows.iter().filter_map(|row| row.1.run.split(' ').next());
             self.record(BUNDLED_TOOL.at(rows[0].0).set("on"));

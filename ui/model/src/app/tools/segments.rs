@@ -1,6 +1,8 @@
 //! The texts that tools show in the status.
 
+use apex_core::editing::roles::{self, Site};
 use apex_core::ids::AttachmentId;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -40,5 +42,13 @@ pub(crate) fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegme
         .filter(|_| ws.session.is_attached())?;
     let here = ws.directory(ws.command_view()) + "/";
     let around = segments.iter().filter(|it| here.starts_with(&it.directory));
-    around.max_by_key(|it| it.directory.len())
+    let nearest = around.max_by_key(|it| it.directory.len())?;
+
+    // Only one tool describes a repository, but a run of tests or of a debugger matters anywhere.
+    let meta = ws.state().meta();
+    let name = meta.attachments.get(&tool).map_or("", |it| &it.name);
+    let role = ToolRole::VersionControl;
+    let is_replaced = roles::provides(meta, name, role)
+        && Site::of_view(ws.state(), ws.command_view()).holder(role) != Some(name);
+    (!is_replaced).then_some(nearest)
 }

@@ -6,14 +6,15 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_config::commands::absent_tool;
-use apex_core::exec::{is_tool_command, sets_variables};
+use apex_core::exec::absence::{Absence, after_removal};
+use apex_core::exec::{absent_tool, is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::model::proposal::Change;
 use apex_core::model::role::Role;
+use apex_core::model::state::State;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::request::CommandRequest;
@@ -23,7 +24,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::timeouts::Deadline;
 
-use super::tool_calls::{Call, ToolCalls};
+use super::tool_calls::{Attempts, Call, ToolCalls};
 use crate::channels::reply::{Reply, Response};
 use crate::session::context::Context;
 
@@ -31,6 +32,8 @@ use crate::session::context::Context;
 const SUBSCRIBE_MS: u64 = 1_000;
 /// How long a displaced UI may take to report a result, in milliseconds.
 const DISPLACED_MS: u64 = 2_000;
+/// How long a tool that is compiled may take to start, in milliseconds.
+const TOOL_START_MS: u64 = 60_000;
 
 /// A command and the script that sent it.
 #[derive(Debug)]
@@ -42,23 +45,66 @@ struct Command {
     wants_report: bool,
     /// When to stop waiting for a leader or a tool.
     deadline: Millis,
-    was_compiling: bool,
+    awaited: Awaited,
+    /// The tool that it has last waited for.
+    tool: Option<String>,
+    /// It is known once the command's own tool has started.
+    attempts: Option<Attempts>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Awaited {
+    Leader,
+    Compiler,
+    Tool,
 }
 
 impl Command {
-    /// Returns whether its tool may still start. The deadline moves while the tool is compiled.
-    fn awaits_tool(&mut self, ctx: &Context) -> bool {
-        let Submission { mode, text, .. } = &self.submission;
-        let Some(tool) = absent_tool(ctx.state().meta(), text).filter(|_| *mode != Mode::Look)
-        else {
-            return false;
-        };
-        let is_compiling = ctx.compiling.iter().any(|it| it == tool);
-        if std::mem::replace(&mut self.was_compiling, is_compiling) || is_compiling {
-            self.deadline = deadline(ctx);
+    fn new(ctx: &Context, script: Reply, submission: Submission, wants_report: bool) -> Self {
+        Self {
+            cause: ctx.cause_of(&script),
+            script,
+            submission,
+            wants_report,
+            deadline: deadline(ctx),
+            awaited: Awaited::Leader,
+            tool: None,
+            attempts: None,
         }
-        ctx.now() < self.deadline
     }
+
+    /// Returns whether its tool may still start. Compiling has no deadline.
+    fn awaits_tool(&mut self, ctx: &Context) -> bool {
+        let starting = |it: &Submission| absence(ctx.state(), it).filter(Absence::is_temporary);
+        if self.attempts.is_none() && starting(&self.submission).is_none() {
+            self.attempts = Some(Attempts::begin(ctx.state(), &mut self.submission));
+        }
+
+        let late = starting(&self.submission);
+        if let Some(late) = &late {
+            self.tool = Some(late.tool.into());
+        }
+
+        let awaited = match late {
+            None => Awaited::Leader,
+            Some(it) if ctx.compiling.iter().any(|tool| tool == it.tool) => Awaited::Compiler,
+            Some(_) => Awaited::Tool,
+        };
+        if std::mem::replace(&mut self.awaited, awaited) != awaited || awaited == Awaited::Compiler
+        {
+            self.deadline = match awaited {
+                Awaited::Leader => deadline(ctx),
+                _ => ctx.now().after(Deadline::Leader.scale(TOOL_START_MS)),
+            };
+        }
+        awaited != Awaited::Leader && ctx.now() < self.deadline
+    }
+}
+
+fn absence<'a>(state: &'a State, submission: &Submission) -> Option<Absence<'a>> {
+    let Submission { mode, text, window } = submission;
+    absent_tool(state, text, ViewId::Body(*window))
+        .filter(|_| matches!(mode, Mode::Execute | Mode::Wait))
 }
 
 fn deadline(ctx: &Context) -> Millis {
@@ -125,14 +171,8 @@ impl Router {
             let message = "too many commands are running; try again later";
             return ctx.refuse(&script, ErrorCode::Limit, message);
         }
-        self.queue.push_back(Command {
-            cause: ctx.cause_of(&script),
-            script,
-            submission,
-            wants_report,
-            deadline: deadline(ctx),
-            was_compiling: false,
-        });
+        self.queue
+            .push_back(Command::new(ctx, script, submission, wants_report));
     }
 
     pub(super) fn on_tool_report(
@@ -144,11 +184,11 @@ impl Router {
         let Some(fallback) = self.tools.report(ctx, tool, request) else {
             return;
         };
-        let script = fallback.script.clone();
-        let cause = ctx.cause_of(&script);
-        if let Err(error) = self.call_tool(ctx, fallback, cause) {
-            ctx.answer(&script, Err(error));
-        }
+        // Its tool may still be starting.
+        self.queue.push_front(Command {
+            attempts: Some(fallback.attempts),
+            ..Command::new(ctx, fallback.script, fallback.submission, true)
+        });
     }
 
     fn call_tool(
@@ -171,7 +211,14 @@ impl Router {
     }
 
     pub(super) fn next_deadline(&self, now: Millis) -> Option<Millis> {
-        let queued = self.queue.front().map(|command| command.deadline);
+        // A command behind another has to wait even after its deadline.
+        let first = self.queue.front().map(|command| command.deadline);
+        let later = self
+            .queue
+            .iter()
+            .map(|it| it.deadline)
+            .filter(|at| *at > now);
+        let queued = first.into_iter().chain(later);
         let subscribing = self.unsubscribed.map(|(_, at)| at).filter(|at| *at > now);
         self.running
             .values()
@@ -208,14 +255,19 @@ impl Router {
     pub(super) fn advance(&mut self, ctx: &mut Context) -> Vec<Local> {
         self.tools.sweep(ctx);
         let mut local = self.sweep(ctx);
+        let mut waiting: VecDeque<Command> = VecDeque::new();
         while let Some(mut command) = self.queue.pop_front() {
             let script = command.script.clone();
             if !ctx.is_connected(&script) {
                 continue;
             }
-            if command.awaits_tool(ctx) {
-                self.queue.push_front(command);
-                break;
+            // A slow tool delays only the scripts that need it.
+            let is_behind = waiting
+                .iter()
+                .any(|it| it.script.attachment == script.attachment);
+            if is_behind || command.awaits_tool(ctx) {
+                waiting.push_back(command);
+                continue;
             }
             let started = match self.runner(ctx, command.cause) {
                 Some(runner) => self.start(ctx, command, runner),
@@ -234,6 +286,8 @@ impl Router {
             }
         }
         self.pinged.take_if(|_| self.queue.is_empty());
+        waiting.append(&mut self.queue);
+        self.queue = waiting;
         local
     }
 
@@ -317,11 +371,12 @@ impl Router {
             let message = "an agent can run only the commands of tools";
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
         }
-        if mode != Mode::Look
-            && let Some(tool) = absent_tool(state.meta(), &submission.text)
+        let removal = || after_removal(state.meta(), command.tool.as_ref()?, &submission.text);
+        if let Some(error) = absence(state, &submission)
+            .map(Absence::into_error)
+            .or_else(removal)
         {
-            let message = format!("not run: {tool} is not ready; see `apex tools`, and try again");
-            return Err(ErrorMessage::new(ErrorCode::Retry, message));
+            return Err(ErrorMessage::new(ErrorCode::Retry, error));
         }
         if is_for_tool && is_private {
             let message = "tools cannot access a private buffer";
@@ -335,7 +390,7 @@ impl Router {
                 script,
                 tool,
                 submission,
-                declined: None,
+                attempts: command.attempts.unwrap_or_default(),
             };
             return self.call_tool(ctx, call, command.cause).map(|()| None);
         }

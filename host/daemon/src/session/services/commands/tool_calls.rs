@@ -1,10 +1,13 @@
 //! Returns the output and result of a hosted tool's command to the script that ran it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
-use apex_config::commands;
+use apex_config::fallbacks;
 use apex_core::editing::claims;
+use apex_core::exec;
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
+use apex_core::model::state::State;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::event::Event;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
@@ -18,8 +21,38 @@ pub(super) struct Call {
     pub(super) script: Reply,
     pub(super) tool: AttachmentId,
     pub(super) submission: Submission,
-    /// Why the tool before this one has declined the command.
-    pub(super) declined: Option<String>,
+    pub(super) attempts: Attempts,
+}
+
+/// A command's way through the tools that may decline it.
+#[derive(Debug, Default)]
+pub(super) struct Attempts {
+    /// The names under which it has yet to be tried.
+    remaining: VecDeque<String>,
+    /// The reasons of the tools so far.
+    declined: Vec<String>,
+}
+
+impl Attempts {
+    /// Gives a command the name under which it is tried first.
+    pub(super) fn begin(state: &State, submission: &mut Submission) -> Self {
+        let mut attempts = Self::default();
+        let text = &submission.text;
+        let is_for_tool =
+            exec::is_tool_command(state, text) || ToolRole::of_command(word(text)).is_some();
+        if is_for_tool && matches!(submission.mode, Mode::Execute | Mode::Wait) {
+            let view = ViewId::Body(submission.window);
+            attempts.remaining = fallbacks::chain(state, word(text), view).into();
+            attempts.advance(submission);
+        }
+        attempts
+    }
+
+    fn advance(&mut self, submission: &mut Submission) {
+        if let Some(name) = self.remaining.pop_front() {
+            submission.text = submission.text.replacen(word(&submission.text), &name, 1);
+        }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -37,24 +70,14 @@ impl ToolCalls {
         ctx.authority.attachment_of(*self.hosted.get(name)?)
     }
 
-    /// Changes a call that its tool has declined into that of its fallback. As in a UI, a fallback
-    /// has no fallback of its own.
-    fn hand_over(
-        &mut self,
-        ctx: &Context,
-        from: AttachmentId,
-        id: ExecId,
-        reason: &str,
-    ) -> Option<Call> {
-        let is_first = |call: &&Call| call.tool == from && call.declined.is_none();
-        let mut submission = self.calls.get(&id).filter(is_first)?.submission.clone();
-        submission.text = commands::fallback(ctx.state().meta(), &submission.text)?;
-        Some(Call {
-            tool: self.provider(ctx, &submission)?,
-            script: self.calls.remove(&id)?.script,
-            submission,
-            declined: Some(reason.into()),
-        })
+    /// Changes a call that its tool has declined into that of its next fallback.
+    fn hand_over(&mut self, from: AttachmentId, id: ExecId, reason: &str) -> Option<Call> {
+        let has_next =
+            |_: &ExecId, it: &mut Call| it.tool == from && !it.attempts.remaining.is_empty();
+        let (_, mut call) = self.calls.extract_if(id..=id, has_next).next()?;
+        call.attempts.declined.push(reason.into());
+        call.attempts.advance(&mut call.submission);
+        Some(call)
     }
 
     /// Ends the calls that a tool has reported on. Returns the call to make instead, if any.
@@ -69,9 +92,9 @@ impl ToolCalls {
         match request {
             CommandRequest::ToolFinished(id, mut report) => {
                 if let Some(error) = &mut report.error
-                    && error.code == commands::DECLINED
+                    && error.code == fallbacks::DECLINED
                 {
-                    if let Some(call) = self.hand_over(ctx, from, id, &error.message) {
+                    if let Some(call) = self.hand_over(from, id, &error.message) {
                         return Some(call);
                     }
                     error.code = ErrorCode::BadOp;
@@ -93,8 +116,10 @@ impl ToolCalls {
     fn end(&mut self, ctx: &mut Context, report: &Report, is_over: impl Fn(ExecId, &Call) -> bool) {
         for (_, call) in self.calls.extract_if(.., |id, call| is_over(*id, call)) {
             let mut report = report.clone();
-            if let Some((error, declined)) = report.error.as_mut().zip(call.declined) {
-                error.message = format!("{}; {declined}", error.message);
+            if let Some(error) = &mut report.error {
+                for reason in call.attempts.declined.iter().rev() {
+                    error.message = format!("{}; {reason}", error.message);
+                }
             }
             let answer = adapter::encode(Event::CommandFinished(report));
             ctx.answer_when_durable(&call.script, answer);
@@ -112,6 +137,10 @@ impl ToolCalls {
             is_running && script.is_some()
         });
     }
+}
+
+fn word(line: &str) -> &str {
+    line.split_whitespace().next().unwrap_or_default()
 }
 
 fn interrupted() -> ErrorMessage {

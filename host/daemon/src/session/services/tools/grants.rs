@@ -1,13 +1,40 @@
-//! Copies the tool host's permission requests, default keys and progress into the metalog.
+//! Copies the tool host's permission requests, declarations and progress into the metalog.
+
+use std::collections::BTreeMap;
 
 use apex_core::ids::SERVER;
 use apex_core::model::entry::MetaOp;
-use apex_core::model::records;
+use apex_core::model::meta::Meta;
+use apex_core::model::records::{self, Codec, Family, Setting};
 
 use crate::channels::tool_host::ToolHandle;
 use crate::session::context::{Context, Level};
 
 const COMPILING: &str = "compiling tools for their first use: ";
+
+/// Prepares a session before its first client, so that no command is mistaken for a program.
+pub(super) fn start(ctx: &mut Context, host: &ToolHandle) {
+    let meta = ctx.state().meta();
+    // Hosted tools end with their daemon, and those of a killed one leave their records behind.
+    let is_hosted = |tool: &str| records::TOOL_STANDING.at(tool).get(meta).is_some();
+    let mut changes = records::TOOL_STARTED.mirror(meta, &BTreeMap::new());
+    for (name, (tool, _)) in records::COMMAND.members(meta) {
+        changes.extend(is_hosted(tool).then(|| records::COMMAND.at(name).clear()));
+    }
+    for (tool, _) in records::LANGUAGE_COMMANDS.members(meta) {
+        changes.extend(is_hosted(tool).then(|| records::LANGUAGE_COMMANDS.at(tool).clear()));
+    }
+
+    // Until the tools are found, the earlier declarations are the best guess.
+    let declared = host.keys.borrow().clone();
+    match records::TOOLS_UNLISTED.get(&declared) {
+        Some(value) => changes.push(records::TOOLS_UNLISTED.set(value)),
+        None => changes.extend(declarations(meta, &declared)),
+    }
+    for change in changes {
+        ctx.append_meta(change.into());
+    }
+}
 
 pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     let Some(grants) = host.grants().borrow().clone() else {
@@ -35,35 +62,54 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
             wants: grant.wants.clone(),
         })
     });
-    let declared = host.keys.borrow().clone();
-    let part = |is_member: fn(&str) -> bool| {
-        let mut part = declared.clone();
-        part.retain(|key, _| is_member(key));
-        part
-    };
-    let keys = part(|key| records::TOOL_KEYS.parameter(key).is_some());
-    let commands = part(|key| records::TOOL_COMMANDS.parameter(key).is_some());
-    let actions = part(|key| records::TOOL_ACTIONS.parameter(key).is_some());
-    let titles = part(|key| records::TOOL_TITLES.parameter(key).is_some());
-    let bundled = part(|key| records::BUNDLED_TOOL.parameter(key).is_some());
-    let declarations = [
-        records::BUNDLED_TOOL.mirror(meta, &bundled),
-        records::TOOL_COMMANDS.mirror(meta, &commands),
-        records::TOOL_ACTIONS.mirror(meta, &actions),
-        records::TOOL_TITLES.mirror(meta, &titles),
-        records::TOOL_KEYS.mirror(meta, &keys),
-    ];
     let details = records::GRANT_DETAILS.mirror(meta, &host.details.borrow());
     let ops = decided
         .chain(details.into_iter().map(MetaOp::from))
         .chain(asked)
-        .chain(declarations.into_iter().flatten().map(MetaOp::from));
+        .chain(
+            declarations(meta, &host.keys.borrow())
+                .into_iter()
+                .map(MetaOp::from),
+        );
     for op in ops.collect::<Vec<_>>() {
         ctx.append_meta(op);
     }
     ctx.compiling.clone_from(&host.compiling.borrow());
     show_compiling(ctx);
-    ctx.settle();
+}
+
+/// Returns the writes after which the session has the records that the tool host has declared.
+fn declarations(meta: &Meta, declared: &BTreeMap<String, String>) -> Vec<Setting> {
+    let was_unlisted = records::TOOLS_UNLISTED.get(meta).is_some();
+    [
+        mirror(&records::BUNDLED_TOOL, meta, declared),
+        mirror(&records::TOOL_COMMANDS, meta, declared),
+        mirror(&records::TOOL_ACTIONS, meta, declared),
+        mirror(&records::KNOWN_ACTIONS, meta, declared),
+        mirror(&records::TOOL_TITLES, meta, declared),
+        mirror(&records::TOOL_KEYS, meta, declared),
+        mirror(&records::DECLARED_LANGUAGES, meta, declared),
+        mirror(&records::TOOL_ROLE, meta, declared),
+        mirror(&records::FORMATS_ON_SAVE, meta, declared),
+        mirror(&records::TOOL_WORDS, meta, declared),
+        mirror(&records::CANDIDATE_WORDS, meta, declared),
+        // These end the waits of commands, which may depend on all the others.
+        mirror(&records::TOOL_STANDING, meta, declared),
+        Vec::from_iter(was_unlisted.then(|| records::TOOLS_UNLISTED.clear())),
+    ]
+    .concat()
+}
+
+fn mirror<K: Codec + ?Sized, V: Codec + ?Sized>(
+    family: &Family<K, V>,
+    meta: &Meta,
+    declared: &BTreeMap<String, String>,
+) -> Vec<Setting> {
+    let members = declared
+        .iter()
+        .filter(|(key, _)| family.parameter(key).is_some());
+    let wanted = members.map(|(key, value)| (key.clone(), value.clone()));
+    family.mirror(meta, &wanted.collect())
 }
 
 /// Keeps one notice that names the tools which are being compiled, or none.

@@ -1,6 +1,7 @@
 //! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
 
 use apex_config::actions::Place;
+use apex_core::editing::roles::Site;
 use apex_core::exec;
 use apex_core::ids::ViewId;
 use apex_core::model::records;
@@ -41,7 +42,7 @@ const MOUSE_TEXT: &str = "\
 pub(super) fn overview(ws: &Workspace, bindings: &Bindings, width: usize) -> String {
     let active = bindings.in_editor(ws);
     let rows = bindings.table(ws).listed_in(Place::Help);
-    let mut rows = Vec::from_iter(rows.filter(|row| row.is_offered(ws.state())));
+    let mut rows = Vec::from_iter(rows.filter(|row| row.is_offered));
     // The menu and the palette lead to everything else.
     rows.order_by_key(|row| !row.tool.is_empty());
     let cells = |row: &&table::Row| {
@@ -111,7 +112,7 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
         clashes.map(|it| item(it)).collect(),
     ));
     if let Some(root) = bindings.menu_key(ws) {
-        let is_offered = |row: &table::Row| row.is_offered(ws.state());
+        let is_offered = |row: &table::Row| row.is_offered;
         sections.push((MENU, menu_table(bindings.table(ws), &root, &is_offered)));
     }
     for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
@@ -164,7 +165,8 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
 #[doc(hidden)]
 #[must_use]
 pub fn menu_reference(keymap: &Keymap) -> String {
-    let rows = Table::new(&State::new(), keymap.actions());
+    let state = State::new();
+    let rows = Table::new(&state, &Site::anywhere(state.meta()), keymap.actions());
     menu_table(&rows, "Ctrl-K", &|_| true)
 }
 
@@ -197,12 +199,14 @@ fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {
         let [Input::Command(line)] = &binding.target.inputs[..] else {
             return None;
         };
-        let offer = records::COMMAND.at(line.split(' ').next()?);
+        let word = line.split(' ').next()?;
+        let starting = exec::absent_tool(ws.state(), word, ws.command_view());
+        let can_run =
+            exec::is_tool_command(ws.state(), word) || starting.is_some_and(|it| it.is_temporary());
+        let offer = records::COMMAND.at(word);
         let summary = offer.get(ws.state().meta()).map_or("", |(_, it)| it);
         let keys = code(&binding.keys.to_string());
-        active
-            .contains(binding)
-            .then(|| [keys, escape(summary), escape(line)])
+        (can_run && active.contains(binding)).then(|| [keys, escape(summary), escape(line)])
     });
     table(["Keys", "Action", "Command"], rows)
 }

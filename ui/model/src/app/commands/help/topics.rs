@@ -77,7 +77,7 @@ pub(super) fn source(
         let is_named = [row.name(), row.action]
             .iter()
             .any(|name| name.eq_ignore_ascii_case(topic));
-        (is_named || bound == Some(&row.input)) && row.is_offered(ws.state())
+        (is_named || bound == Some(&row.input)) && row.is_offered
     };
     let mut text = String::new();
     for row in bindings

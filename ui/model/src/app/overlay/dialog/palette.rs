@@ -41,7 +41,7 @@ impl Palette {
         self.request = None;
         let active = bindings.in_editor(ws);
         let rows = bindings.table(ws).listed_in(Place::Palette);
-        let rows = rows.filter(|row| row.is_offered(ws.state()) && !row.name().is_empty());
+        let rows = rows.filter(|row| row.is_offered && !row.name().is_empty());
         let rows = rows.map(|row| self.entry(ws, bindings, &active, row));
         let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
         rows.chain(settings).collect()

@@ -1,40 +1,70 @@
-//! Explains why a tool has not answered a command.
+//! Explains why a tool has not answered a command, and decides when to stop waiting for its start.
 
-use apex_core::exec::ON_SAVE_TOOLS;
+use apex_core::exec::{self, Invocation, absence};
+use apex_core::model::tool::Standing;
 use apex_core::protocol::v2::ToolInfo;
 use apex_core::protocol::v2::wording::Availability;
 
-use crate::app::tools::ToolCommand;
+use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
 
 /// Says why keys have no effect yet.
 pub(super) fn status(ws: &Workspace, command: &ToolCommand) -> String {
-    if command.is_offered(ws) {
-        return "waiting for the tool".into();
-    }
     let tool = &command.tool;
-    format!("{tool} is not running (see `apex tools`); keys wait for it")
+    if command.is_offered(ws) {
+        "waiting for the tool".into()
+    } else if is_listed(ws, command) {
+        format!("{tool} is starting; keys wait for it")
+    } else {
+        format!("{tool} is not running (see `apex tools`); keys wait for it")
+    }
+}
+
+/// Returns whether a command that has waited for its tool can go on, or why it never will.
+pub(super) fn is_over(
+    ws: &Workspace,
+    command: &ToolCommand,
+    unsent: &Invocation,
+) -> Result<bool, String> {
+    let meta = ws.state().meta();
+    let view = tools::view_of(unsent).unwrap_or_else(|| ws.command_view());
+    if let Some(absence) = tools::absent_tool(ws.state(), command.name(), view) {
+        return absence.refusal.map_or(Ok(false), Err);
+    }
+    if let Some(error) = absence::after_removal(meta, &command.tool, &command.line) {
+        return Err(error);
+    }
+
+    // A row of the menu names its tool, even if another has the command.
+    Ok(ToolCommand::of(ws, unsent).is_none_or(|it| it.is_offered(ws)))
 }
 
 /// Returns a better [`status`] if the tool may yet start, and otherwise what the user can do.
-pub(super) fn explain(tool: &str, all: &[ToolInfo]) -> Result<String, String> {
+pub(super) fn explain(
+    ws: &Workspace,
+    command: &ToolCommand,
+    all: &[ToolInfo],
+) -> Result<String, String> {
+    let tool = &command.tool;
     let wait = |why| Ok(format!("{tool} {why}; keys wait for it"));
-    // Tools appear one by one while `apex tool install --bundled` runs.
-    let Some(info) = all.iter().find(|info| info.name == tool) else {
-        return wait("is not installed (see `apex doctor`)");
+    let info = all.iter().find(|info| info.name == *tool);
+    let standing = match info.map(ToolInfo::availability) {
+        Some(Availability::Compiling) => return wait("is being compiled for its first use"),
+        _ if is_listed(ws, command) => None,
+        // Tools appear one by one while `apex tool install --bundled` runs.
+        None => return wait("is not installed (see `apex doctor`)"),
+        Some(Availability::NotGranted) => Some(Standing::NotGranted),
+        Some(Availability::Denied) => Some(Standing::Denied),
+        Some(Availability::Crashed) => Some(Standing::Crashed),
+        Some(Availability::Invalid) => Some(Standing::Invalid),
+        Some(_) => None,
     };
-    // Wanting a command is no reason to change files on save.
-    let extent = if ON_SAVE_TOOLS.contains(&tool) {
-        " needed"
-    } else {
-        ""
-    };
-    match info.availability() {
-        Availability::Compiling => wait("is being compiled for its first use"),
-        Availability::NotGranted => Err(format!("{tool} needs permission; run Grants")),
-        Availability::Denied => Err(format!("{tool} is denied; run Grant {tool}{extent}")),
-        Availability::Crashed => Err(format!("{tool} has crashed; run `apex tool reload {tool}`")),
-        Availability::Invalid => Err(format!("{tool} cannot be loaded; see `apex doctor`")),
-        _ => wait("is starting"),
-    }
+
+    let remedy = standing.and_then(|it| absence::remedy(tool, it));
+    remedy.map_or_else(|| wait("is starting"), Err)
+}
+
+/// Returns whether the session itself says what has become of the tool, unlike an older daemon's.
+fn is_listed(ws: &Workspace, command: &ToolCommand) -> bool {
+    exec::absent_tool(ws.state(), command.name(), ws.command_view()).is_some()
 }

@@ -4,7 +4,7 @@
 //! typed into the file. The only keys that leave are those that open something else to type in,
 //! show the help, or quit.
 
-use apex_core::exec::{Invocation, Kind};
+use apex_core::exec::Kind;
 
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
@@ -73,11 +73,7 @@ fn is_message_row(ws: &Workspace, y: u16) -> bool {
 }
 
 fn opens_dialog(ws: &Workspace, line: &str) -> bool {
-    let invocation = Invocation::Command {
-        view: ws.command_view(),
-        text: line.into(),
-    };
-    ToolCommand::of(ws, &invocation).is_some_and(|command| command.opens_dialog(ws))
+    ToolCommand::of_line(ws, ws.command_view(), line).is_some_and(|it| it.opens_dialog(ws))
 }
 
 fn is_unnamed(ws: &Workspace) -> bool {
