@@ -84,7 +84,7 @@ fn keys_are_recovered_if_another_ui_closes_the_file_during_start_up() {
 }
 
 #[test]
-fn keys_are_recovered_if_another_ui_closes_the_file_while_it_loads() {
+fn the_lead_settles_and_keys_are_kept_if_another_ui_closes_the_file_while_it_loads() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "|");
     world.disk.insert("/t/a".into(), "one\ntwo\n".into());
@@ -97,7 +97,10 @@ fn keys_are_recovered_if_another_ui_closes_the_file_while_it_loads() {
     world.pass(2000);
     world.input(0, Input::command("Del"));
     world.pass(2000);
+    world.read_on();
+    world.pass(2000);
 
     assert_eq!(world.text_of("/t/f").unwrap(), "");
-    assert!(world.text_of("/t/+Recovered").unwrap().contains("words"));
+    let kept = ["/t/a", "/t/+Recovered"].map(|name| world.text_of(name).unwrap_or_default());
+    assert_eq!(kept.concat().matches("words").count(), 1, "{kept:?}");
 }
