@@ -54,6 +54,19 @@ scenario("the mouse stages and commits a change", async (user) => {
   await commit(user, tab, (target) => target.click(), check);
 });
 
+scenario("the button for version control is that of the project's own tool", async (user) => {
+  await changeTwoFiles(user);
+  await user.apex("tool", "install", "jj");
+  await user.apex("tool", "grant", "jj");
+  const { page } = await user.open();
+  await button(page, "Git status").waitFor();
+  assert.equal(await button(page, "Jujutsu status").count(), 0);
+
+  await user.run("mkdir", ".jj");
+  await button(page, "Jujutsu status").waitFor();
+  assert.equal(await button(page, "Git status").count(), 0);
+});
+
 scenario("a finger stages and commits a change on a phone", async (user) => {
   await changeTwoFiles(user);
   const tab = await user.visit(await user.link(), await user.newProfile(PHONE));
