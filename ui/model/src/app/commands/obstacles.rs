@@ -97,7 +97,7 @@ impl Obstacles {
             .remaining
             .pop_front_if(|it| it.line == command.line)
             .is_some();
-        if is_first && (command.is_offered(ws) || has_role(ws, &command)) {
+        if is_first && (command.is_offered(ws) || is_starting(ws.state().meta(), &command.tool)) {
             return invocation;
         }
         let Some(substitute) = attempt.hand_over(ws, !is_first) else {
