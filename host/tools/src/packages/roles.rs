@@ -132,6 +132,14 @@ mod tests {
     }
 
     #[test]
+    fn the_first_form_of_the_table_is_still_read() {
+        let stored = include_str!("../../../../tests/data/roles-1.toml");
+        let roles = Manifest::parse(stored).unwrap().roles;
+        assert_eq!(roles.len(), 10);
+        assert_eq!(roles[&ToolRole::VersionControl].watch, [".hg/dirstate"]);
+    }
+
+    #[test]
     fn a_role_covers_only_the_languages_of_its_tool() {
         let roles = parse("format = { files = ['a*', 'b*'] }").unwrap().roles;
         assert_eq!(
