@@ -5,12 +5,14 @@ use std::fs;
 
 use apex_config::settings::SETTINGS;
 use apex_core::editing::language::Property;
+use apex_core::model::records::TOOLS_UNLISTED;
+use apex_core::model::released_tools;
 use apex_core::replica::private::PATTERNS_DEFAULT;
 use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
 use apex_tests::harness::home::program;
-use apex_tests::harness::{Ended, Home};
-use apex_ui_model::{default_keymap, menu_reference};
+use apex_tests::harness::{Ended, Home, Peer};
+use apex_ui_model::{default_keymap, menu_of};
 
 use super::{check_current, read, root};
 
@@ -81,7 +83,20 @@ fn commands_and_keys_are_current() {
     let commands = table(["Command", "Action"], rows.map(definition));
     check_sections("docs/commands.md", &[("commands", commands)]);
     check_sections("docs/key-bindings.md", &[("keys", keys())]);
-    let menu = menu_reference(&default_keymap());
+}
+
+#[test]
+fn the_menu_is_that_of_the_manifests() {
+    let home = Home::new();
+    for tool in &released_tools::TOOLS {
+        home.install(tool.name);
+    }
+    home.ok(&["new", "main"]);
+
+    let menu = Peer::follow(&home).wait(|peer| {
+        let is_listed = TOOLS_UNLISTED.get(peer.state().meta()).is_none();
+        is_listed.then(|| menu_of(peer.state(), &default_keymap()))
+    });
     check_sections("docs/menu.md", &[("menu", menu)]);
 }
 

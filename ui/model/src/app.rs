@@ -74,7 +74,7 @@ use apex_core::replica::client::{Client, ClientEvent};
 
 pub use self::actions::default_keymap;
 use self::bindings::Bindings;
-pub use self::commands::help::menu_reference;
+pub use self::commands::help::{menu_of, menu_reference};
 pub use self::commands::key_help::key_table;
 use self::connection::Connection;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;

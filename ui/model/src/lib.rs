@@ -52,7 +52,8 @@ mod model;
 
 pub use self::app::{
     Effect, Embed, Event, FileArgument, Media, Opening, Picture, Region, STDIN_WINDOW,
-    TERMINAL_COPY_LEN_MAX, default_keymap, fresh_window, is_built_in, key_table, menu_reference,
+    TERMINAL_COPY_LEN_MAX, default_keymap, fresh_window, is_built_in, key_table, menu_of,
+    menu_reference,
 };
 pub use self::model::Model;
 

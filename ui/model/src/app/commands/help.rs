@@ -18,7 +18,7 @@ use apex_core::replica::windows::{Placement, close_window, scratch_window};
 use apex_core::replica::{buffers, rewriting};
 use apex_core::text::Span;
 
-pub use self::keys::menu_reference;
+pub use self::keys::{menu_of, menu_reference};
 use self::markdown::{Document, Style};
 use self::topics::{Destination, OVERVIEW};
 use super::key_help;

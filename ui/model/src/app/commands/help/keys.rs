@@ -161,12 +161,18 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
     sections
 }
 
-/// Internal: returns the whole menu with the bundled tools, as a Markdown table for the manual.
+/// Internal: returns [`menu_of`] a session with the tools of 0.5.0.
 #[doc(hidden)]
 #[must_use]
 pub fn menu_reference(keymap: &Keymap) -> String {
-    let state = State::new();
-    let rows = Table::new(&state, &Site::anywhere(state.meta()), keymap.actions());
+    menu_of(&State::new(), keymap)
+}
+
+/// Internal: returns a session's whole menu, as a Markdown table for the manual.
+#[doc(hidden)]
+#[must_use]
+pub fn menu_of(state: &State, keymap: &Keymap) -> String {
+    let rows = Table::new(state, &Site::anywhere(state.meta()), keymap.actions());
     menu_table(&rows, "Ctrl-K", &|_| true)
 }
 
