@@ -172,7 +172,12 @@ impl Home {
     pub fn add_program(&self, name: &str, script: &str) {
         let path = self.path.join(PROGRAMS).join(name);
         fs::create_dir_all(self.path.join(PROGRAMS)).unwrap();
-        fs::write(&path, script).unwrap();
+
+        // If this process wrote it, another thread's child could inherit the open file, and
+        // running the script would then fail with "Text file busy".
+        let arguments = ["-c", r#"printf %s "$0" >"$1""#, script, text(&path)];
+        let mut write = self.program(Path::new("/bin/sh"), &arguments);
+        assert!(write.status().unwrap().success());
         fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     }
 
