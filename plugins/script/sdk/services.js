@@ -35,8 +35,8 @@ export function provide(name, handler, options) {
 export async function ask(service, request = null, { buffer, timeout = 2000 } = {}) {
   const deadline = Date.now() + timeout;
   for (let rest = timeout; ; ) {
-    const id = services.call(service, buffer?.id ?? null, JSON.stringify(request), rest);
     try {
+      const id = services.call(service, buffer?.id ?? null, JSON.stringify(request), rest);
       return JSON.parse((await finished(id)).output);
     } catch (error) {
       rest = Math.min(deadline - Date.now() - RETRY_PAUSE, timeout);

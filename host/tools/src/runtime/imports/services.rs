@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use apex_core::editing::claims;
 use apex_core::editing::roles::{self, Site};
+use apex_core::exec::absence::is_starting;
 use apex_core::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
 use apex_core::model::records;
 use apex_core::model::released_tools;
@@ -58,7 +59,19 @@ impl Host for Guest {
         let find = |tool| self.identity.services.find(tool, name);
         let substitute = substitute(self, tool, buffer);
         let provider = substitute.and_then(|it| find(it).ok());
-        let provider = provider.map_or_else(|| find(tool), Ok)?;
+        let provider = provider.map_or_else(|| find(tool), Ok);
+        let provider = provider.map_err(|error| {
+            // Otherwise the answer would depend on which of the two tools had started first.
+            let awaited = substitute.unwrap_or(tool);
+            if roles::has_roles(self.state.meta(), awaited)
+                && is_starting(self.state.meta(), awaited)
+            {
+                return Code::Retry
+                    .error(format!("{awaited} is starting; try again"))
+                    .retryable();
+            }
+            error
+        })?;
         let (reply, answer) = oneshot::channel();
         let call = Call {
             message: ServiceCall {
