@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use apex_core::editing::roles;
-use apex_core::exec::absence::will_offer;
+use apex_core::exec::absence::{is_capitalized, will_offer};
 use apex_core::model::meta::Meta;
 use apex_core::model::records::TOOL_COMMANDS;
 use apex_core::model::released_tools::{self, ReleasedTool};
@@ -204,8 +204,12 @@ pub fn find_released(
 pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)> {
     TOOL_COMMANDS.members(meta).flat_map(move |(tool, record)| {
         // A tool must not make the UI run a built-in command or a program.
-        let is_own =
-            move |name: &str| will_offer(meta, tool, name) && !apex_core::exec::is_reserved(name);
+        let is_own = move |name: &str| {
+            // If the tool never registers such a name, the command is refused.
+            let is_safe_early = is_capitalized(name) && apex_core::exec::find(name).is_none();
+            let is_offered = meta.offers(tool, name) && !apex_core::exec::is_reserved(name);
+            is_offered || is_safe_early && will_offer(meta, tool, name)
+        };
         decode(record)
             .into_iter()
             .filter(move |(name, _)| is_own(name))
@@ -248,7 +252,8 @@ mod tests {
     use apex_core::ids::AttachmentId;
     use apex_core::model::entry::AttachmentKind;
     use apex_core::model::meta::Attachment;
-    use apex_core::model::records::COMMAND;
+    use apex_core::model::records::{COMMAND, TOOL_STANDING, TOOL_WORDS};
+    use apex_core::model::tool::{Launch, Standing};
 
     use super::*;
 
@@ -292,6 +297,25 @@ mod tests {
         meta.settings
             .extend([COMMAND.at("Test").entry(("mine", ""))]);
         assert_eq!(effect(&meta, "mine", "Test"), None);
+    }
+
+    #[test]
+    fn a_starting_tool_declares_neither_a_program_nor_a_built_in_command() {
+        let manifest = "commands = { rm = {}, Revert = {}, Mine = {} }";
+        let standing = Standing::Enabled {
+            launch: Launch(1),
+            is_new: true,
+        };
+        let mut meta = Meta::default();
+        meta.settings
+            .extend(record("t", &manifest.parse().unwrap()));
+        meta.settings.extend([
+            TOOL_STANDING.at("t").entry(standing),
+            TOOL_WORDS.at("t").entry(vec!["rm", "Revert", "Mine"]),
+        ]);
+
+        let names = offered(&meta).map(|(_, name, _)| name);
+        assert_eq!(Vec::from_iter(names), ["Mine"]);
     }
 
     #[test]
