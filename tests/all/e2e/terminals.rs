@@ -194,6 +194,12 @@ fn shows(term: &Term, text: &str) -> bool {
     term.text().text().to_string().contains(text)
 }
 
+fn count_on_screen(term: &Term) -> u64 {
+    let runs = term.rows.iter().flat_map(|row| &row.runs);
+    let numbers = runs.filter_map(|run| run.text.parse().ok());
+    numbers.max().unwrap_or_default()
+}
+
 /// Whether the last numbers up to 3,000,000 are there, each on its line.
 fn has_whole_count(term: &Term) -> bool {
     let text = term.text().text().to_string();
@@ -207,6 +213,10 @@ fn a_flood_of_output_ends_whole_and_others_type_on() {
     let home = Home::new();
     let _daemon = home.daemon();
     let (mut peer, term) = program(&home, "seq 1 3000000; read x; echo got $x");
+    // One wait for all of it would time the machine, and reading the scrollback slows the peer.
+    for milestone in (250_000..=3_000_000).step_by(250_000) {
+        wait_term(&mut peer, term, |term| count_on_screen(term) >= milestone);
+    }
     // While it prints on and on, the screen is told before what scrolled off.
     wait_term(&mut peer, term, has_whole_count);
     peer.raw().say(&ClientMessage::TermInput {

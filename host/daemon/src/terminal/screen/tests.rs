@@ -121,6 +121,30 @@ fn of_a_flood_the_last_lines_are_whole() {
 }
 
 #[test]
+fn a_flood_ends_whole_wherever_reads_and_frames_cut_it() {
+    use rand::prelude::*;
+
+    let output: String = (0..6000).map(|number| format!("{number}\r\n")).collect();
+    let expected = Pair::new((40, 10)).print(&output);
+    assert!(expected.ends_with("5998\n5999\n\n"));
+
+    for seed in 0..40 {
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut pair = Pair::new((40, 10));
+        let mut rest = output.as_bytes();
+        while !rest.is_empty() {
+            let len_max = *[3, 300, 30_000].choose(&mut random).unwrap();
+            let len = random.random_range(1..=len_max).min(rest.len());
+            pair.screen.feed(rest.split_off(..len).unwrap());
+            if random.random() {
+                pair.tell(random.random());
+            }
+        }
+        assert_eq!(pair.print(""), expected, "seed {seed}");
+    }
+}
+
+#[test]
 fn a_program_is_answered_and_heard() {
     let mut pair = Pair::new((9, 3));
     pair.print("\x1b]0;a title\x07\x07\x1b[6n\x1b]11;?\x07\x1b[?1000h\x1b[?1006h\x1b[?25l");
