@@ -112,6 +112,17 @@ fn an_edit_that_both_have_made_is_made_once() {
 }
 
 #[test]
+fn among_repeated_lines_an_edit_stays_with_the_line_that_it_was_made_in() {
+    // A diff can take the copy for the original, and git then edits the copy.
+    check(
+        "[|// ]match x {\na,\nb,\nc,\n}\n[|a,\nb,\nc,\n}\n]end\n",
+        "match x {\na,\n[b|B],\nc,\n}\nend\n",
+        "// match x {\na,\nB,\nc,\n}\na,\nb,\nc,\n}\nend\n",
+        &[],
+    );
+}
+
+#[test]
 fn a_conflict_has_its_line_and_both_texts() {
     check(
         "[|0\n]a\nx = [1|2]\n",
