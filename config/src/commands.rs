@@ -154,7 +154,10 @@ fn parse_label(value: &Value) -> Result<String, &'static str> {
         .ok_or("a menu's label must be a few words")
 }
 
-fn is_name(name: &str) -> bool {
+/// Internal: returns whether a word can be the name of a command.
+#[doc(hidden)]
+#[must_use]
+pub fn is_name(name: &str) -> bool {
     (1..=NAME_LEN_MAX).contains(&name.len())
         && !name.contains(|c: char| c.is_whitespace() || c.is_control())
 }

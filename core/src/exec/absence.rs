@@ -12,7 +12,8 @@ use crate::editing::roles::{self, Site};
 use crate::ids::ViewId;
 use crate::model::meta::Meta;
 use crate::model::records::{
-    CANDIDATE_WORDS, DECLARED_LANGUAGES, TOOL_STANDING, TOOL_STARTED, TOOL_WORDS, TOOLS_UNLISTED,
+    CANDIDATE_WORDS, DECLARED_LANGUAGES, REPLACED_WORDS, TOOL_STANDING, TOOL_STARTED, TOOL_WORDS,
+    TOOLS_UNLISTED,
 };
 use crate::model::state::State;
 use crate::model::tool::{Standing, ToolRole};
@@ -59,10 +60,20 @@ impl<'a> Absence<'a> {
                 && is_capitalized(word)
                 && Site::of_view(state, view).starts(tool)
         };
-        refused.or_else(|| {
+        let of_newcomer = || {
             let (tool, _) = TOOL_STANDING.members(meta).find(may_have_it)?;
             Some(Self::starting(tool))
-        })
+        };
+        refused
+            .or_else(of_newcomer)
+            .or_else(|| Self::of_replaced(meta, word))
+    }
+
+    fn of_replaced(meta: &'a Meta, word: &str) -> Option<Self> {
+        let mut replaced = REPLACED_WORDS.members(meta);
+        let (tool, _) = replaced.find(|(_, words)| words.contains(&word))?;
+        let why = format!("your {tool} lacks {word}; remove it to get the bundled {tool} back");
+        Some(Self::refused(tool, why))
     }
 
     /// Finds the tool that will get a command once it has started, even if another has it so far.

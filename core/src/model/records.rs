@@ -114,6 +114,9 @@ registry! {
     /// Internal: the same for a tool that will replace the one of its name once it is granted.
     #[doc(hidden)]
     CANDIDATE_WORDS: Family<str, Words> = "tool-candidate.*", Session, Daemon, Mirror;
+    /// Internal: the same for a bundled tool that the user's tool of its name has replaced.
+    #[doc(hidden)]
+    REPLACED_WORDS: Family<str, Words> = "tool-replaced.*", Session, Daemon, Mirror;
     /// Internal: the languages in an enabled tool's manifest, running or not.
     #[doc(hidden)]
     DECLARED_LANGUAGES: Family<str, Words> = "tool-languages.*", Session, Daemon, Mirror;

@@ -19,7 +19,7 @@ use core::mem;
 use self::script::{Again, Script};
 use super::shell::{self, Variables};
 use super::{files, tools};
-use crate::exec::absence::Absence;
+use crate::exec::absence::{Absence, after_removal};
 use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
@@ -176,7 +176,11 @@ enum Next {
     Compute,
     Fetch(Source),
     /// The start of the tool that a pipe names.
-    Tool(String, ViewId),
+    Tool {
+        tool: String,
+        word: String,
+        view: ViewId,
+    },
     Lease(Shard),
     /// The replies to its requests and proposals.
     Replies,
@@ -227,7 +231,7 @@ fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
     match result.and_then(|()| advance(cx, &mut script)) {
         Ok(Next::Compute) => compute(cx, script),
         Ok(Next::Fetch(source)) => return fetch(cx, script, source),
-        Ok(Next::Tool(word, view)) => return await_tool(cx, script, word, view),
+        Ok(Next::Tool { tool, word, view }) => return await_tool(cx, script, tool, word, view),
         Ok(Next::Lease(shard)) => {
             return cx.with_lead(vec![shard], |cx| resume(cx, script, Ok(())));
         }
@@ -277,7 +281,11 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         && let Some(absence) = Absence::of(cx.env.state(), word, view)
     {
         return match absence.is_temporary() && !cx.env.is_offline() {
-            true => Ok(Next::Tool(word.into(), view)),
+            true => Ok(Next::Tool {
+                tool: absence.tool.into(),
+                word: word.into(),
+                view,
+            }),
             false => Err(Error::logged(absence.into_error())),
         };
     }
@@ -309,12 +317,24 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
     Ok(Next::Finished)
 }
 
-fn await_tool(cx: &mut Context<'_>, mut script: Script, word: String, view: ViewId) -> Result {
+fn await_tool(
+    cx: &mut Context<'_>,
+    mut script: Script,
+    tool: String,
+    word: String,
+    view: ViewId,
+) -> Result {
     let is_settled = move |env: &Env<'_>| {
         let absence = Absence::of(env.state(), &word, view);
         env.is_offline() || !absence.is_some_and(|it| it.is_temporary())
     };
-    cx.until(None, is_settled, |cx| {
+    cx.until(None, is_settled, move |cx| {
+        if let Some((word, _)) = script.next_pipe()
+            && let Some(error) = after_removal(cx.env.state().meta(), &tool, word)
+        {
+            return resume(cx, script, Err(Error::logged(error)));
+        }
+
         // The pipe's range is a position in the text as it was.
         if script.is_outdated(cx.env.state()) {
             let message = "the text changed while a tool was starting; try again";

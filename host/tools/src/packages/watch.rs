@@ -21,6 +21,9 @@ use super::receipts::{Receipts, Stamp};
 use super::{script, sections};
 use crate::{hash, limits};
 
+/// The scans in a row after which a file that keeps changing no longer holds up the others.
+const UNSTABLE_SCAN_COUNT_MAX: u32 = 50;
+
 /// The result of a scan.
 #[derive(Clone, Debug)]
 pub enum WatchEvent {
@@ -28,7 +31,8 @@ pub enum WatchEvent {
     Found(Found),
     /// A component was removed.
     Gone(PathBuf),
-    /// Everything that existed when the scan with this number was requested has been reported.
+    /// Everything that existed when the scan with this number was requested has been reported,
+    /// except files that keep changing.
     Settled(u64),
 }
 
@@ -76,6 +80,7 @@ pub(crate) async fn watch_with(
     scanner.receipts = receipts;
     let mut request = *requests.borrow_and_update();
     let mut start = Some(apex_daemon::clock::unix_time());
+    let mut unstable_count = 0;
     while !events.is_closed() {
         let (start, sender) = (start.take(), events.clone());
         let scan = tasks::run_blocking(move || {
@@ -91,12 +96,16 @@ pub(crate) async fn watch_with(
             return;
         };
         scanner = returned;
-        if !is_stable {
+        if !is_stable && unstable_count < UNSTABLE_SCAN_COUNT_MAX {
+            unstable_count += 1;
             tokio::time::sleep(Duration::from_millis(limits::STABLE_MS)).await;
             continue;
         }
+
+        unstable_count = 0;
         drop(events.send(WatchEvent::Settled(request)));
         tokio::select! {
+            () = tokio::time::sleep(Duration::from_millis(limits::STABLE_MS)), if !is_stable => {}
             () = scanner.changed() => {}
             changed = requests.changed() => if changed.is_err() { return },
             () = events.closed() => return,

@@ -398,6 +398,7 @@ fn is_for_uis(key: &str) -> bool {
         || records::TOOL_STANDING.parameter(key).is_some()
         || records::TOOL_WORDS.parameter(key).is_some()
         || records::CANDIDATE_WORDS.parameter(key).is_some()
+        || records::REPLACED_WORDS.parameter(key).is_some()
         || key == records::TOOLS_UNLISTED.key()
 }
 

@@ -180,8 +180,8 @@ struct Supervisor {
     catalog: Catalog,
     runner: Runner,
     vocabularies: Vocabularies,
-    /// When to publish the tools found so far, until the first scan has ended.
-    first_scan_deadline: Option<Instant>,
+    /// Whether the first scan has ended.
+    is_listed: bool,
     registry: Registry,
     starts: Arc<Starts>,
     published: Published,
@@ -242,7 +242,7 @@ impl Supervisor {
             ),
             runner: Runner::new(spawner),
             vocabularies: Vocabularies::new(&config.cache_dir),
-            first_scan_deadline: Some(scan_deadline()),
+            is_listed: false,
             config,
             registry,
             starts,
@@ -268,8 +268,7 @@ impl Supervisor {
     ) {
         let mut inbox = Vec::new();
         let reply = loop {
-            let of_query = self.queries.front().map(|query| query.deadline);
-            let deadline = self.first_scan_deadline.or(of_query);
+            let deadline = self.queries.front().map(|query| query.deadline);
             tokio::select! {
                 count = messages.recv_many(&mut inbox, INBOX_COUNT_MAX) => {
                     let reply = self.receive(inbox.drain(..));
@@ -330,9 +329,6 @@ impl Supervisor {
         while let Ok(event) = files.try_recv() {
             self.file_event(event);
         }
-        if self.first_scan_deadline.take().is_some() {
-            return self.publish();
-        }
         self.answer_queries(scan.unwrap_or_default());
     }
 
@@ -348,7 +344,7 @@ impl Supervisor {
                 self.runner.apply(self.catalog.removed(path));
             }
             WatchEvent::Settled(scan) => {
-                self.first_scan_deadline = None;
+                self.is_listed = true;
                 self.wake_tools();
                 self.publish();
                 self.answer_queries(scan);
@@ -431,7 +427,7 @@ impl Supervisor {
             message => {
                 self.scans.send_modify(|scan| *scan += 1);
                 let scan = *self.scans.borrow();
-                let deadline = scan_deadline();
+                let deadline = Instant::now() + Deadline::Answer.scale_duration(SCAN_TIMEOUT);
                 self.queries.push_back(Query {
                     scan,
                     deadline,
@@ -482,7 +478,7 @@ impl Supervisor {
     /// Publishes the tools' permission requests and declarations to the sessions.
     fn publish(&self) {
         // With a part of the list, the other tools' commands would count as programs.
-        if self.first_scan_deadline.is_some() {
+        if !self.is_listed {
             return;
         }
 
@@ -499,7 +495,11 @@ impl Supervisor {
             }
         }
         let has_new_details = self.published.details.send_replace(details.clone()) != details;
-        let keys = declarations::of_all(self.reports(), &self.vocabularies);
+        let replaced = self.catalog.replaced().map(|slot| Report {
+            slot,
+            running: None,
+        });
+        let keys = declarations::of_all(self.reports().chain(replaced), &self.vocabularies);
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
         let compiling = self.catalog.compiling();
         let has_progressed = self.published.compiling.send_replace(compiling.clone()) != compiling;
@@ -514,10 +514,6 @@ impl Supervisor {
             has_changed
         });
     }
-}
-
-fn scan_deadline() -> Instant {
-    Instant::now() + Deadline::Answer.scale_duration(SCAN_TIMEOUT)
 }
 
 /// Runs work that may wait for a disk, without delaying the sessions.

@@ -64,13 +64,14 @@ fn a_pipe_and_a_row_of_the_first_menu_wait_for_their_tool() {
 fn a_tool_that_cannot_run_refuses_its_commands_with_the_next_step() {
     let user = User::new();
     let plan = user.home.file("plan.txt", b"PLAN");
-    let body = printer("Note", "noted") + &printer("echo", "mine");
+    let body = printer("Note", "noted") + &printer("echo", "mine") + &printer("jot", "");
     let refuses = |step| user.expect("a.txt", "Note x -> plan.txt", step);
 
     user.write("note", &[], &body);
     user.home.wait_tool("note", |it| state(it) == "waiting");
     refuses("`apex tool grant note`");
     user.expect("a.txt", "Edit ,|Note > plan.txt", "`apex tool grant note`");
+    user.expect("a.txt", "jot x; rm plan.txt", "`apex tool grant note`");
     user.exec("a.txt", "echo >by-program");
     assert!(user.home.files().join("by-program").exists());
 

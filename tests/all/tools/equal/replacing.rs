@@ -33,6 +33,7 @@ fn it_runs_in_place_of_the_bundled_one_only_while_it_is_granted() {
 
         user.home.ok(&["tool", "grant", "find"]);
         user.expect("a.txt", "Grep START", "mine");
+        user.expect("a.txt", "GrepReplace a || b", "your find lacks GrepReplace");
 
         // An edit that is not granted yet leaves the user's version running.
         user.write("find", &[id], &printer("Grep", "edited"));

@@ -216,6 +216,12 @@ impl Catalog {
         slots
     }
 
+    pub(super) fn replaced(&self) -> impl Iterator<Item = &Slot> {
+        self.slots
+            .values()
+            .filter(|slot| slot.seat == Seat::Replaced)
+    }
+
     /// Returns the bundled tool of a name, if the user has one of that name too.
     pub(super) fn contested(&self, name: &str) -> Option<&Slot> {
         let find = |seat| {

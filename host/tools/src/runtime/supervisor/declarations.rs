@@ -18,6 +18,7 @@ use crate::packages::keys;
 use crate::packages::package::Package;
 use crate::permissions::capability::Cap;
 use crate::permissions::grants::{Extent, GrantStatus};
+use crate::permissions::programs;
 
 pub(super) type Records = BTreeMap<String, String>;
 
@@ -35,14 +36,13 @@ pub(super) fn of_all<'a>(
         let name = &*tool.slot.name;
         let standing = standing(&tool, vocabulary);
         let words = Vec::from_iter(BTreeSet::from_iter(words_of(&tool, vocabulary, standing)));
-        let is_active = tool.slot.seat == Seat::Active;
-        let family = if is_active {
-            records::TOOL_WORDS
-        } else {
-            records::CANDIDATE_WORDS
+        let family = match tool.slot.seat {
+            Seat::Active => records::TOOL_WORDS,
+            Seat::Replaced => records::REPLACED_WORDS,
+            Seat::Candidate | Seat::Hidden => records::CANDIDATE_WORDS,
         };
         all.extend((!words.is_empty()).then(|| family.at(name).entry(words)));
-        if !is_active {
+        if tool.slot.seat != Seat::Active {
             continue;
         }
 
@@ -124,9 +124,21 @@ fn words_of<'a>(
     // A tool that the user has not let run must not be able to disable a program.
     let is_enabled = matches!(standing, Standing::Enabled { .. });
     declared
-        .filter(move |word| is_enabled || is_capitalized(word))
+        .filter(move |word| is_enabled || is_capitalized(word) || is_unknown_to_shell(word))
         .chain(&vocabulary.registered)
         .map(String::as_str)
+}
+
+fn is_unknown_to_shell(word: &str) -> bool {
+    const BUILT_IN: &str = "alias case cd command eval exec exit export for function if read set \
+                            source time trap type ulimit umask unset until wait while";
+
+    let is_name = word
+        .chars()
+        .all(|c| c.is_alphanumeric() || "-_".contains(c));
+    let is_built_in = BUILT_IN.split(' ').any(|name| name == word);
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    is_name && !is_built_in && programs::find(word, &path).is_none()
 }
 
 /// Returns the records with a granted tool's rows, titles, keys, commands and origin.

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use apex_config::commands::is_name;
 use apex_sys::private;
 
 use crate::hash::sha256;
@@ -13,7 +14,6 @@ use crate::packages::script::is_script;
 use crate::packages::watch::Found;
 
 const NAME_COUNT_MAX: usize = 1024;
-const NAME_LEN_MAX: usize = 64;
 const FILE_LEN_MAX: u64 = 1 << 17;
 
 #[derive(Debug, Default)]
@@ -117,11 +117,10 @@ fn guess(source: &str) -> BTreeSet<String> {
 }
 
 fn valid(names: impl Iterator<Item = String>) -> BTreeSet<String> {
-    let is_word = |name: &String| {
-        (1..=NAME_LEN_MAX).contains(&name.len())
-            && !name.contains(|c: char| c.is_whitespace() || c.is_control())
-    };
-    names.filter(is_word).take(NAME_COUNT_MAX).collect()
+    names
+        .filter(|name| is_name(name))
+        .take(NAME_COUNT_MAX)
+        .collect()
 }
 
 #[cfg(test)]

@@ -94,8 +94,9 @@ pub(super) fn usual(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
         };
         let can_run = |name: &str| {
             will_offer(state.meta(), tool, name)
-                || commands::offered(state.meta())
-                    .any(|it| it.0 == tool && it.2.fallback_for.as_deref() == Some(name))
+                || commands::offered(state.meta()).any(|(owner, _, declared)| {
+                    owner == tool && declared.fallback_for.as_deref() == Some(name)
+                })
         };
         let is_missing = |name: &&str| known.iter().all(|row| row.name() != *name);
         for name in role.commands().iter().copied().filter(is_missing) {

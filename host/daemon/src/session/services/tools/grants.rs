@@ -93,6 +93,7 @@ fn declarations(meta: &Meta, declared: &BTreeMap<String, String>) -> Vec<Setting
         mirror(&records::FORMATS_ON_SAVE, meta, declared),
         mirror(&records::TOOL_WORDS, meta, declared),
         mirror(&records::CANDIDATE_WORDS, meta, declared),
+        mirror(&records::REPLACED_WORDS, meta, declared),
         // These end the waits of commands, which may depend on all the others.
         mirror(&records::TOOL_STANDING, meta, declared),
         Vec::from_iter(was_unlisted.then(|| records::TOOLS_UNLISTED.clear())),
