@@ -49,6 +49,19 @@ impl Project {
         self.run(&fixture("probe.test"));
     }
 
+    /// Checks that the probe fails with its own line, at once and later, and keeps its state.
+    fn check_faults(&self, source: &str, kind: &str) {
+        let text = fs::read_to_string(self.directory.join(source)).unwrap();
+        let index = text.lines().position(|line| line.ends_with("The fault."));
+        let line = index.unwrap() + 1;
+
+        self.run(&format!(
+            "allow process.run\nfile a.txt text\ntimeout 60\nopen a.txt\n\
+             run Break\nexpect screen contains {source}:{line}:\n\
+             run BreakLater\nexpect screen contains {kind}: fault 2\n"
+        ));
+    }
+
     fn run(&self, script: &str) {
         self.home.file("script.test", script.as_bytes());
         self.home
@@ -61,15 +74,21 @@ fn fixture(name: impl AsRef<Path>) -> String {
     fs::read_to_string(tests.join("data/templates").join(name)).unwrap()
 }
 
-fn check_new_project(language: &str, source: &str) {
+fn check_new_project(language: &str, source: &str) -> Project {
     let project = Project::new(language);
     project.make("test");
     project.probe(source);
+    project
 }
 
 #[test]
 fn a_new_project_in_c_passes_its_tests_and_its_sdk_delivers_events() {
-    check_new_project("c", "src/tool.c");
+    let project = check_new_project("c", "src/tool.c");
+
+    let component = fs::read(project.directory.join("probe.wasm")).unwrap();
+    let component = String::from_utf8_lossy(&component);
+    let has_lines = component.contains(".debug_line") && component.contains("src/tool.c");
+    assert!(has_lines, "a crash would have no file and line");
 }
 
 #[test]
@@ -77,9 +96,21 @@ fn new_projects_in_other_languages_pass_their_tests_and_their_sdks_deliver_event
     if is_left_to_long("languages") {
         return;
     }
-    check_new_project("js", "src/tool.ts");
-    check_new_project("go", "main.go");
-    check_new_project("python", "src/tool.py");
+    check_new_project("js", "src/tool.ts").check_faults("src/tool.ts", "RangeError");
+    check_new_project("go", "main.go").check_faults("main.go", "panic");
+
+    let python = check_new_project("python", "src/tool.py");
+    python.check_faults("src/tool.py", "ValueError");
+    python.run(&fixture("python.test"));
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "Python is not our program")]
+fn the_python_sdk_survives_exceptions_and_imports_late() {
+    let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/templates/test_python_sdk.py");
+    let mut python = std::process::Command::new("python3");
+    let ended = Ended::new(python.arg("-B").arg(tests).output().unwrap());
+    assert_eq!(ended.code, Some(0), "{}", ended.stderr);
 }
 
 #[test]

@@ -24,6 +24,8 @@ func init() {
 			{Name: "Missing", Run: missing},
 			{Name: "Churn", Run: churn},
 			{Name: "System", Run: system},
+			{Name: "Break", Run: fail},
+			{Name: "BreakLater", Run: failLater},
 		},
 		Event: event,
 	})
@@ -79,6 +81,20 @@ func system(call apex.Call) error {
 	isWritten := os.WriteFile(path, nil, 0o600) == nil
 	return call.Print(fmt.Sprintf("got [%s %s] read=%t entries=%d home=%t written=%t\n",
 		os.Getenv("PROBE"), strings.TrimSpace(string(text)), err == nil, len(entries), hasHome, isWritten))
+}
+
+var faultCount int
+
+func fail(apex.Call) error {
+	faultCount++
+	panic(fmt.Sprint("fault ", faultCount)) // The fault.
+}
+
+func failLater(call apex.Call) error {
+	buffer, _ := call.Body()
+	argv := []string{"tr", "a-z", "A-Z"}
+	apex.Run(argv, buffer.Directory, nil, func([]byte, error) { fail(call) })
+	return apex.ErrPending
 }
 
 func event(event apex.Event) error {

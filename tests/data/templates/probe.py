@@ -7,6 +7,7 @@ from apex import command, events, export_tool, failed, run, timers
 @export_tool
 class Probe(Tool):
     FOLLOW = ("buffer:*.txt",)
+    fault_count = 0
 
     @command("Shout", "")
     def shout(self, call: Call) -> Progress:
@@ -37,6 +38,20 @@ class Probe(Tool):
         buffer = call.body()
         (text,) = {buffer.text() for _ in range(300)}
         call.print(f"read {len(text)}\n")
+
+    @command("Break", "")
+    def fail(self, call: Call) -> None:
+        self.fault_count += 1
+        raise ValueError(f"fault {self.fault_count}")  # The fault.
+
+    @command("BreakLater", "")
+    def fail_later(self, call: Call) -> Progress:
+        run(["tr", "a-z", "A-Z"], call.body().directory, b"", lambda _: self.fail(call))
+        return Progress.PENDING
+
+    @command("Eval", "")
+    def evaluate(self, call: Call) -> None:
+        call.print(f"got {eval(call.arguments())}\n")
 
     def event(self, event: Event) -> None:
         match event:

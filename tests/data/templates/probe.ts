@@ -30,6 +30,19 @@ apex.command('Churn', '', (call) => {
   call.print(`read ${text.length}`);
 });
 
+let faultCount = 0;
+
+function fail() {
+  throw new RangeError(`fault ${++faultCount}`); // The fault.
+}
+
+apex.command('Break', '', fail);
+
+apex.command('BreakLater', '', async () => {
+  await new Promise((resolve) => setTimeout(resolve, 1));
+  fail();
+});
+
 apex.on('edit', (buffer) => {
   const text = `length ${buffer.length}`;
   buffer.decorate('length', [{ start: 0, end: 0, kind: 'end-of-line', style: 'comment', text }]);

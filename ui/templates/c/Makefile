@@ -14,15 +14,15 @@ LOGIC := $(shell grep -L 'include "apex' $(OWN))
 HEADERS := $(wildcard src/*.h sdk/*.h vendor/*.h)
 SOURCES := $(OWN) $(wildcard sdk/*.c) $(LIBRARIES)
 OBJECTS := $(SOURCES:%.c=build/wasm/%.o) build/apex.o build/apex_component_type.o
-CLANG := clang --target=wasm32-wasi
+# With line tables, apex reports the file and line of a crash.
+CLANG := clang --target=wasm32-wasi -gline-tables-only -fdebug-compilation-dir=.
 
 # The linker that makes components comes with Rust, and finds `wasm-ld` on the path.
 RUST := $(shell rustc --print sysroot)/lib/rustlib/$(shell rustc --print host-tuple)/bin
 export PATH := $(RUST)/gcc-ld:$(PATH)
 
 {{name}}.wasm: $(OBJECTS)
-	$(CLANG) -mexec-model=reactor -fuse-ld=$(RUST)/wasm-component-ld \
-		-Wl,--stack-first,--strip-debug $^ -o $@
+	$(CLANG) -mexec-model=reactor -fuse-ld=$(RUST)/wasm-component-ld -Wl,--stack-first $^ -o $@
 
 build/wasm/%.o: %.c Makefile $(HEADERS) build/apex.h | $(LIBRARIES)
 	@mkdir -p $(@D)

@@ -14,7 +14,8 @@ TESTS := $(shell find src -name '*.test.[jt]s')
 build/tool.js: Makefile $(shell find src sdk runtime -type f) $(PACKAGES)
 	$(BUNDLE) --platform=neutral --main-fields=module,main --alias:apex=./sdk/index.js \
 		$(foreach syntax,async-await async-generator for-await,--supported:$(syntax)=false) \
-		'--external:apex:*' '--external:wasi:*' runtime/main.js --outfile=$@
+		'--external:apex:*' '--external:wasi:*' --sourcemap=external runtime/main.js --outfile=$@
+	node runtime/append-places.mjs $@
 
 $(PACKAGES): package.json
 	npm install --no-audit --no-fund

@@ -6,6 +6,7 @@ COMPONENTIZE ?= .venv/bin/componentize-py
 GENERATE := $(COMPONENTIZE) --quiet --wit-path wit --world full-tool
 PIP := .venv/bin/python -m pip --disable-pip-version-check install --quiet
 
+# The SDK knows the first three `-p` directories by their order.
 {{name}}.wasm: Makefile $(shell find src sdk -name '*.py') build/packages build/bindings
 	$(GENERATE) componentize -p src -p sdk -p build/packages --output $@ apex_exports
 

@@ -98,5 +98,6 @@ func (c Call) Print(text string) error {
 
 // Finish ends a command that returned [ErrPending]. The error is nil if it succeeded.
 func (c Call) Finish(err error) {
+	delete(unfinished, c.Call)
 	desk.Done(c.Call, toResult(wit.Unit{}, err))
 }

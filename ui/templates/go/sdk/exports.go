@@ -92,22 +92,38 @@ func start([]wit.Tuple2[string, string]) result[lifecycle.Interest] {
 	defer flush()
 	var err error
 	if tool.Start != nil {
-		err = tool.Start()
+		err = attempt(tool.Start)
 	}
 	return toResult(lifecycle.Interest{Follow: tool.Follow}, err)
 }
 
 func stop() {
 	if tool.Stop != nil {
-		tool.Stop()
+		guarded(tool.Stop)
 	}
 }
 
 func apply(batch []types.Entry) result[wit.Unit] {
-	for _, entry := range batch {
-		translate(entry.Event, deliver)
+	var faults []error
+	collect := func(err error) {
+		if isFault(err) {
+			faults = append(faults, err)
+		} else {
+			report(err)
+		}
 	}
-	flush()
+
+	for _, entry := range batch {
+		translate(entry.Event, func(event Event) { collect(deliver(event)) })
+	}
+	if tool.Flush != nil {
+		collect(attempt(tool.Flush))
+	}
+
+	if len(faults) > 0 {
+		failUnfinished(faults[0])
+		return toResult(wit.Unit{}, faults[0])
+	}
 	return toResult(wit.Unit{}, nil)
 }
 
@@ -122,10 +138,13 @@ func run(name string, call types.Executed) result[bool] {
 	defer flush()
 	for _, command := range tool.Commands {
 		if command.Name == name {
-			err := command.Run(Call(call))
+			unfinished[call.Call] = Call(call)
+			err := attempt(func() error { return command.Run(Call(call)) })
 			if errors.Is(err, ErrPending) {
 				return toResult(false, nil)
 			}
+
+			delete(unfinished, call.Call)
 			return toResult(true, err)
 		}
 	}
@@ -137,31 +156,31 @@ func plumb(port string, call types.Executed) result[bool] {
 	if tool.Plumb == nil {
 		return toResult(false, nil)
 	}
-	return toResult(tool.Plumb(port, Call(call)))
+	return resultOf(func() (bool, error) { return tool.Plumb(port, Call(call)) })
 }
 
 func beforePut(put, buffer uint64) bool {
 	defer flush()
 	if tool.BeforePut != nil {
-		err := tool.BeforePut(put, buffer)
+		err := attempt(func() error { return tool.BeforePut(put, buffer) })
 		if errors.Is(err, ErrPending) {
 			return false
 		}
-		logged(err)
+		report(err)
 	}
 	return true
 }
 
-func suspend() []byte {
-	if tool.Suspend == nil {
-		return nil
+func suspend() (state []byte) {
+	if tool.Suspend != nil {
+		guarded(func() { state = tool.Suspend() })
 	}
-	return tool.Suspend()
+	return state
 }
 
 func resume(state []byte) {
 	if tool.Resume != nil {
-		tool.Resume(state)
+		guarded(func() { tool.Resume(state) })
 	}
 	flush()
 }
@@ -171,14 +190,14 @@ func answer(call service_provider.ServiceCall) result[string] {
 	if tool.Answer == nil {
 		return toResult("", fmt.Errorf("%s is not implemented", call.Name))
 	}
-	return toResult(tool.Answer(call))
+	return resultOf(func() (string, error) { return tool.Answer(call) })
 }
 
-func highlight(language, text string, within Span) []highlighter.StyledSpan {
-	if tool.Highlight == nil {
-		return nil
+func highlight(language, text string, within Span) (spans []highlighter.StyledSpan) {
+	if tool.Highlight != nil {
+		guarded(func() { spans = tool.Highlight(language, text, within) })
 	}
-	return tool.Highlight(language, text, within)
+	return spans
 }
 
 func decided(id uint64, outcome result[[]outcomes.Landed]) {
@@ -200,24 +219,31 @@ func received(id uint64, outcome result[http_responses.HttpResponse]) {
 }
 
 func send(event Event) {
-	deliver(event)
+	report(deliver(event))
 	flush()
 }
 
-func deliver(event Event) {
-	if !handleJob(event) && tool.Event != nil {
-		logged(tool.Event(event))
-	}
+func deliver(event Event) error {
+	return attempt(func() error {
+		if handleJob(event) || tool.Event == nil {
+			return nil
+		}
+		return tool.Event(event)
+	})
 }
 
 func flush() {
 	if tool.Flush != nil {
-		logged(tool.Flush())
+		report(attempt(tool.Flush))
 	}
 }
 
-func logged(err error) {
-	if err != nil {
-		Log(LevelWarning, err.Error())
-	}
+// resultOf calls a function of the tool whose value or error goes to apex.
+func resultOf[T any](action func() (T, error)) result[T] {
+	var value T
+	err := attempt(func() (err error) {
+		value, err = action()
+		return err
+	})
+	return toResult(value, err)
 }

@@ -17,8 +17,9 @@ var ErrPending = errors.New("not finished yet")
 
 // Tool is the behaviour of a tool. Every field is optional.
 //
-// apex calls one function at a time, and goroutines run only during such a call. A panic discards
-// the changes that the call proposed, and apex starts a new instance.
+// apex calls one function at a time, and goroutines run only during such a call. A panic fails the
+// call with its file and line, and the log gets the stack. The tool keeps running, and the changes
+// that it has already proposed still apply. A panic in another goroutine crashes the instance.
 type Tool struct {
 	// Follow lists the shards whose events the tool receives, such as "buffer:*.go" or "layout".
 	Follow []string

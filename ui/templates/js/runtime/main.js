@@ -4,6 +4,7 @@
 // The engine of componentize-qjs never runs the continuations of its own promises. The Makefile
 // therefore compiles `await` away, and this file replaces `Promise` with one whose queue is emptied
 // at the end of each call into the tool.
+import './places.js';
 import { report, toRecord } from '../sdk/errors.js';
 import * as sdk from '../sdk/index.js';
 import { withTasks } from '../sdk/tasks.js';

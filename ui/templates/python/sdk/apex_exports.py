@@ -1,16 +1,21 @@
 """Implements the component's exports in terms of `apex.Tool`. Only componentize-py imports this."""
 
 import importlib
+import inspect
 import sys
 from collections.abc import Callable
 from functools import cache
 from io import TextIOWrapper
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from apex import Call, Level, Progress, Tool, events, failed, jobs, log
+from apex._faults import Fault, attempt, show
+from apex._library import embed
+from apex._values import check_calls, checker
+from apex.buffer import UNFINISHED
 from apex.tool import COMMANDS, EXPORTED
 from componentize_py_types import Err, Result
-from wit_world import exports
+from wit_world import exports, imports
 from wit_world.exports.commands import Command
 from wit_world.exports.highlighter import StyledSpan
 from wit_world.exports.http_responses import HttpResponse
@@ -19,13 +24,23 @@ from wit_world.exports.outcomes import Landed
 from wit_world.exports.overlay_events import Choice, CompletionRequest
 from wit_world.exports.responses import FileChange, LineMatch, Response
 from wit_world.exports.service_provider import ServiceCall
+from wit_world.imports import desk
 from wit_world.imports.types import Entry, Error, Executed, Span
 
 T = TypeVar("T")
 
+for _, _interface in inspect.getmembers(imports, inspect.ismodule):
+    check_calls(_interface)
+
 importlib.import_module("tool")
 if len(EXPORTED) != 1:
     raise ImportError("src/tool.py must mark exactly one class with @export_tool")
+
+# The standard library, src, sdk and build/packages. Other files in src may be private.
+embed("/python")
+embed("/0")
+embed("/1")
+embed("/2", with_data=True)
 
 
 @cache
@@ -34,12 +49,38 @@ def _tool() -> Tool:
     return EXPORTED[0]()
 
 
-def _logged(action: Callable[..., T], *arguments: object) -> T | None:
+def _required(action: Callable[..., T], *arguments: object) -> T | None:
+    """Calls the tool for an export that can return an error."""
     try:
-        return action(*arguments)
+        return attempt(action, *arguments)
+    except Fault as fault:
+        raise failed(str(fault)) from None
+
+
+def _report(fault: Fault) -> None:
+    if UNFINISHED:
+        _fail_unfinished(fault)
+    else:
+        show(fault)
+
+
+def _fail_unfinished(fault: Fault) -> None:
+    # Any of them may have waited for the handler that failed, and would now never end.
+    while UNFINISHED:
+        desk.done(UNFINISHED.pop(), failed(str(fault)))
+
+
+def _logged(
+    action: Callable[..., T], *arguments: object, on_fault: Callable[[Fault], None] = _report
+) -> T | None:
+    """Calls the tool, and continues even if it fails."""
+    try:
+        return attempt(action, *arguments)
     except Err as error:
         log(Level.WARNING, error.value.message)
-        return None
+    except Fault as fault:
+        on_fault(fault)
+    return None
 
 
 def _flushed(action: Callable[..., T], *arguments: object) -> T:
@@ -49,14 +90,20 @@ def _flushed(action: Callable[..., T], *arguments: object) -> T:
         _logged(_tool().flush)
 
 
+def _returning(hint: Any, method: Callable[..., T], *arguments: object) -> T:
+    """Calls a method whose result goes to apex."""
+    result = method(*arguments)
+    checker(f"the result of {getattr(method, '__name__', method)}", hint)(result)
+    return result
+
+
 def _deliver(event: events.Event) -> None:
     if not jobs.handle(event):
         _tool().event(event)
 
 
-def _send(*batch: events.Event) -> None:
-    for event in batch:
-        _logged(_deliver, event)
+def _send(event: events.Event) -> None:
+    _logged(_deliver, event)
     _logged(_tool().flush)
 
 
@@ -64,7 +111,10 @@ class Lifecycle(exports.Lifecycle):
     def start(self, settings: list[tuple[str, str]]) -> Interest:
         if isinstance(sys.stdout, TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
-        _flushed(_tool().start)
+
+        if _required(_tool) is None:
+            raise failed("the tool's constructor called sys.exit")
+        _required(_flushed, _tool().start)
         return Interest(list(_tool().FOLLOW), history=False)
 
     def stop(self) -> None:
@@ -73,7 +123,15 @@ class Lifecycle(exports.Lifecycle):
 
 class Follower(exports.Follower):
     def apply(self, batch: list[Entry]) -> None:
-        _send(*(event for entry in batch for event in events.translate(entry)))
+        faults: list[Fault] = []
+        for entry in batch:
+            for event in events.translate(entry):
+                _logged(_deliver, event, on_fault=faults.append)
+        _logged(_tool().flush, on_fault=faults.append)
+
+        if faults:
+            _fail_unfinished(faults[0])
+            raise failed(str(faults[0]))
 
 
 class Commands(exports.Commands):
@@ -84,12 +142,21 @@ class Commands(exports.Commands):
         if name not in COMMANDS:
             raise failed(f"{name} is not implemented")
         _, method = COMMANDS[name]
-        return _flushed(method, _tool(), Call(**vars(call))) is not Progress.PENDING
+
+        progress = None
+        UNFINISHED.add(call.call)
+        try:
+            progress = _required(method, _tool(), Call(**vars(call)))
+        finally:
+            if progress is not Progress.PENDING:
+                UNFINISHED.discard(call.call)
+            _logged(_tool().flush)
+        return progress is not Progress.PENDING
 
 
 class Plumber(exports.Plumber):
     def plumb(self, port: str, message: Executed) -> bool:
-        return _flushed(_tool().plumb, port, Call(**vars(message)))
+        return bool(_required(_flushed, _tool().plumb, port, Call(**vars(message))))
 
 
 class SaveHook(exports.SaveHook):
@@ -99,7 +166,7 @@ class SaveHook(exports.SaveHook):
 
 class Transfer(exports.Transfer):
     def suspend(self) -> bytes:
-        return _logged(_tool().suspend) or b""
+        return _logged(_returning, bytes | None, _tool().suspend) or b""
 
     def resume(self, state: bytes) -> None:
         _logged(_flushed, _tool().resume, state)
@@ -108,12 +175,13 @@ class Transfer(exports.Transfer):
 class ServiceProvider(exports.ServiceProvider):
     def answer(self, call: ServiceCall) -> str:
         # `flush` would run with only the caller's permissions.
-        return _tool().answer(call)
+        return _required(_returning, str, _tool().answer, call) or ""
 
 
 class Highlighter(exports.Highlighter):
     def highlight(self, language: str, text: str, within: Span) -> list[StyledSpan]:
-        return _logged(_tool().highlight, language, text, within) or []
+        hint = list[StyledSpan] | None
+        return _logged(_returning, hint, _tool().highlight, language, text, within) or []
 
 
 class Outcomes(exports.Outcomes):

@@ -9,6 +9,9 @@ from .errors import ErrorKind, failed
 _READ_COUNT = 1 << 18
 """The most code points that always fit in one read of 1 MiB."""
 
+UNFINISHED: set[int] = set()
+"""The ids of the commands that are running."""
+
 
 class Buffer(BufferInfo):
     """A buffer as it is during the current call. Positions are indices into its `text()`."""
@@ -65,6 +68,7 @@ class Call(Executed):
     def finish(self, error: Err[Error] | None = None) -> None:
         """Ends a command that returned `Progress.PENDING`."""
         desk.done(self.call, Ok(None) if error is None else error)
+        UNFINISHED.discard(self.call)
 
 
 def show_output(name: str, text: str) -> int:

@@ -35,10 +35,15 @@ class Level(IntEnum):
 
 
 def failed(message: str, kind: ErrorKind = ErrorKind.FAILED) -> Err[Error]:
-    """Returns an exception that reports an error without crashing the tool."""
-    return Err(Error(int(kind), message, kind == ErrorKind.RETRY))
+    """Returns an exception that reports an error to the user, without a traceback."""
+    return Err(Error(int(kind), printable(message), kind == ErrorKind.RETRY))
 
 
 def log(level: Level, text: str) -> None:
     """Writes a line to the log that `apex tool log NAME` prints."""
     desk.log(int(level), text)
+
+
+def printable(message: object) -> str:
+    """Returns a message as valid Unicode, which is the only text that apex accepts."""
+    return str(message).encode(errors="backslashreplace").decode()

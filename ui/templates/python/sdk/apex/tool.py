@@ -24,8 +24,8 @@ class Progress(Enum):
 class Tool:
     """A tool's state and behaviour. apex calls one method at a time.
 
-    Any exception other than `Err` crashes the instance, which discards the changes that the call
-    proposed. apex logs the traceback and starts a new instance.
+    An exception other than `Err` fails the call with its file and line, and the log gets the
+    traceback. The tool keeps running, and the changes that it has already proposed still apply.
     """
 
     FOLLOW: ClassVar[Sequence[str]] = ()

@@ -1,0 +1,207 @@
+"""Runs the Python template's SDK in CPython, with stand-ins for the generated bindings."""
+
+import contextlib
+import importlib
+import importlib.resources
+import io
+import pkgutil
+import re
+import sys
+import tempfile
+import unittest
+from dataclasses import dataclass
+from pathlib import Path
+from types import ModuleType, SimpleNamespace
+from typing import Any, Generic, TypeVar
+from unittest.mock import Mock
+
+ROOT = Path(__file__).resolve().parents[3]
+SDK = ROOT / "ui/templates/python/sdk"
+T = TypeVar("T")
+
+TOOL = """\
+import json, sys, apex
+
+@apex.export_tool
+class Faulty(apex.Tool):
+    @apex.command("Run", "")
+    def handle(self, *arguments):
+        return eval(EXPRESSION)
+
+    start = stop = event = plumb = answer = before_put = highlight = suspend = resume = handle
+
+class Unprintable(Exception):
+    __str__ = None
+
+def throw(error):
+    raise error
+"""
+DIVISION = "src/tool.py:7: ZeroDivisionError: division by zero"
+
+
+@dataclass
+class Ok(Generic[T]):
+    value: T
+
+
+@dataclass(frozen=True)
+class Err(Generic[T], Exception):
+    value: T
+
+
+@dataclass
+class Error:
+    code: int
+    message: str
+    retry: bool
+
+
+class Bindings(ModuleType):
+    """Has a record for every capitalized name, and an interface for every other."""
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        setattr(self, name, type(name, (SimpleNamespace,), {}) if name[0].isupper() else Mock())
+        return getattr(self, name)
+
+
+def install_bindings() -> None:
+    source = "".join(path.read_text() for path in SDK.rglob("*.py"))
+    names = {"wit_world.exports", *re.findall(r"from ((?:wit_world|componentize)\S*)", source)}
+    for name in sorted(names):
+        sys.modules[name] = Bindings(name)
+        parent, _, child = name.rpartition(".")
+        if parent:
+            setattr(sys.modules[parent], child, sys.modules[name])
+
+    vars(sys.modules["componentize_py_types"]).update(Ok=Ok, Err=Err, Result=tuple)
+    vars(sys.modules["wit_world.imports.types"]).update(Error=Error)
+
+
+install_bindings()
+sys.path.insert(0, str(SDK))
+tool: Any = sys.modules.setdefault("tool", ModuleType("tool"))
+exec(compile(TOOL, "/0/tool.py", "exec"), vars(tool))
+exports = importlib.import_module("apex_exports")
+desk = tool.apex.desk
+
+
+def run(expression: str, call: int = 1) -> bool:
+    tool.EXPRESSION = expression
+    return exports.Commands().run("Run", SimpleNamespace(call=call))
+
+
+class Faults(unittest.TestCase):
+    def setUp(self) -> None:
+        tool.EXPRESSION = "1 / 0"
+        tool.apex._faults._last_shown = ""
+        desk.reset_mock()
+        self.log = sys.__stderr__ = io.StringIO()
+
+    def error_of(self, export: Any, *arguments: object) -> str:
+        try:
+            export(*arguments)
+        except Err as error:
+            return error.value.message
+        self.fail("the call succeeded")
+
+    def test_a_command_fails_with_the_authors_innermost_line(self) -> None:
+        for expression, start in {
+            "1 / 0": DIVISION,
+            "json.loads('')": "src/tool.py:7: JSONDecodeError: Expecting value",
+            "sys.exit('no')": "src/tool.py:7: SystemExit: no",
+            "self.handle()": "src/tool.py:7: RecursionError: maximum",
+            "throw(MemoryError)": "src/tool.py:15: MemoryError: out of memory; raise",
+            "throw(Unprintable)": "src/tool.py:15: Unprintable",
+            "throw(OSError(chr(0xd800)))": r"src/tool.py:15: OSError: \ud800",
+            "throw(apex.Err('text'))": "src/tool.py:15: Err: text",
+            "throw(apex.failed('plain'))": "plain",
+        }.items():
+            self.assertEqual(self.error_of(run, expression)[: len(start)], start)
+        self.assertIn('File "src/tool.py", line 15, in throw', self.log.getvalue())
+        self.assertTrue(run("sys.exit(0)"))
+
+    def test_an_export_with_a_result_returns_the_fault(self) -> None:
+        self.assertEqual(self.error_of(exports.Lifecycle().start, []), DIVISION)
+        self.assertEqual(self.error_of(exports.Plumber().plumb, "", SimpleNamespace()), DIVISION)
+        self.assertEqual(self.error_of(exports.ServiceProvider().answer, None), DIVISION)
+
+    def test_the_rest_of_a_batch_is_delivered(self) -> None:
+        entry = SimpleNamespace(event=Ok(None))
+        self.assertEqual(self.error_of(exports.Follower().apply, [entry, entry]), DIVISION)
+        self.assertEqual(self.log.getvalue().count("Traceback"), 2)
+
+    def test_the_other_exports_continue_and_show_a_fault_once(self) -> None:
+        self.assertTrue(exports.SaveHook().before_put(1, 1))
+        self.assertEqual(exports.Highlighter().highlight("", "", None), [])
+        self.assertEqual(exports.Transfer().suspend(), b"")
+        exports.Transfer().resume(b"")
+        exports.Alarms().fired(1)
+        exports.Lifecycle().stop()
+
+        self.assertEqual(self.log.getvalue().count("Traceback"), 6)
+        desk.notify.assert_called_once_with(4, DIVISION)
+
+    def test_a_fault_ends_only_the_commands_that_still_wait(self) -> None:
+        run("None", call=1)
+        run("arguments[0].finish() or apex.Progress.PENDING", call=2)
+        run("apex.Progress.PENDING", call=3)
+        desk.reset_mock()
+        with contextlib.suppress(Err):
+            run("1 / 0", call=4)
+        desk.done.assert_not_called()
+
+        exports.Alarms().fired(1)
+        desk.done.assert_called_once_with(3, Err(Error(11, DIVISION, False)))
+
+    def test_a_result_of_the_wrong_type_is_a_fault(self) -> None:
+        tool.EXPRESSION = "5"
+        message = self.error_of(exports.ServiceProvider().answer, None)
+        self.assertEqual(message, "TypeError: the result of handle must be str, not int")
+        self.assertEqual(exports.Transfer().suspend(), b"")
+
+
+class Values(unittest.TestCase):
+    def test_a_value_that_would_crash_the_bindings_raises_an_exception(self) -> None:
+        for hint, good, bad, message in [
+            (int, True, -1, "x must not be negative"),
+            (int | None, None, 1.5, "x must be int, not float"),
+            (str, "é", "\ud800", "surrogates"),
+            (bytes, b"", bytearray(), "x must be bytes"),
+            (list[tuple[str, int]], [("", 1)], [("",)], "x must have 2 items"),
+            (Error, Error(1, "", False), (), "x must be Error, not tuple"),
+            (Ok[int] | Err[Error], Ok(1), Err(Error(1, None, False)), "message must be str"),
+            (Ok[int] | Err[Error], Ok(1), 1, "x must be Ok or Err"),
+        ]:
+            check = exports.checker("x", hint)
+            check(good)
+            self.assertRaisesRegex(Exception, message, check, bad)
+
+    def test_every_signed_argument_may_be_negative(self) -> None:
+        wit = "".join(path.read_text() for path in (ROOT / "wit").rglob("*.wit"))
+        only_received = {"code", "signal"}
+        signed = set(re.findall(r"([\w-]+): (?:\w+<)*s(?:8|16|32|64)\b", wit)) - only_received
+        self.assertEqual({name.replace("-", "_") for name in signed}, {*tool.apex._values._SIGNED})
+
+
+class Library(unittest.TestCase):
+    def test_modules_and_data_outlive_their_files(self) -> None:
+        with tempfile.TemporaryDirectory() as root:
+            for name in ["early/__init__.py", "early/late.py", "early/data.txt", "spaced/late.py"]:
+                Path(root, name).parent.mkdir(exist_ok=True)
+                Path(root, name).write_text(f"NAME = {name!r}")
+            sys.path.append(root)
+            early = importlib.import_module("early")
+            exports.embed(root, with_data=True)
+
+        self.assertEqual(importlib.import_module("early.late").NAME, "early/late.py")
+        self.assertEqual(importlib.import_module("spaced.late").NAME, "spaced/late.py")
+        self.assertRaises(ModuleNotFoundError, importlib.import_module, "early.missing")
+        self.assertEqual([found.name for found in pkgutil.iter_modules(early.__path__)], ["late"])
+
+        data = importlib.resources.files(early) / "data.txt"
+        self.assertEqual(data.read_text(), "NAME = 'early/data.txt'")
+
+
+unittest.main()
