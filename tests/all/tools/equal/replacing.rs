@@ -81,3 +81,18 @@ fn it_gets_neither_the_access_to_files_nor_a_grant_that_is_meant_for_the_bundled
     user.write("fmt", &["id = 'org.apex.fmt'", FOLLOW], "");
     user.expect("a.txt", "FormatOnSave", "no tool can format on save");
 }
+
+#[test]
+fn the_bundled_one_has_the_next_command_after_a_removal() {
+    let user = User::new();
+    user.home.install("find");
+    let body = printer("Grep", "mine");
+    let script = format!("// apex-tool\n// summary = 'A test.'\nimport apex from 'apex';\n{body}");
+    user.home.file("find.js", script.as_bytes());
+    user.home.ok(&["tool", "install", "./find.js"]);
+    user.home.ok(&["tool", "grant", "find"]);
+    user.expect("a.txt", "Grep START", "mine");
+
+    user.home.ok(&["tool", "remove", "find"]);
+    user.expect("a.txt", "Grep START", "a.txt:1");
+}

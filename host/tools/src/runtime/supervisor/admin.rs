@@ -52,13 +52,7 @@ impl<'a> Admin<'a> {
             ToolOrder::Revoke(name) => self.revoke(&name),
             ToolOrder::Reload(name) => self.reload(&name),
             ToolOrder::Install(path) => self.manager.install(Path::new(&path)).map(Answer::Lines),
-            ToolOrder::Remove(name) => {
-                let lines = self.manager.remove(&name)?;
-                if let Ok(tool) = self.find(&name) {
-                    self.keep_bundled_answer(&tool)?;
-                }
-                Ok(Answer::Lines(lines))
-            }
+            ToolOrder::Remove(name) => self.remove(&name),
             ToolOrder::Wants(name) => {
                 let tool = self.find(&name)?;
                 let request = tool.request(&self.config.grants_path);
@@ -111,6 +105,19 @@ impl<'a> Admin<'a> {
             );
             ErrorMessage::new(ErrorCode::NotFound, message)
         })
+    }
+
+    fn remove(&mut self, name: &str) -> Result {
+        let lines = self.manager.remove(name)?;
+        if let Ok(tool) = self.find(name) {
+            self.keep_bundled_answer(&tool)?;
+            // The next command must not reach it, and may come before the next scan.
+            let path = tool.slot.path.clone();
+            if !path.exists() {
+                self.runner.apply(self.catalog.removed(path));
+            }
+        }
+        Ok(Answer::Lines(lines))
     }
 
     fn grant(&mut self, name: &str, extent: Extent) -> Result {

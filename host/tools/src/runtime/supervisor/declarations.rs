@@ -81,8 +81,14 @@ pub(super) fn held_roles(tool: &Report<'_>, published: &Meta, sessions: &[&State
         let mut choices = sessions
             .iter()
             .map(|it| it.meta().settings.get(role.setting()));
+        let is_absent = |chosen: &&String| {
+            let standing = records::TOOL_STANDING.at(chosen).get(published);
+            !chosen.is_empty() && !matches!(standing, Some(Standing::Enabled { .. }))
+        };
+        let absent = choices.clone().flatten().find(is_absent);
         if choices.any(wins_with) || sessions.is_empty() && wins_with(None) {
-            held.push(provision.describe(role));
+            let reason = absent.map(|chosen| format!(" while {chosen} is not running"));
+            held.push(provision.describe(role) + &reason.unwrap_or_default());
         }
     }
     held

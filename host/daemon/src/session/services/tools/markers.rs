@@ -19,6 +19,8 @@ use crate::session::context::Context;
 use crate::storage::files::{name_of, path_of};
 
 const PROJECT_COUNT_MAX: usize = 256;
+/// Beyond this many directories, only the roots of projects are watched.
+const WATCHED_COUNT_MAX: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct Markers {
@@ -29,6 +31,7 @@ pub(super) struct Markers {
     seen: BTreeSet<String>,
     /// The canonical root of each project, by the name that buffers use for it.
     roots: BTreeMap<String, PathBuf>,
+    watched: BTreeSet<PathBuf>,
     watches: JoinSet<()>,
     /// The names of buffers that have yet to be looked at.
     new_names: Vec<String>,
@@ -43,6 +46,7 @@ impl Markers {
             wanted: BTreeSet::new(),
             seen: BTreeSet::new(),
             roots: BTreeMap::new(),
+            watched: BTreeSet::new(),
             watches: JoinSet::new(),
             new_names: Vec::new(),
             is_stale: true,
@@ -135,15 +139,23 @@ impl Markers {
             .roots
             .insert(name.trim_end_matches('/').into(), root.into())
             .is_none();
-        if is_new {
-            self.watch(root);
+
+        // A new repository can make any of these the root.
+        self.watch(root);
+        for directory in real.ancestors() {
+            if self.watched.len() < WATCHED_COUNT_MAX && project::root(directory).is_some() {
+                self.watch(directory);
+            }
         }
         is_new
     }
 
-    fn watch(&mut self, root: &Path) {
+    fn watch(&mut self, directory: &Path) {
+        if !self.watched.insert(directory.into()) {
+            return;
+        }
         for marker in &self.wanted {
-            let path = root.join(marker);
+            let path = directory.join(marker);
             let mut watch = FileWatch::new(path.clone());
             let existed = path.exists();
             let mailbox = self.mailbox.clone();
