@@ -29,6 +29,9 @@ pub mod tool;
 #[doc(hidden)]
 pub mod released_tools;
 
+#[doc(hidden)]
+pub mod access;
+
 pub mod records;
 
 pub mod proposal;

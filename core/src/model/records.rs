@@ -16,6 +16,7 @@ pub use self::codec::{
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
+use crate::model::access::Access;
 use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
@@ -169,6 +170,10 @@ registry! {
     RETURNED_AS: Family<AttachmentId, AttachmentId> = "ui.returned-as.*", Session, Tool, Attachment;
     /// An open question about one tool's access to a project's files, by the root and the tool.
     FILES_QUESTION: Family<(PathDigest, &'static str), FilesQuestion<'static>> = "trust.files.*",
+        Session, Tool, Attachment;
+    /// Internal: an open question about one more host or folder, by its digest and the tool.
+    #[doc(hidden)]
+    ACCESS_QUESTION: Family<(PathDigest, &'static str), Access> = "trust.access.*",
         Session, Tool, Attachment;
     /// An open question about trusting a project, by its root and the tool that asks.
     TRUST_QUESTION: Family<(PathDigest, &'static str), Question<'static>> = "trust.question.*",

@@ -117,10 +117,13 @@ pub enum Feature {
     /// Internal: the daemon records a project's operations, and takes them back.
     #[doc(hidden)]
     Timeline,
+    /// Internal: a running tool can ask for one more host or folder.
+    #[doc(hidden)]
+    Access,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 38] = [
+const NAMES: [(Feature, &str); 39] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -159,6 +162,7 @@ const NAMES: [(Feature, &str); 38] = [
     (Feature::KeepTheme, "keep-theme"),
     (Feature::OutputForUis, "output-for-uis"),
     (Feature::Timeline, "timeline"),
+    (Feature::Access, "access"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

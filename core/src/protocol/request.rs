@@ -26,6 +26,7 @@ use crate::bytes::Bytes;
 use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, ProcessId, Seq, Shard, TermId, Version, WindowId,
 };
+use crate::model::access::Access;
 use crate::model::entry::SaveCause;
 use crate::text::Span;
 
@@ -108,6 +109,9 @@ pub enum DaemonRequest {
         /// Whether the user named the directory, which is required for the home directory and `/`.
         is_explicit: bool,
     },
+    /// Internal: decides about one more host or folder for the tool of this name.
+    #[doc(hidden)]
+    SetAccess(String, Access, trust::Action),
     /// Like [`Self::SetTrust`], for one tool's access to the project's files.
     SetFileAccess {
         /// The tool's name.

@@ -5,21 +5,27 @@
 //! A decision applies to exactly one canonical project root. A repository cloned into a trusted
 //! directory is a different project and inherits nothing.
 
+mod file;
+
+mod access;
+
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use apex_core::model::access::Access;
 use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::name::one_line;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
+use self::access::AccessFile;
+pub use self::access::ToolAccess;
+pub use self::file::{TrustError, TrustStatus};
+use self::file::{normalize, read, write};
 use crate::lock::lock;
-use crate::project::{self, ProjectError};
-use crate::storage::files::{name_of, path_of, paths};
+use crate::project;
+use crate::storage::files::{name_of, path_of};
 
 const HEADER: &str = "# Projects whose code tools may or may not run. See `apex trust --help`.\n\n";
 const FILES_HEADER: &str =
@@ -34,50 +40,6 @@ static UPDATING: Mutex<()> = Mutex::new(());
 pub struct TrustStore {
     path: PathBuf,
     changes: watch::Sender<()>,
-}
-
-/// What the user decided about a project.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TrustStatus {
-    Trusted,
-    Denied,
-    Undecided,
-}
-
-/// Why a decision could not be read or recorded.
-#[derive(Debug, thiserror::Error)]
-pub enum TrustError {
-    #[error(transparent)]
-    Read(#[from] ProjectError),
-    #[error("invalid trust file {0}: {1}; no project is trusted until you fix or remove it")]
-    Invalid(PathBuf, String),
-    #[error("cannot write {0}: {1}")]
-    Write(PathBuf, #[source] io::Error),
-    #[error("{0} is not a directory; name a directory of the project")]
-    NotDirectory(PathBuf),
-    #[error("{0} is not a project; name it explicitly to decide for the files directly in it")]
-    NotProject(PathBuf),
-    #[error("{0} is neither trusted nor denied; see `apex trust --list`")]
-    NotListed(String),
-    #[error("{0:?} is not a tool's name; see `apex tools`")]
-    NotTool(String),
-    #[error("{0} is not trusted; run Trust to change that")]
-    NotTrusted(PathBuf),
-}
-
-impl From<TrustError> for ErrorMessage {
-    fn from(error: TrustError) -> Self {
-        let code = match error {
-            TrustError::NotDirectory(_) | TrustError::NotListed(_) | TrustError::NotTool(_) => {
-                ErrorCode::NotFound
-            }
-            TrustError::NotProject(_) | TrustError::NotTrusted(_) => ErrorCode::Denied,
-            TrustError::Read(_) | TrustError::Invalid(..) | TrustError::Write(..) => {
-                ErrorCode::System
-            }
-        };
-        Self::new(code, error.to_string())
-    }
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -142,6 +104,7 @@ impl TrustStore {
         for (tool, decisions) in read::<FileAccess>(&self.files_path())?.tool {
             lines.extend(decisions.list(Some(&tool)));
         }
+        lines.extend(AccessFile::read(&self.path)?.list());
         Ok(lines)
     }
 
@@ -169,10 +132,7 @@ impl TrustStore {
         directory: &str,
         is_explicit: bool,
     ) -> Result<String, TrustError> {
-        let is_name = !tool.contains(|c: char| c == '/' || c.is_control());
-        if !is_name || tool.is_empty() || tool.starts_with('.') {
-            return Err(TrustError::NotTool(tool.into()));
-        }
+        check_name(tool)?;
         let _updating = lock(&UPDATING);
         let mut access = read::<FileAccess>(&self.files_path())?;
         let mut decisions = access.tool.remove(tool).unwrap_or_default().normalized();
@@ -183,6 +143,29 @@ impl TrustStore {
         write(&self.files_path(), FILES_HEADER, &access)?;
         self.changes.send_replace(());
         Ok(format!("{} {}", verb(action, Some(tool)), one_line(&root)))
+    }
+
+    /// Returns the decisions about the hosts and folders that a tool has asked for.
+    pub fn access(&self, tool: &str) -> Result<ToolAccess, TrustError> {
+        Ok(AccessFile::read(&self.path)?
+            .remove(tool)
+            .unwrap_or_default())
+    }
+
+    /// Like [`Self::update`], for one of those.
+    pub(crate) fn update_access(
+        &self,
+        tool: &str,
+        access: Access,
+        action: Action,
+    ) -> Result<String, TrustError> {
+        check_name(tool)?;
+        let _updating = lock(&UPDATING);
+        let mut file = AccessFile::read(&self.path)?;
+        let confirmation = file.update(tool, access, action)?;
+        file.write(&self.path)?;
+        self.changes.send_replace(());
+        Ok(confirmation)
     }
 
     fn files_path(&self) -> PathBuf {
@@ -258,9 +241,14 @@ impl Decisions {
     }
 }
 
-/// Forgets all decisions about a tool's access to files, in the store beside a grants file.
+/// Forgets a tool's access to files and hosts, in the store beside a grants file.
 pub fn forget_tool(grants_path: &Path, tool: &str) -> Result<(), TrustError> {
     let (_updating, path) = (lock(&UPDATING), grants_path.with_file_name(FILES_NAME));
+    let mut asked = AccessFile::read(grants_path)?;
+    if asked.remove(tool).is_some() {
+        asked.write(grants_path)?;
+    }
+
     let mut access = read::<FileAccess>(&path)?;
     match access.tool.remove(tool) {
         Some(_) => write(&path, FILES_HEADER, &access),
@@ -268,16 +256,12 @@ pub fn forget_tool(grants_path: &Path, tool: &str) -> Result<(), TrustError> {
     }
 }
 
-fn read<T: DeserializeOwned>(path: &Path) -> Result<T, TrustError> {
-    let text = project::read_config(path)?.unwrap_or_default();
-    toml::from_str(&text).map_err(|error| TrustError::Invalid(path.into(), error.message().into()))
-}
-
-fn write(path: &Path, header: &str, contents: &impl Serialize) -> Result<(), TrustError> {
-    toml::to_string_pretty(contents)
-        .map_err(io::Error::other)
-        .and_then(|text| apex_sys::private::replace(path, &[header.as_bytes(), text.as_bytes()]))
-        .map_err(|error| TrustError::Write(path.into(), error))
+fn check_name(tool: &str) -> Result<(), TrustError> {
+    let is_name = !tool.contains(|c: char| c == '/' || c.is_control());
+    if !is_name || tool.is_empty() || tool.starts_with('.') {
+        return Err(TrustError::NotTool(tool.into()));
+    }
+    Ok(())
 }
 
 /// Returns the words before a root that name a decision, about a tool's files if there is one.
@@ -291,16 +275,6 @@ fn verb(action: Action, tool: Option<&str>) -> String {
         Some(tool) => format!("file access {of_files} for {} in", one_line(tool)),
         None => of_code.into(),
     }
-}
-
-/// Removes `.`, `..` and extra slashes. Links stay, so that changing one cannot move a decision.
-fn normalize(root: &str) -> String {
-    let path = path_of(root);
-    // Only `..` needs the disk, where an unrelated entry could block every check.
-    if path.is_absolute() && path.components().any(|part| part == Component::ParentDir) {
-        return paths::normalize(root).unwrap_or_else(|_| root.into());
-    }
-    name_of(&path.components().collect::<PathBuf>())
 }
 
 /// Returns the line that lists an entry, which has no effect unless it is a canonical path.

@@ -1,5 +1,6 @@
 //! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
 
+use apex_core::model::access::{Access, AccessKind};
 use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::trust::Action;
@@ -19,8 +20,17 @@ pub(super) struct Arguments {
     #[arg(value_name = "DIR", value_parser = name_parser(), conflicts_with = "list")]
     directory: Option<String>,
     /// Decides only whether this tool may read and change the project's files. No code is trusted.
-    #[arg(long, value_name = "TOOL", conflicts_with = "list")]
+    #[arg(long, value_name = "TOOL", group = "tool", conflicts_with = "list")]
     files: Option<String>,
+    /// Decides whether this tool may connect to the `HOST:PORT` that is given in place of DIR.
+    #[arg(long, value_name = "TOOL", group = "tool", requires = "directory")]
+    connect: Option<String>,
+    /// Decides whether this tool may read everything under DIR, which need not be a project.
+    #[arg(long, value_name = "TOOL", group = "tool", requires = "directory")]
+    read: Option<String>,
+    /// Like --read, but also for changing and deleting.
+    #[arg(long, value_name = "TOOL", group = "tool", requires = "directory")]
+    change: Option<String>,
     /// Lists the trusted and denied projects.
     #[arg(long, group = "action")]
     list: bool,
@@ -30,6 +40,20 @@ pub(super) struct Arguments {
     /// Refuses to trust the project. Tools no longer ask.
     #[arg(long, group = "action")]
     deny: bool,
+}
+
+impl Arguments {
+    /// Returns the tool that a decision about a host or folder is for.
+    fn asker(&self) -> Option<(String, AccessKind)> {
+        let flags = [
+            (&self.connect, AccessKind::Connect),
+            (&self.read, AccessKind::Read),
+            (&self.change, AccessKind::Change),
+        ];
+        flags
+            .into_iter()
+            .find_map(|(tool, kind)| Some((tool.clone()?, kind)))
+    }
 }
 
 /// Sends the request and prints the daemon's reply.
@@ -49,6 +73,12 @@ pub(super) async fn run(
         .filter(|name| !name.is_empty());
     let request = if arguments.list {
         Request::ListTrust
+    } else if let Some((tool, kind)) = arguments.asker() {
+        let target = match (kind, named) {
+            (AccessKind::Read | AccessKind::Change, Some(folder)) => context.absolute(folder)?,
+            _ => named.unwrap_or_default().into(),
+        };
+        Request::SetAccess(tool, Access { kind, target }, action)
     } else {
         let directory = context.absolute(named.unwrap_or("."))?;
         Request::set_trust(arguments.files.clone(), action, directory, named.is_some())

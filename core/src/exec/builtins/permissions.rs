@@ -11,8 +11,11 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home};
 use crate::ids::ViewId;
+use crate::model::access::{Access, AccessKind};
 use crate::model::meta::Meta;
-use crate::model::records::{FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION};
+use crate::model::records::{
+    ACCESS_QUESTION, FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION,
+};
 use crate::model::released_tools::{FORMATTER, TIDIER};
 use crate::model::reserved;
 use crate::protocol::v2::extension::Request;
@@ -175,28 +178,59 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) 
         "" => answer_in_question(&cx.env, call)?,
         argument => argument.into(),
     };
-    let (tool, named) = match argument.split_once(' ') {
-        Some((FILES, rest)) => {
-            let rest = rest.trim_start();
-            let (tool, named) = rest.split_once(' ').unwrap_or((rest, ""));
-            let (tool, named) = split_quoted(rest).unwrap_or_else(|| (tool.into(), named));
-            (Some(tool), named.trim_start())
-        }
-        _ => (None, argument.as_str()),
+    let (flag, rest) = argument.split_once(' ').unwrap_or_default();
+    if let Some(kind) = flag.strip_prefix("--").and_then(AccessKind::named) {
+        return set_access(cx, action, kind, rest);
+    }
+
+    let (tool, named) = if flag == FILES {
+        let (tool, named) = split_tool(rest);
+        (Some(tool), named)
+    } else {
+        (None, argument.as_str())
     };
     if named.starts_with('-') {
         return Err(Error::alert(
             "usage: Trust [--revoke] [--files TOOL] [DIR], or Trust --list",
         ));
     }
-    let named = expand_home(&unquote(named), home(cx.env.state()));
-    let directory = if named.starts_with('/') {
-        named.clone()
-    } else {
-        format!("{}/{named}", cx.task().directory)
-    };
-    let request = Request::set_trust(tool, action, directory, !named.is_empty());
+
+    let named = unquote(named);
+    let request = Request::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
     cx.ask_extension(Purpose::Other, request, show_trust)
+}
+
+fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments: &str) -> Result {
+    let (tool, named) = split_tool(arguments);
+    let named = unquote(named);
+    if named.is_empty() {
+        return Err(Error::alert(
+            "usage: Trust --connect TOOL HOST:PORT, or Trust --read|--change TOOL DIR",
+        ));
+    }
+
+    let target = match kind {
+        AccessKind::Connect => named.into(),
+        AccessKind::Read | AccessKind::Change => absolute(cx, &named),
+    };
+    let request = Request::SetAccess(tool, Access { kind, target }, action);
+    cx.ask_extension(Purpose::Other, request, show_trust)
+}
+
+/// Returns a tool's name, which may be quoted, and the rest of the arguments.
+fn split_tool(arguments: &str) -> (String, &str) {
+    let arguments = arguments.trim_start();
+    let (word, rest) = arguments.split_once(' ').unwrap_or((arguments, ""));
+    let (tool, rest) = split_quoted(arguments).unwrap_or_else(|| (word.into(), rest));
+    (tool, rest.trim_start())
+}
+
+fn absolute(cx: &mut Context<'_>, named: &str) -> String {
+    let named = expand_home(named, home(cx.env.state()));
+    if named.starts_with('/') {
+        return named;
+    }
+    format!("{}/{named}", cx.task().directory)
 }
 
 /// In the question window, returns the argument on the command's line, or the only one shown.
@@ -219,6 +253,9 @@ fn answer_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
         let (mut code, mut files) = (TRUST_QUESTION.members(meta), FILES_QUESTION.members(meta));
         code.any(|(_, question)| one_line(question.root) == *argument)
             || files.any(|((_, tool), question)| files_answer(tool, question.root) == *argument)
+            || ACCESS_QUESTION
+                .members(meta)
+                .any(|((_, tool), access)| access.arguments(tool) == *argument)
     };
     let only_answer = |span| {
         let lines = text.slice(span);

@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
+use crate::model::access::Access;
 use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::{Dock, Side};
@@ -275,6 +276,18 @@ impl Codec for Question<'_> {
     fn decode(text: &str) -> Option<Question<'_>> {
         let (reason, root) = text.split_once('\t')?;
         Some(Question { root, reason })
+    }
+}
+
+impl Codec for Access {
+    type Value<'a> = Self;
+
+    fn encode(access: Self) -> String {
+        format!("{access}")
+    }
+
+    fn decode(text: &str) -> Option<Self> {
+        Self::parse(text)
     }
 }
 

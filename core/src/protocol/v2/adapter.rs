@@ -163,6 +163,9 @@ E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
         E::Feed(request) => Request::Feed(request),
         E::Comparison(request) => Request::File(FileRequest::Comparison(request)),
+        E::SetAccess(tool, access, action) => {
+            Request::Daemon(DaemonRequest::SetAccess(tool, access, action))
+        }
         E::Versions(request) => Request::Versions(request),
         E::Timeline(directory, request) => Request::File(FileRequest::Timeline(directory, request)),
         E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {

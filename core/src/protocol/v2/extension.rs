@@ -39,6 +39,7 @@ use serde::{Deserialize, Serialize};
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, Epoch, RequestId, SessionId, TermId, WindowId};
+use crate::model::access::Access;
 use crate::protocol::features::Feature;
 
 /// The shell command that replaces the running daemon with the installed one.
@@ -177,6 +178,9 @@ pub enum Request {
     /// Internal: uses the timeline of the project that contains an absolute directory.
     #[doc(hidden)]
     Timeline(String, timeline::TimelineRequest),
+    /// Internal: decides about one more host or folder for the tool of this name.
+    #[doc(hidden)]
+    SetAccess(String, Access, trust::Action),
 }
 
 impl Request {
@@ -231,6 +235,7 @@ impl Request {
             Self::Versions(_) => Feature::Versions,
             Self::Catalogue(_) => Feature::Catalogue,
             Self::KeepTheme(_) => Feature::KeepTheme,
+            Self::SetAccess(..) => Feature::Access,
             Self::Timeline(..) => Feature::Timeline,
             _ => Feature::Extensions,
         }

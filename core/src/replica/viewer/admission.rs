@@ -153,6 +153,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::Catalogue(_)
         | R::WatchTerminals
         | R::RestartShell(_)
+        | R::SetAccess(..)
         | R::SetFileAccess { .. }
         | R::Share
         | R::Active(_)

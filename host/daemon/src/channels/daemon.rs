@@ -111,6 +111,9 @@ impl DaemonHandle {
                 };
                 lines(update).await
             }
+            DaemonRequest::SetAccess(tool, access, action) => {
+                lines(move || Ok(vec![trust?.update_access(&tool, access, action)?])).await
+            }
             request => return self.send(Input::Request(reply, request)).await,
         };
         reply.send(answer);

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::highlight::{CodeBlock, Source, StyledSpan};
 use crate::ids::{BufferId, RequestId, Version, WindowId};
+use crate::model::access::Access;
 use crate::protocol::features::Feature;
 use crate::text::Span;
 use crate::text::edit::Splice;
@@ -104,6 +105,9 @@ pub enum Obstacle {
         tool: String,
         may_change: bool,
     },
+    /// Internal: the user has not decided about a host or folder that this tool has asked for.
+    #[doc(hidden)]
+    AccessUndecided { tool: String, access: Access },
 }
 
 impl Obstacle {
@@ -112,6 +116,7 @@ impl Obstacle {
     pub const fn feature(&self) -> Feature {
         match self {
             Self::FilesUndecided { .. } => Feature::FileAccess,
+            Self::AccessUndecided { .. } => Feature::Access,
             _ => Feature::BlockedCommands,
         }
     }

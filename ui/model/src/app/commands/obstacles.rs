@@ -156,7 +156,7 @@ impl Obstacles {
             return Some(Remedy::HandOver(next));
         }
 
-        let (root, need) = match failure.obstacle {
+        let (subject, need) = match failure.obstacle {
             Obstacle::Undecided { root, reason } if attempt.is_current => {
                 (root, Need::Code(reason))
             }
@@ -165,11 +165,15 @@ impl Obstacles {
                 tool,
                 may_change,
             } if attempt.is_current => (root, Need::Files { tool, may_change }),
+            Obstacle::AccessUndecided { tool, access } if attempt.is_current => {
+                let kind = access.kind;
+                (access.target, Need::Access { tool, kind })
+            }
             _ => return explain(ws, attempt.view, &attempt.command.name, failure),
         };
         let command = Some(attempt.command);
         Some(Remedy::Ask(Question {
-            subject: root,
+            subject,
             need,
             command,
         }))
@@ -262,6 +266,12 @@ fn explain(ws: &mut Workspace, view: ViewId, name: &str, failure: Failure) -> Op
             format!(
                 "{name} needs access to files; run Trust --files {}",
                 quote(tool)
+            )
+        }
+        Obstacle::AccessUndecided { tool, access } => {
+            format!(
+                "{name} needs your consent; run Trust {}",
+                access.arguments(tool)
             )
         }
         _ => format!("{name} needs a trusted project; run Trust"),

@@ -2,10 +2,11 @@
 //! themselves only with the acme preset.
 
 use apex_core::exec::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
+use apex_core::model::access::Access;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Grant;
 use apex_core::model::records::{
-    FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
+    ACCESS_QUESTION, FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
 };
 use apex_core::model::reserved::GRANTS_WINDOW;
 use apex_core::protocol::v2::wording::is_optional_permission;
@@ -35,6 +36,7 @@ pub(crate) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
         MetaOp::GrantAsked { .. } | MetaOp::GrantDecided { .. } => update_grants(ws),
         MetaOp::Setting { key, .. } if TRUST_QUESTION.parameter(key).is_some() => update_trust(ws),
         MetaOp::Setting { key, .. } if FILES_QUESTION.parameter(key).is_some() => update_trust(ws),
+        MetaOp::Setting { key, .. } if ACCESS_QUESTION.parameter(key).is_some() => update_trust(ws),
         MetaOp::Setting { key, .. } if GRANT_DETAILS.parameter(key).is_some() => update_grants(ws),
         _ => {}
     }
@@ -99,7 +101,14 @@ fn update_trust(ws: &mut Workspace) {
     questions.dedup_by_key(|question| question.root);
     let files = FILES_QUESTION.members(ws.state().meta());
     let files = files.map(|((_, tool), question)| files_prompt(tool, &question));
-    let text: String = questions.iter().map(prompt).chain(files).collect();
+    let access = ACCESS_QUESTION.members(ws.state().meta());
+    let access = access.map(|((_, tool), access)| access_prompt(tool, &access));
+    let text: String = questions
+        .iter()
+        .map(prompt)
+        .chain(files)
+        .chain(access)
+        .collect();
     update_questions(ws, TRUST_WINDOW, &text, TRUST_ROWS_MAX);
 }
 
@@ -186,6 +195,17 @@ fn files_prompt(tool: &str, question: &FilesQuestion<'_>) -> String {
     format!(
         "Allow {tool} to {verb} files in this project?\n\
          The answer is for this tool only, and does not trust the project's code.\n\
+         Press F5 on Trust or Distrust, or middle-click it:\n\
+         Trust {answer}\n\
+         Distrust {answer}\n\n"
+    )
+}
+
+fn access_prompt(tool: &str, access: &Access) -> String {
+    let wish = access.phrase();
+    let answer = access.arguments(tool);
+    format!(
+        "Allow {tool} to {wish}?\n\
          Press F5 on Trust or Distrust, or middle-click it:\n\
          Trust {answer}\n\
          Distrust {answer}\n\n"

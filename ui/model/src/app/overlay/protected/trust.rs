@@ -13,7 +13,8 @@ use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
 use apex_core::ids::{BufferId, Millis, RequestId};
-use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
+use apex_core::model::access::{Access, AccessKind};
+use apex_core::model::records::{ACCESS_QUESTION, FILES_QUESTION, TRUST_QUESTION};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::extension::trust::Action;
@@ -48,7 +49,7 @@ const DETAIL_WIDTH: u16 = 30;
 
 #[derive(Debug)]
 pub(crate) struct Question {
-    /// The root of the project, or the text to run.
+    /// The root of the project, the host or folder, or the text to run.
     pub(crate) subject: String,
     pub(crate) need: Need,
     pub(crate) command: Option<Command>,
@@ -62,6 +63,11 @@ pub(crate) enum Need {
         tool: String,
         may_change: bool,
     },
+    /// One more host or folder for a running tool.
+    Access {
+        tool: String,
+        kind: AccessKind,
+    },
     /// Consent to run text once, which is not stored. The text completes "it can".
     Consent(String),
     /// Consent to one save through `sudo`.
@@ -72,8 +78,43 @@ pub(crate) enum Need {
     Binary(BufferId),
 }
 
-/// The root that an answer applies to, and the tool if it applies to only one.
-type Topic = (String, Option<String>);
+/// What a stored answer applies to.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    Code { root: String },
+    Files { tool: String, root: String },
+    Access { tool: String, access: Access },
+}
+
+impl Topic {
+    fn request(&self, action: Action) -> Request {
+        match self {
+            Self::Code { root } => Request::set_trust(None, action, root.clone(), true),
+            Self::Files { tool, root } => {
+                Request::set_trust(Some(tool.clone()), action, root.clone(), true)
+            }
+            Self::Access { tool, access } => {
+                Request::SetAccess(tool.clone(), access.clone(), action)
+            }
+        }
+    }
+
+    fn confirmation(&self, is_yes: bool) -> String {
+        let refusal = |arguments| format!("not allowed; run Trust {arguments} to change that");
+        match self {
+            Self::Code { root } if is_yes => format!("trusted {}", one_line(root)),
+            Self::Code { .. } => "not trusted; run Trust to change that".into(),
+            Self::Files { tool, root } if is_yes => {
+                format!("allowed {tool} to access the files in {}", one_line(root))
+            }
+            Self::Files { tool, .. } => refusal(format!("--files {}", quote(tool))),
+            Self::Access { tool, access } if is_yes => {
+                format!("allowed {tool} to {}", access.phrase())
+            }
+            Self::Access { tool, access } => refusal(access.arguments(tool)),
+        }
+    }
+}
 
 impl Question {
     pub(crate) fn before_running(line: String, danger: String, invocation: Invocation) -> Self {
@@ -122,12 +163,24 @@ impl Question {
         self.command.is_some() || matches!(self.need, Need::Binary(_))
     }
 
-    fn topic(&self) -> Topic {
-        let tool = match &self.need {
-            Need::Code(_) | Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => None,
-            Need::Files { tool, .. } => Some(tool.clone()),
-        };
-        (self.subject.clone(), tool)
+    /// Returns `None` if the answer is not stored.
+    fn topic(&self) -> Option<Topic> {
+        let subject = self.subject.clone();
+        Some(match &self.need {
+            Need::Code(_) => Topic::Code { root: subject },
+            Need::Files { tool, .. } => Topic::Files {
+                tool: tool.clone(),
+                root: subject,
+            },
+            Need::Access { tool, kind } => Topic::Access {
+                tool: tool.clone(),
+                access: Access {
+                    kind: *kind,
+                    target: subject,
+                },
+            },
+            Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => return None,
+        })
     }
 
     /// Returns the title, its short form, and the line after the root.
@@ -149,6 +202,20 @@ impl Question {
                 let waiting = waiting.unwrap_or_default();
                 let detail = format!("{tool} wants to {verb} files in this project{waiting}");
                 (title, "Allow?", detail)
+            }
+            Need::Access { tool, kind } => {
+                let (title, wish) = match kind {
+                    AccessKind::Connect => ("Allow this tool to connect?", "connect to this host"),
+                    AccessKind::Read => (
+                        "Allow this tool to read files?",
+                        "read everything in this folder",
+                    ),
+                    AccessKind::Change => (
+                        "Allow this tool to change files?",
+                        "change anything in this folder",
+                    ),
+                };
+                (title, "Allow?", format!("{tool} wants to {wish}"))
             }
             Need::Sudo => (
                 "Save this file as root, with sudo?",
@@ -178,17 +245,25 @@ impl Question {
 fn open_questions(ws: &Workspace) -> impl Iterator<Item = Question> {
     let meta = ws.state().meta();
     let code = TRUST_QUESTION.members(meta);
-    let code = code.map(|(_, asked)| (asked.root, Need::Code(asked.reason.into())));
+    let code = code.map(|(_, asked)| (asked.root.into(), Need::Code(asked.reason.into())));
     let files = FILES_QUESTION.members(meta).map(|((_, tool), asked)| {
         let tool = tool.into();
         let may_change = asked.may_change;
-        (asked.root, Need::Files { tool, may_change })
+        (asked.root.into(), Need::Files { tool, may_change })
     });
-    code.chain(files).map(|(root, need)| Question {
-        subject: root.into(),
-        need,
-        command: None,
-    })
+    let access = ACCESS_QUESTION
+        .members(meta)
+        .map(|((_, tool), Access { kind, target })| {
+            let tool = tool.into();
+            (target, Need::Access { tool, kind })
+        });
+    code.chain(files)
+        .chain(access)
+        .map(|(subject, need)| Question {
+            subject,
+            need,
+            command: None,
+        })
 }
 
 /// A command to run again if the answer is yes.
@@ -257,7 +332,11 @@ impl TrustPrompt {
         // Another UI may be working in another project.
         let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
         open_questions(ws).find(|question| {
-            !self.asked.contains(&question.topic()) && is_relevant(&question.subject)
+            let is_new = question
+                .topic()
+                .is_some_and(|topic| !self.asked.contains(&topic));
+            is_new
+                && (matches!(question.need, Need::Access { .. }) || is_relevant(&question.subject))
         })
     }
 
@@ -291,7 +370,7 @@ impl TrustPrompt {
             Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
             Stage::Appearing(until) if ws.now < until => self.stage,
             Stage::Appearing(_) | Stage::Answerable => {
-                self.asked.insert(question.topic());
+                self.asked.extend(question.topic());
                 Stage::Answerable
             }
         };
@@ -341,7 +420,7 @@ impl TrustPrompt {
             _ => false,
         };
         if is_used && let Some(question) = &self.question {
-            self.asked.insert(question.topic());
+            self.asked.extend(question.topic());
         }
         self.dismiss(ws, input);
         is_used
@@ -368,7 +447,7 @@ impl TrustPrompt {
         let Some(question) = self.question.take() else {
             return;
         };
-        if !matches!(question.need, Need::Code(_) | Need::Files { .. }) {
+        let Some(topic) = question.topic() else {
             if action == Action::Trust {
                 self.approved = question.command;
                 if let Need::Binary(id) = question.need {
@@ -377,13 +456,11 @@ impl TrustPrompt {
                 }
             }
             return;
-        }
-        let (root, tool) = question.topic();
-        let set = Request::set_trust(tool, action, root, true);
+        };
         self.sent = Some(Sent {
-            request: ws.session.ask(set),
+            request: ws.session.ask(topic.request(action)),
             action,
-            topic: question.topic(),
+            topic,
             command: question.command,
         });
     }
@@ -418,16 +495,7 @@ impl TrustPrompt {
             return None;
         }
         let is_yes = sent.action == Action::Trust;
-        let root = one_line(&sent.topic.0);
-        ws.info(match &sent.topic.1 {
-            None if is_yes => format!("trusted {root}"),
-            None => "not trusted; run Trust to change that".into(),
-            Some(tool) if is_yes => format!("allowed {tool} to access the files in {root}"),
-            Some(tool) => format!(
-                "not allowed; run Trust --files {} to change that",
-                quote(tool)
-            ),
-        });
+        ws.info(sent.topic.confirmation(is_yes));
         is_yes.then_some(Intent::Run(sent.command?.invocation))
     }
 
@@ -455,7 +523,9 @@ impl TrustPrompt {
             Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => {
                 &[(YES, yes), ("Esc", "no")]
             }
-            Need::Code(_) | Need::Files { .. } => &[(YES, yes), (NO, "no"), ("Esc", "later")],
+            Need::Code(_) | Need::Files { .. } | Need::Access { .. } => {
+                &[(YES, yes), (NO, "no"), ("Esc", "later")]
+            }
         };
         let contents = Contents {
             title: if is_page || width >= TITLE_SCREEN_WIDTH_MIN {
@@ -472,6 +542,7 @@ impl TrustPrompt {
             detail_width_min: match asked.need {
                 Need::Code(_) => 0,
                 Need::Files { .. }
+                | Need::Access { .. }
                 | Need::Consent(_)
                 | Need::Sudo
                 | Need::Forget

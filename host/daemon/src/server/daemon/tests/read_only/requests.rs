@@ -6,6 +6,7 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{
     BufferId, Epoch, ProcessId, ProposalId, RequestId, SERVER, Seq, Shard, TermId, Version, ViewId,
 };
+use apex_core::model::access::Access;
 use apex_core::model::entry::{Exec, MetaOp, SaveCause};
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::protocol::v2::extension::agent::{AgentRequest, Root};
@@ -146,6 +147,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::WatchTerminals,
         R::RestartShell(TERM),
         R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },
+        R::SetAccess("tree".into(), Access::parse("read /").unwrap(), action),
         R::Share,
         R::Active(Some(buffer)),
         R::Restrict(label("other")),
