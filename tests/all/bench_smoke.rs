@@ -212,7 +212,8 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let known = "edit, scale, snapshot, regexp, keys, static, vim, changes, typists, selections, \
                  highlight, colours, lsp, terminals, tools, entries, beside, languages, journal, \
                  history, timeline, followers, attach, open, files, global, reload, link, find, \
-                 diff, compare, status, tree, idle, memory, large, scripts, running, recovery";
+                 diff, compare, status, tree, idle, memory, large, scripts, filter, running, \
+                 recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -285,6 +286,15 @@ fn the_scripts_bench_sees_the_command_of_a_reloaded_tool() {
     let table = apex_tests::bench::scripts::run_in(&apex_tests::harness::Home::new(), 2);
     let table = table.unwrap().to_string();
     assert!(table.contains("from save to reload"), "{table}");
+}
+
+#[test]
+fn the_filter_bench_computes_the_same_results_as_wasmtime() {
+    if apex_tests::harness::is_left_to_long("wasmtime") {
+        return;
+    }
+    let table = apex_tests::bench::filter::run(1, 1).unwrap().to_string();
+    assert!(table.contains("sieve"), "{table}");
 }
 
 #[test]

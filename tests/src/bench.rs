@@ -93,6 +93,10 @@ pub mod running;
 
 pub mod beside;
 
+pub mod wasmtime;
+
+pub mod filter;
+
 use std::io::Write;
 use std::time::Duration;
 
@@ -101,7 +105,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 39] = [
+pub const NAMES: [&str; 40] = [
     "edit",
     "scale",
     "snapshot",
@@ -139,6 +143,7 @@ pub const NAMES: [&str; 39] = [
     "memory",
     "large",
     "scripts",
+    "filter",
     "running",
     "recovery",
 ];
@@ -210,6 +215,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
+        "filter" => filter::run(5, 100)?,
         "running" => running::run(1, 50)?,
         "memory" => memory::run()?,
         "large" => large::run(100_000_000)?,

@@ -63,6 +63,10 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         if names.is_empty() || names.iter().any(|name| name == "running") {
             toolchain::require_python_tools()?;
         }
+        if names.is_empty() || names.iter().any(|name| name == "filter") {
+            let install = toolchain::of("running").words("wasmtime zig");
+            install.run_quietly()?;
+        }
         if names.is_empty() || names.iter().any(|name| name == "static") {
             dist::build_archives(&[Architecture::of_this_machine()?])?;
         }

@@ -19,6 +19,9 @@ packages() {
   pacman:cc) echo gcc ;;
   apt-get:go) echo golang-go ;;
   dnf:go) echo golang ;;
+  apt-get:java) echo default-jre-headless ;;
+  dnf:java) echo java-latest-openjdk-headless ;;
+  pacman:java) echo jre-openjdk-headless ;;
   apt-get:lldb-dap-19) echo lldb-19 ;;
   *:lldb-dap) echo lldb ;;
   *:*/mkfs.exfat) echo exfatprogs ;;

@@ -98,9 +98,19 @@ pub(super) fn written_len(pid: u32) -> Result<u64, BenchError> {
 
 /// Returns a process's CPU time in steps of 10 ms. Unlike [`work`], it includes exited threads.
 pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
+    user_and_system_ms(pid, 11)
+}
+
+/// Like [`cpu_ms`], for all the children that this process has waited for.
+pub(super) fn children_cpu_ms() -> Result<f64, BenchError> {
+    user_and_system_ms(std::process::id(), 13)
+}
+
+/// Adds two neighbouring times in a process's `stat`. The index counts from after its name.
+fn user_and_system_ms(pid: u32, field_index: usize) -> Result<f64, BenchError> {
     let stat = read(format!("/proc/{pid}/stat").into())?;
     let (_, fields) = stat.rsplit_once(')').ok_or_else(|| unreadable(pid))?;
-    let ticks = fields.split_whitespace().skip(11).take(2);
+    let ticks = fields.split_whitespace().skip(field_index).take(2);
     Ok(ticks.flat_map(str::parse::<f64>).sum::<f64>() * 10.0)
 }
 

@@ -141,6 +141,19 @@ const PARTS: &[Part] = &[
         steps: &[Work::Named(INTEGRATION, "language_packages::")],
     },
     Part {
+        name: "wasmtime",
+        prepare: || {
+            toolchain::of("running")
+                .words("wasmtime yowasp interpreters zig assemblyscript kotlin")
+                .run_quietly()?;
+            build_programs()
+        },
+        steps: &[Work::Named(
+            INTEGRATION,
+            "tools::like_wasmtime:: the_filter_bench",
+        )],
+    },
+    Part {
         name: "install",
         prepare: build_page,
         steps: &[Work::Others("xtask/tests")],
