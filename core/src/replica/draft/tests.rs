@@ -113,13 +113,20 @@ fn an_edit_that_both_have_made_is_made_once() {
 
 #[test]
 fn among_repeated_lines_an_edit_stays_with_the_line_that_it_was_made_in() {
-    // A diff can take the copy for the original, and git then edits the copy.
+    let edit = "match x {\na,\n[b|B],\nc,\n}\nend\n";
+    let copy = "match x {\na,\nb,\nc,\n}\n[|a,\nb,\nc,\n}\n]end\n";
     check(
-        "[|// ]match x {\na,\nb,\nc,\n}\n[|a,\nb,\nc,\n}\n]end\n",
-        "match x {\na,\n[b|B],\nc,\n}\nend\n",
-        "// match x {\na,\nB,\nc,\n}\na,\nb,\nc,\n}\nend\n",
+        copy,
+        edit,
+        "match x {\na,\nB,\nc,\n}\na,\nb,\nc,\n}\nend\n",
         &[],
     );
+
+    // With a change above it, a diff can take the copy for the original.
+    let ours = parse(&format!("[|// ]{copy}"));
+    let now = parse(edit).edited();
+    let merged = merge(&ours, &now, None, "/f", BufferKind::File, Timing::Late);
+    assert_eq!(merged.conflicts.len(), 1);
 }
 
 #[test]
