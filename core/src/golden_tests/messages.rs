@@ -764,7 +764,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with tool-terminals", read("with tool-terminals")),
         ("with the catalogue", read("with the catalogue")),
         ("with output for UIs", read("with output for UIs")),
-        ("with the timeline", Features::ALL),
+        ("with the timeline", read("with the timeline")),
+        ("with access", Features::ALL),
     ];
     check_lines(
         file,
