@@ -45,6 +45,8 @@ pub(crate) struct Panel {
     command: Progress,
     /// Whether output has been announced, and the user has yet to move on.
     is_announcing: bool,
+    /// The output that was short enough for a message, until the next input.
+    message: Option<(WindowId, String)>,
     /// The running commands of other UIs.
     foreign: BTreeSet<ProcessId>,
 }
@@ -138,9 +140,25 @@ impl Panel {
         for (window, from) in news {
             self.latest = Some(window);
             self.is_announcing = true;
+            let output = ws.buffer(ViewId::Body(window)).zip(from);
+            self.message =
+                output.and_then(|(buffer, from)| Some((window, as_message(ws, buffer, from)?)));
             announce(ws, window, from, self.command == Progress::Failed);
         }
+        self.uncover_explanation(ws);
         self.fit(ws);
+    }
+
+    /// Opens the panel if an error about a tool has taken the row from the tool's own message,
+    /// which may say why it has crashed.
+    fn uncover_explanation(&mut self, ws: &mut Workspace) {
+        let subject = ws.unseen_error().and_then(|error| error.split(' ').next());
+        let is_covered = |(_, text): &mut (WindowId, String)| {
+            subject.is_some_and(|tool| text.starts_with(&format!("{tool}: ")))
+        };
+        if let Some((window, _)) = self.message.take_if(is_covered) {
+            announce(ws, window, None, false);
+        }
     }
 
     /// Uncovers a list at the bottom that the user's last command has changed, as `Test` does.
@@ -193,6 +211,7 @@ impl Panel {
 impl Part for Panel {
     fn before_input(&mut self, ws: &Workspace) {
         self.is_announcing &= ws.unseen.is_some();
+        self.message = None;
     }
 
     fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
