@@ -42,6 +42,12 @@ impl Data {
         }
     }
 
+    /// Internal: returns the last `HOST:PORT` for which `wasi:http` had no permission.
+    #[doc(hidden)]
+    pub const fn take_refused_host(&mut self) -> Option<String> {
+        self.http.take_refused()
+    }
+
     /// Returns what its owner keeps in it.
     ///
     /// # Panics

@@ -1,19 +1,19 @@
-//! Keeps a permission for `/` or `/proc` from covering the memory of processes, which holds other
-//! tools' secrets and private buffers.
+//! Internal: keeps a permission for `/` or `/proc` from covering the memory of processes, which
+//! holds other tools' secrets and private buffers.
 
 use apex_sys::file::is_process_memory;
-use wasmtime::StoreContextMut;
 use wasmtime::component::{Linker, Resource};
 use wasmtime_wasi::WasiView;
 use wasmtime_wasi::filesystem::{Descriptor, WasiFilesystemView as _};
+use wasmtime_wasi::p2::FsResult;
 use wasmtime_wasi::p2::bindings::filesystem::types::{
     DescriptorFlags, ErrorCode, HostDescriptor as _, OpenFlags, PathFlags,
 };
 
-const INTERFACE: &str = "wasi:filesystem/types@0.2.12";
+pub const INTERFACE: &str = "wasi:filesystem/types@0.2.12";
 const OPEN_AT: &str = "[method]descriptor.open-at";
 
-type Arguments = (
+pub type OpenArguments = (
     Resource<Descriptor>,
     PathFlags,
     String,
@@ -25,8 +25,8 @@ type Arguments = (
 pub(crate) fn add_to_linker<T: WasiView + 'static>(linker: &mut Linker<T>) -> wasmtime::Result<()> {
     let define = |linker: &mut Linker<T>| {
         let mut interface = linker.instance(INTERFACE)?;
-        interface.func_wrap_async(OPEN_AT, |store, given: Arguments| {
-            Box::new(open_at(store, given))
+        interface.func_wrap_async(OPEN_AT, |mut store, given: OpenArguments| {
+            Box::new(async move { answer(open_at(store.data_mut(), given).await) })
         })
     };
     // Otherwise a newer wasmtime-wasi would silently go without the check.
@@ -36,18 +36,23 @@ pub(crate) fn add_to_linker<T: WasiView + 'static>(linker: &mut Linker<T>) -> wa
     Ok(())
 }
 
-async fn open_at<T: WasiView + 'static>(
-    mut store: StoreContextMut<'_, T>,
-    (directory, lookup, path, open, access): Arguments,
-) -> wasmtime::Result<(Result<Resource<Descriptor>, ErrorCode>,)> {
-    let mut view = store.data_mut().filesystem();
-    let opened = match view.open_at(directory, lookup, path, open, access).await {
-        Ok(opened) => opened,
-        Err(error) => return Ok((Err(error.downcast()?),)),
-    };
+/// Separates the errors that the guest gets from those that trap it.
+pub fn answer<T>(result: FsResult<T>) -> wasmtime::Result<(Result<T, ErrorCode>,)> {
+    match result {
+        Ok(value) => Ok((Ok(value),)),
+        Err(error) => Ok((Err(error.downcast()?),)),
+    }
+}
+
+pub async fn open_at(
+    data: &mut impl WasiView,
+    (directory, lookup, path, open, access): OpenArguments,
+) -> FsResult<Resource<Descriptor>> {
+    let mut view = data.filesystem();
+    let opened = view.open_at(directory, lookup, path, open, access).await?;
     if matches!(view.table.get(&opened)?, Descriptor::File(it) if is_process_memory(&it.file)) {
         view.table.delete(opened)?;
-        return Ok((Err(ErrorCode::Access),));
+        return Err(ErrorCode::Access.into());
     }
-    Ok((Ok(opened),))
+    Ok(opened)
 }

@@ -1,25 +1,18 @@
 //! HTTP requests of components, to the hosts and ports that their rights name.
 //!
 //! A name is looked up once, here, and the request goes to the addresses that were checked: whoever
-//! answers for a name cannot give another one in between.
+//! answers for a name cannot give another one in between. Only a proxy looks it up again.
 
 use std::fmt;
-use std::net::{IpAddr, SocketAddr};
 use std::pin::Pin;
-use std::sync::{Arc, LazyLock};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use http_body_util::BodyExt as _;
 use hyper::body::{Body, Bytes, Frame, Incoming};
-use hyper::http::uri::{PathAndQuery, Scheme, Uri};
-use hyper::{Request, Response};
-use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
+use hyper::http::uri::PathAndQuery;
+use hyper::{Method, Request, Response, Uri};
 use tokio::time::{Instant, Sleep, sleep, timeout};
-use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, pki_types::ServerName};
 use wasmtime::component::ResourceTable;
 use wasmtime_wasi::runtime::spawn;
 use wasmtime_wasi_http::io::TokioIo;
@@ -28,6 +21,8 @@ use wasmtime_wasi_http::{
 };
 
 use crate::network::{Endpoint, Endpoints};
+use crate::route::{Route, Server};
+use crate::transport::{self, Connection};
 
 /// How long a step may take when the component does not say, as `wasi:http` hosts have it.
 const WAIT: Duration = Duration::from_mins(10);
@@ -50,8 +45,15 @@ impl Gate {
     pub fn new(endpoints: Endpoints) -> Self {
         Self {
             context: WasiHttpCtx::new(),
-            hooks: Hooks(endpoints),
+            hooks: Hooks {
+                endpoints,
+                refused: None,
+            },
         }
+    }
+
+    pub(crate) const fn take_refused(&mut self) -> Option<String> {
+        self.hooks.refused.take()
     }
 
     /// Returns what `wasi:http` works with.
@@ -64,7 +66,11 @@ impl Gate {
     }
 }
 
-struct Hooks(Endpoints);
+struct Hooks {
+    endpoints: Endpoints,
+    /// The last `HOST:PORT` that no endpoint covered.
+    refused: Option<String>,
+}
 
 /// What drives a connection while its response is read.
 type Driver = Box<dyn Future<Output = Result<(), Error>> + Send>;
@@ -77,7 +83,14 @@ impl WasiHttpHooks for Hooks {
         options: Option<RequestOptions>,
         _ended: Driver,
     ) -> Box<dyn Future<Output = Answer> + Send> {
-        let endpoints = (self.0)();
+        let endpoints = (self.endpoints)();
+        if let Some(server) = Server::of(request.uri())
+            && !endpoints
+                .iter()
+                .any(|endpoint| endpoint.is(&server.host, server.port))
+        {
+            self.refused = Some(server.authority());
+        }
         Box::new(send(request, options.unwrap_or_default(), endpoints))
     }
 }
@@ -88,68 +101,35 @@ async fn send(
     endpoints: Vec<Endpoint>,
 ) -> Answer {
     let uri = std::mem::take(request.uri_mut());
-    let host = uri.host().ok_or(Error::HttpRequestUriInvalid)?;
-    let host = host.trim_start_matches('[').trim_end_matches(']');
-    let is_tls = uri.scheme() == Some(&Scheme::HTTPS);
-    let port = uri.port_u16().unwrap_or(if is_tls { 443 } else { 80 });
-    let addresses = addresses(&endpoints, host, port).await;
-    if addresses.is_empty() {
-        return Err(Error::HttpRequestDenied);
-    }
-    // What stands in a request is the path; the host is in a header of it.
+    let server = Server::of(&uri).ok_or(Error::HttpRequestUriInvalid)?;
+    let route = Route::to(&server, &uri, &endpoints).await;
+    let route = route.ok_or(Error::HttpRequestDenied)?;
+
+    // The host is in a header. Only a proxy needs it in the request's first line too.
     let path = uri.path_and_query().cloned();
-    *request.uri_mut() = Uri::from(path.unwrap_or_else(|| PathAndQuery::from_static("/")));
+    let mut target =
+        Uri::builder().path_and_query(path.unwrap_or_else(|| PathAndQuery::from_static("/")));
+    if let Route::Proxy(proxy) = &route
+        && !server.is_tls
+    {
+        // The proxy could answer these itself, and repeat the user's login.
+        if [Method::TRACE, Method::CONNECT].contains(request.method()) {
+            return Err(Error::HttpRequestMethodInvalid);
+        }
+        transport::authorize(request.headers_mut(), proxy);
+        target = target.scheme("http").authority(server.authority());
+    }
+    *request.uri_mut() = target.build().map_err(|_| Error::HttpRequestUriInvalid)?;
 
     let wait = options.connect_timeout.unwrap_or(WAIT);
-    let stream = timeout(wait, TcpStream::connect(&addresses[..]));
-    let stream = stream.await.map_err(|_| Error::ConnectionTimeout)?;
-    let stream = stream.map_err(Error::Connect)?;
-    if !is_tls {
-        return exchange(stream, request, options).await;
-    }
-    let name = ServerName::try_from(host.to_owned()).map_err(|_| Error::HttpRequestUriInvalid)?;
-    let stream = timeout(wait, tls().connect(name, stream));
-    let stream = stream.await.map_err(|_| Error::ConnectionTimeout)?;
-    exchange(stream.map_err(Error::Tls)?, request, options).await
-}
-
-/// Returns the addresses of a host that may be reached; none when no right leads there.
-async fn addresses(endpoints: &[Endpoint], host: &str, port: u16) -> Vec<SocketAddr> {
-    if let Ok(ip) = host.parse::<IpAddr>() {
-        let address = SocketAddr::new(ip, port);
-        for endpoint in endpoints {
-            if endpoint.leads_to(address).await {
-                return vec![address];
-            }
-        }
-        return Vec::new();
-    }
-    match endpoints.iter().find(|endpoint| endpoint.is(host, port)) {
-        Some(endpoint) => endpoint.addresses().await,
-        None => Vec::new(),
-    }
-}
-
-/// Returns what makes connections that trust those whom browsers trust.
-#[expect(
-    deprecated,
-    reason = "ring lacks key exchanges that no server demands; the other library builds for minutes"
-)]
-fn tls() -> TlsConnector {
-    static CONFIG: LazyLock<Arc<ClientConfig>> = LazyLock::new(|| {
-        let roots = webpki_roots::TLS_SERVER_ROOTS.iter().cloned();
-        let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
-        let config = config.with_safe_default_protocol_versions();
-        let config = config.expect("ring has what both versions of TLS need");
-        let config = config.with_root_certificates(roots.collect::<RootCertStore>());
-        Arc::new(config.with_no_client_auth())
-    });
-    Arc::clone(&CONFIG).into()
+    let connection = timeout(wait, transport::connect(&server, &route)).await;
+    let connection = connection.map_err(|_| Error::ConnectionTimeout)??;
+    exchange(connection, request, options).await
 }
 
 /// Sends a request over a connection of its own; returns once the head of the response is there.
 async fn exchange(
-    stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
+    stream: Connection,
     request: Request<WasiBody>,
     options: RequestOptions,
 ) -> Answer {

@@ -6,7 +6,12 @@
 
 pub mod network;
 
-mod filesystem;
+#[doc(hidden)]
+pub mod filesystem;
+
+mod route;
+
+mod transport;
 
 pub mod http;
 

@@ -4,8 +4,9 @@
 //! right gives that very address, or `localhost`: whoever answers for a name must not open what is
 //! behind the user's own door. Only names of the rights are looked up, since a lookup tells, too.
 
+use std::collections::VecDeque;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use wasmtime::component::{HasData, Linker, Resource};
 use wasmtime_wasi::p2::DynPollable;
@@ -20,12 +21,16 @@ use wasmtime_wasi::sockets::{SocketAddrUse, WasiSocketsCtxView};
 use wasmtime_wasi::{WasiCtxBuilder, WasiView};
 
 /// What a scope must be.
-pub const EXPECTED: &str = "a host and a port such as \"api.example.org:443\" or \"[::1]:80\"";
+pub const EXPECTED: &str = "a host and a port such as \"api.example.org:443\" or \"[::1]:80\", \
+                            subdomains such as \"*.example.org:443\", or \"ask\"";
 
 /// The name of this machine, which every system knows.
 const LOCALHOST: &str = "localhost";
 
-/// A host and a port as a manifest asks for them.
+const DOMAIN_LEN_MAX: usize = 253;
+const LOOKED_UP_COUNT_MAX: usize = 256;
+
+/// A host, or all subdomains of a domain, and a port.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Endpoint {
     host: String,
@@ -44,10 +49,10 @@ impl Endpoint {
         let address = host
             .strip_prefix('[')
             .and_then(|host| host.strip_suffix(']'));
-        let is_name = |c: char| c.is_alphanumeric() || ".-_".contains(c);
-        let is_good = match address {
-            Some(address) => address.parse::<std::net::Ipv6Addr>().is_ok(),
-            None => !host.is_empty() && host.chars().all(is_name),
+        let is_good = match (address, host.strip_prefix("*.")) {
+            (Some(address), _) => address.parse::<std::net::Ipv6Addr>().is_ok(),
+            (None, Some(domain)) => is_domain(domain),
+            (None, None) => is_name(host),
         };
         is_good.then(|| Self {
             host: address.unwrap_or(host).to_lowercase(),
@@ -55,10 +60,22 @@ impl Endpoint {
         })
     }
 
-    /// Returns whether it is the one of this name, in whatever case.
+    /// Returns whether it covers this name, in whatever case.
     #[must_use]
     pub fn is(&self, host: &str, port: u16) -> bool {
-        self.port == port && self.host.eq_ignore_ascii_case(host)
+        self.port == port && self.covers(host)
+    }
+
+    fn covers(&self, host: &str) -> bool {
+        match self.host.strip_prefix('*') {
+            Some(suffix) => is_domain(host) && host.to_ascii_lowercase().ends_with(suffix),
+            None => self.host.eq_ignore_ascii_case(host),
+        }
+    }
+
+    /// Returns whether it names this very address.
+    pub(crate) fn is_address(&self, address: SocketAddr) -> bool {
+        self.port == address.port() && self.host.parse() == Ok(address.ip())
     }
 
     /// Returns whether it leads to an address. Asks the system for that of a name.
@@ -71,22 +88,83 @@ impl Endpoint {
             return own == ip;
         }
         // What cannot be behind the name need not be asked for.
-        self.may_be(ip) && self.addresses().await.iter().any(|found| found.ip() == ip)
+        if !self.may_be(ip) {
+            return false;
+        }
+
+        for name in self.names() {
+            if look_up(&name, self.port)
+                .await
+                .iter()
+                .any(|found| found.ip() == ip)
+            {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns its own name, or those of its subdomains that have been looked up.
+    fn names(&self) -> Vec<String> {
+        if !self.host.starts_with('*') {
+            return vec![self.host.clone()];
+        }
+        looked_up()
+            .iter()
+            .filter(|name| self.covers(name))
+            .cloned()
+            .collect()
     }
 
     /// Returns the addresses that it leads to and that may be reached. Asks the system for those of
     /// a name.
     pub async fn addresses(&self) -> Vec<SocketAddr> {
-        let found = tokio::net::lookup_host((self.host.as_str(), self.port)).await;
-        let found = found.into_iter().flatten();
-        let found = found.map(|found| SocketAddr::new(found.ip().to_canonical(), self.port));
+        let found = look_up(&self.host, self.port).await.into_iter();
         found.filter(|found| self.may_be(found.ip())).collect()
     }
 
     /// Returns whether its name may stand for an address.
-    fn may_be(&self, ip: IpAddr) -> bool {
+    pub(crate) fn may_be(&self, ip: IpAddr) -> bool {
         self.host.parse() == Ok(ip) || is_private(ip) == (self.host == LOCALHOST)
     }
+}
+
+fn is_name(host: &str) -> bool {
+    !host.is_empty()
+        && host
+            .chars()
+            .all(|c| c.is_alphanumeric() || ".-_".contains(c))
+}
+
+/// Returns whether a name is neither a top-level domain nor a part of an address.
+pub(crate) fn is_domain(name: &str) -> bool {
+    let (_, top) = name.rsplit_once('.').unwrap_or_default();
+    name.len() <= DOMAIN_LEN_MAX
+        && name.split('.').all(is_name)
+        && top.starts_with(char::is_alphabetic)
+}
+
+/// Returns nothing for a name that cannot be resolved.
+pub(crate) async fn look_up(host: &str, port: u16) -> Vec<SocketAddr> {
+    let found = tokio::net::lookup_host((host, port)).await;
+    let found = found.into_iter().flatten();
+    found
+        .map(|address| SocketAddr::new(address.ip().to_canonical(), port))
+        .collect()
+}
+
+/// Returns the names that components have looked up, newest first. They permit nothing by
+/// themselves, so all components can share them.
+fn looked_up() -> MutexGuard<'static, VecDeque<String>> {
+    static NAMES: Mutex<VecDeque<String>> = Mutex::new(VecDeque::new());
+    NAMES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn note_lookup(name: &str) {
+    let mut names = looked_up();
+    names.retain(|known| known != name);
+    names.push_front(name.into());
+    names.truncate(LOOKED_UP_COUNT_MAX);
 }
 
 /// Returns whether an address is of this machine, of a private network, or of no single host.
@@ -199,7 +277,8 @@ impl Host for NamesView<'_> {
         name: String,
     ) -> Result<Resource<ResolveAddressStream>, SocketError> {
         let name = name.to_lowercase();
-        if self.endpoints.iter().any(|endpoint| endpoint.host == name) {
+        if self.endpoints.iter().any(|endpoint| endpoint.covers(&name)) {
+            note_lookup(&name);
             self.sockets.resolve_addresses(network, name)
         } else {
             Err(ErrorCode::AccessDenied.into())
@@ -247,6 +326,11 @@ mod tests {
             "a:",
             ":80",
             "*:80",
+            "*.org:80",
+            "*.org.:80",
+            "*.0.0.1:80",
+            "a.*.org:80",
+            "*example.org:80",
             "a:0",
             "a:65536",
             "http://a:80",
@@ -254,6 +338,28 @@ mod tests {
         ] {
             assert_eq!(Endpoint::parse(bad), None, "{bad}");
         }
+    }
+
+    #[test]
+    fn a_wildcard_covers_the_subdomains_and_nothing_that_resembles_them() {
+        let endpoint = Endpoint::parse("*.Example.org:443").unwrap();
+        for host in ["api.example.org", "A.B.EXAMPLE.ORG"] {
+            assert!(endpoint.is(host, 443) && !endpoint.is(host, 80), "{host}");
+        }
+        for host in [
+            "example.org",
+            ".example.org",
+            "myexample.org",
+            "a.example.org.test",
+            "a.test/.example.org",
+        ] {
+            assert!(!endpoint.is(host, 443), "{host}");
+        }
+
+        note_lookup("api.example.org");
+        note_lookup("api.example.com");
+        assert_eq!(endpoint.names(), ["api.example.org"]);
+        assert!(!endpoint.may_be([10, 0, 0, 1].into()));
     }
 
     #[tokio::test]

@@ -2,9 +2,9 @@
 
 use wasmtime::component::{Component, Linker};
 use wasmtime::{Engine, Module, ResourceLimiter, Store, StoreLimits};
-use wasmtime_wasi::WasiCtxBuilder;
 use wasmtime_wasi::p1::{self, WasiP1Ctx};
 use wasmtime_wasi::p2::bindings::sync::Command;
+use wasmtime_wasi::{WasiCtxBuilder, p0};
 
 use crate::data::Data;
 use crate::network::{self, Endpoints};
@@ -45,14 +45,16 @@ pub fn run_module(
     module: &Module,
     (mut wasi, limits): (WasiCtxBuilder, StoreLimits),
 ) -> wasmtime::Result<i32> {
-    let mut linker = wasmtime::Linker::new(engine);
-    p1::add_to_linker_sync(&mut linker, |data: &mut (WasiP1Ctx, TotalLimits)| {
-        &mut data.0
-    })?;
+    let mut linker = wasmtime::Linker::<(WasiP1Ctx, TotalLimits)>::new(engine);
+    p0::add_to_linker_sync(&mut linker, |(wasi, _)| wasi)?;
+    p1::add_to_linker_sync(&mut linker, |(wasi, _)| wasi)?;
     let mut store = Store::new(engine, (wasi.build_p1(), TotalLimits::new(limits)));
     store.limiter(|data| &mut data.1);
     store.set_epoch_deadline(NO_DEADLINE);
     let instance = linker.instantiate(&mut store, module)?;
+    if let Ok(initialize) = instance.get_typed_func::<(), ()>(&mut store, "_initialize") {
+        initialize.call(&mut store, ())?;
+    }
     let start = instance.get_typed_func::<(), ()>(&mut store, "_start")?;
     start.call(&mut store, ())?;
     Ok(0)
