@@ -97,6 +97,12 @@ pub(crate) const NEEDS: &[Need] = &[
         install: || Ok(()),
     },
     Need {
+        what: "a certificate",
+        tests: &["tools::wasi::network::"],
+        programs: "openssl",
+        install: || Ok(()),
+    },
+    Need {
         what: "jj",
         tests: &["tools::jj::"],
         programs: "",
@@ -124,7 +130,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::todo::",
             "tools::words::",
         ],
-        programs: "make",
+        programs: "make python3",
         install: || Ok(()),
     },
     Need {

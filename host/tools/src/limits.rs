@@ -6,17 +6,21 @@
 pub const TICK_MS: u64 = 5;
 /// The most ticks of the clock of epochs after the last call.
 pub const IDLE_TICK_COUNT: u64 = 1;
-/// Stack of a guest, in bytes. JavaScript engines and parsers need this much.
-pub const WASM_STACK_LEN: usize = 1 << 20;
+/// Stack of a guest, in bytes. Python needs this much to reach its own limit of recursion.
+pub const WASM_STACK_LEN: usize = 3 << 20;
 /// Stack of a call, in bytes; what is above the guest's own part is for host functions.
-pub const ASYNC_STACK_LEN: usize = 4 << 20;
+pub const ASYNC_STACK_LEN: usize = 6 << 20;
 
-/// Memory of a tool that does not ask, in MiB, over all its memories.
+/// Memory of a tool that does not ask, in MiB, over all its memories and its collected heap.
 pub const MEMORY_MIB_DEFAULT: u64 = 64;
 /// Most memory that a manifest may ask for, in MiB.
-pub const MEMORY_MIB_MAX: u64 = 256;
-/// Most memory of a filter, which is a process that its user can kill, in bytes.
+pub const MEMORY_MIB_MAX: u64 = 2048;
+/// Most memory of a filter whose manifest asks for no more, in bytes.
 pub const FILTER_MEMORY_LEN_MAX: usize = 1 << 30;
+/// The scratch directory of a tool that does not ask, in MiB.
+pub(crate) const SCRATCH_MIB_DEFAULT: u64 = 64;
+/// The largest scratch directory that a manifest may ask for, in MiB.
+pub(crate) const SCRATCH_MIB_MAX: u64 = 1024;
 /// CPU time of one call of a tool that does not ask, in milliseconds.
 pub const CALL_MS_DEFAULT: u64 = 2_000;
 /// Most CPU time of one call that a manifest may ask for, in milliseconds.
@@ -33,16 +37,16 @@ pub const HOSTCALL_LEN_MAX: usize = 64 << 20;
 /// Resource handles of one instance.
 pub const HANDLE_COUNT_MAX: usize = 4096;
 /// Core instances of one store.
-pub const INSTANCE_COUNT_MAX: usize = 64;
+pub const INSTANCE_COUNT_MAX: usize = 1024;
 /// Tables of one store.
 pub const TABLE_COUNT_MAX: usize = 64;
-/// Elements of one table.
-pub const TABLE_LEN_MAX: usize = 100_000;
+/// Elements of all tables of one store.
+pub const TABLE_LEN_MAX: usize = 6_400_000;
 /// Memories of one store.
 pub const MEMORY_COUNT_MAX: usize = 8;
 
 /// Longest component, in bytes: compiling has no limit of its own.
-pub const COMPONENT_LEN_MAX: u64 = 64 << 20;
+pub const COMPONENT_LEN_MAX: u64 = 512 << 20;
 /// Longest one-file tool, in bytes.
 pub(crate) const SCRIPT_LEN_MAX: u64 = 4 << 20;
 /// Longest manifest, in bytes.
@@ -52,7 +56,7 @@ pub const WANT_COUNT_MAX: usize = 128;
 /// Longest string in a manifest, in bytes.
 pub const MANIFEST_STRING_LEN_MAX: usize = 1024;
 /// Most compiled images kept on disk, in bytes.
-pub const CACHE_LEN_MAX: u64 = 1 << 30;
+pub const CACHE_LEN_MAX: u64 = 4 << 30;
 
 /// Most entries in one batch.
 pub const BATCH_COUNT_MAX: usize = 256;

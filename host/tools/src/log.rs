@@ -27,6 +27,8 @@ struct Ring {
     secrets: VecDeque<String>,
 }
 
+/// Go prints up to 200 lines for each goroutine after its message.
+const TAIL_COUNT_MAX: usize = 512;
 const SECRET_COUNT_MAX: usize = 256;
 /// Masking a shorter secret would garble ordinary words and numbers.
 const SECRET_LEN_MIN: usize = 6;
@@ -148,6 +150,8 @@ pub struct Printed {
     log: Arc<ToolLog>,
     /// A line that has not ended.
     open: Arc<Mutex<Vec<u8>>>,
+    /// The last lines, even those that the log has dropped.
+    tail: Arc<Mutex<VecDeque<String>>>,
 }
 
 impl Printed {
@@ -157,7 +161,21 @@ impl Printed {
         Self {
             log,
             open: Arc::default(),
+            tail: Arc::default(),
         }
+    }
+
+    pub(crate) fn forget_tail(&self) {
+        lock(&self.tail).clear();
+    }
+
+    /// Ends the open line, and returns the last lines since [`Self::forget_tail`].
+    pub(crate) fn last_words(&self) -> Vec<String> {
+        let is_open = !lock(&self.open).is_empty();
+        if is_open {
+            self.take(b"\n");
+        }
+        lock(&self.tail).drain(..).collect()
     }
 
     fn take(&self, bytes: &[u8]) {
@@ -165,8 +183,15 @@ impl Printed {
         for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
             open.extend_from_slice(piece);
             if piece.ends_with(b"\n") || open.len() >= limits::LOG_LINE_LEN_MAX {
-                self.log.push_printed(&String::from_utf8_lossy(&open));
+                let line = String::from_utf8_lossy(&open).trim_end().to_owned();
                 open.clear();
+                self.log.push_printed(&line);
+
+                let mut tail = lock(&self.tail);
+                if tail.len() == TAIL_COUNT_MAX {
+                    tail.pop_front();
+                }
+                tail.push_back(line);
             }
         }
     }

@@ -8,9 +8,13 @@ pub(crate) mod start;
 
 pub(crate) mod roles;
 
+pub(crate) mod program;
+
 pub mod manifest;
 
 mod sections;
+
+pub(crate) mod diagnosis;
 
 pub(crate) mod receipts;
 
@@ -20,9 +24,11 @@ pub(crate) mod script;
 
 pub mod watch;
 
-pub(crate) mod package;
+pub(crate) mod strays;
 
 pub mod filters;
+
+pub(crate) mod package;
 
 pub mod install;
 

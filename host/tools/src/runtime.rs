@@ -8,6 +8,8 @@ pub mod engine;
 
 mod bindings;
 
+mod postmortem;
+
 pub mod filter;
 
 pub mod events;
@@ -59,6 +61,10 @@ mod repositories;
 mod services;
 
 mod storage;
+
+mod scratch;
+
+mod descriptors;
 
 pub mod guest;
 

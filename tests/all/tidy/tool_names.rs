@@ -22,7 +22,10 @@ const HOMONYMS: &[(&str, &[&str])] = &[
     ("Answer", &["router/reports.rs"]),
     ("Completions", &["menu/shown.rs", "overlay/canvas.rs"]),
     ("agent", &["exec/table.rs"]),
-    ("debug", &["src/log.rs", "screen/notices.rs"]),
+    (
+        "debug",
+        &["src/log.rs", "wasi/logging.rs", "screen/notices.rs"],
+    ),
     (
         "find",
         &["runtime/check.rs", "app/actions.rs", "input/action.rs"],

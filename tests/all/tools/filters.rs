@@ -177,6 +177,13 @@ fn a_filter_can_make_tail_calls_and_its_memories_share_one_limit() {
             .unwrap();
         assert_eq!(output.status.success(), extra == 0, "{output:?}");
     }
+
+    home.file(
+        "two.toml",
+        b"id = 'a.b'\nversion = '1'\nsummary = ''\nlimits.memory-mib = 1025",
+    );
+    let mut filter = home.program(&program("apexd"), &["filter", "two.wasm"]);
+    assert!(filter.status().unwrap().success());
 }
 
 #[test]

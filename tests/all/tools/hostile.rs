@@ -5,7 +5,7 @@ mod consoles;
 mod drawing;
 mod globals;
 mod input;
-mod probe;
+pub(super) mod probe;
 mod secrets;
 mod snapshots;
 mod streams;

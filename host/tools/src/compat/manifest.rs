@@ -143,6 +143,8 @@ impl Manifest {
 
     pub(super) fn current(&self) -> manifest::Manifest {
         manifest::Manifest {
+            program: None,
+            scratch_len: crate::limits::SCRATCH_MIB_DEFAULT << 20,
             roles: std::collections::BTreeMap::new(),
             commands: std::collections::BTreeSet::new(),
             id: self.id.clone(),
@@ -174,7 +176,8 @@ impl Rights {
     }
 
     pub fn change(&self, manifest: &Manifest, standing: GrantStatus) {
-        self.0.set(&manifest.current().wants, standing);
+        self.0
+            .copy_from(&Permissions::of(&manifest.current().wants, standing));
     }
 
     pub fn revoke(&self) {

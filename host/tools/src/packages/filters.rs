@@ -9,27 +9,22 @@ use std::io;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use super::sections::{self, COMPONENT_EXPORTS, MODULE_EXPORTS};
+use super::sections::{self, COMPONENT_EXPORTS};
 use crate::permissions::programs;
 
 /// What a component that is a program exports, up to its version.
 const RUN: &[u8] = b"wasi:cli/run@0.2.";
-/// What a module that is a program exports.
-const START: &[u8] = b"\x06_start";
 
 /// Returns whether bytes are a program: a component that can be run, or a module of WASI's first
 /// preview. What follows sessions is a tool, whatever else it can do.
 #[must_use]
 pub fn is_filter(bytes: &[u8]) -> bool {
-    let has = |id: u8, name: &[u8]| {
-        sections::of(bytes)
-            .any(|section| section.id == id && memchr::memmem::find(section.body, name).is_some())
-    };
+    let has = |id: u8, name: &[u8]| sections::mentions(bytes, id, name);
     match bytes {
         [0, b'a', b's', b'm', _, _, 1, 0, ..] => {
             has(COMPONENT_EXPORTS, RUN) && !has(COMPONENT_EXPORTS, b"apex:tool/lifecycle@")
         }
-        [0, b'a', b's', b'm', 1, 0, 0, 0, ..] => has(MODULE_EXPORTS, START),
+        [0, b'a', b's', b'm', 1, 0, 0, 0, ..] => sections::exports_start(bytes),
         _ => false,
     }
 }

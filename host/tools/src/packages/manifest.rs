@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
+use super::program::{self, Uses};
 use super::roles::{self, Provision, Roles};
 use super::start::Triggers;
 use crate::limits;
@@ -38,6 +39,10 @@ pub struct Manifest {
     /// The triggers that wake the tool. Without them it starts with the session.
     pub(crate) start: Option<Triggers>,
     pub(crate) roles: Roles,
+    /// What a plain WASI program is used for.
+    pub(crate) program: Option<Uses>,
+    /// The quota of the scratch directory in bytes.
+    pub(crate) scratch_len: u64,
     /// The names of the commands that any of its tables mentions.
     pub(crate) commands: BTreeSet<String>,
 }
@@ -108,6 +113,29 @@ struct File {
     #[serde(default)]
     roles: BTreeMap<String, Provision>,
     start: Option<Triggers>,
+    program: Option<Uses>,
+}
+
+impl File {
+    /// Fills in the tables that `[program]` stands for, and returns its permissions.
+    fn expand_program(&mut self) -> Result<Vec<Permission>, String> {
+        let Some(uses) = &self.program else {
+            return Ok(Vec::new());
+        };
+        uses.validate().map_err(|why| format!("[program]: {why}"))?;
+        if self.start.is_some() || !self.roles.is_empty() {
+            return Err("[program] takes the place of [start] and [roles]; remove those".into());
+        }
+
+        self.start = Some(uses.triggers(&self.summary));
+        self.roles.extend(uses.role());
+        // These are for the driver, which holds several copies of the text and compares them.
+        self.limits.call_ms.get_or_insert(limits::CALL_MS_MAX);
+        self.limits
+            .memory_mib
+            .get_or_insert(4 * limits::MEMORY_MIB_DEFAULT);
+        Ok(uses.wants())
+    }
 }
 
 #[derive(Deserialize)]
@@ -131,6 +159,7 @@ struct FilePermission {
 struct FileLimits {
     memory_mib: Option<u64>,
     call_ms: Option<u64>,
+    scratch_mib: Option<u64>,
 }
 
 impl Manifest {
@@ -139,7 +168,7 @@ impl Manifest {
     /// # Errors
     /// What is wrong and what to write instead.
     pub fn parse(text: &str) -> Result<Self, ManifestError> {
-        let file: File = toml::from_str(text)
+        let mut file: File = toml::from_str(text)
             .map_err(|error| ManifestError::Toml(error.to_string().trim_end().to_owned()))?;
         check_id(&file.id)?;
         super::keys::check(&file.keys).map_err(ManifestError::Toml)?;
@@ -151,11 +180,17 @@ impl Manifest {
         if file.want.len() > limits::WANT_COUNT_MAX {
             return Err(ManifestError::TooMany);
         }
-        let wants: Vec<_> = file
-            .want
-            .into_iter()
-            .map(|want| permission(want.into_inner()))
-            .collect::<Result<_, _>>()?;
+
+        let mut wants = file.expand_program().map_err(ManifestError::Toml)?;
+        for want in file.want {
+            wants.push(permission(want.into_inner())?);
+        }
+        if file.program.is_some() {
+            wants
+                .iter_mut()
+                .try_for_each(program::adapt)
+                .map_err(ManifestError::Toml)?;
+        }
         if let Some(start) = &file.start {
             start
                 .check(&file.keys, &wants)
@@ -170,6 +205,11 @@ impl Manifest {
         let call_ms = clamp(
             ("call-ms", file.limits.call_ms),
             (limits::CALL_MS_DEFAULT, limits::CALL_MS_MAX),
+            &mut clamped,
+        )?;
+        let scratch_mib = clamp(
+            ("scratch-mib", file.limits.scratch_mib),
+            (limits::SCRATCH_MIB_DEFAULT, limits::SCRATCH_MIB_MAX),
             &mut clamped,
         )?;
 
@@ -192,6 +232,8 @@ impl Manifest {
             keys: file.keys,
             languages,
             start: file.start,
+            program: file.program,
+            scratch_len: scratch_mib << 20,
         })
     }
 

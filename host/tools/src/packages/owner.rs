@@ -19,6 +19,8 @@ const DIGEST_LEN: usize = 32;
 pub(crate) struct Owner {
     root: PathBuf,
     pub(crate) package: Arc<Package>,
+    /// The tool's file.
+    pub(crate) path: PathBuf,
     origin: PathBuf,
     directory: OnceLock<PathBuf>,
 }
@@ -35,6 +37,7 @@ impl Owner {
         Self {
             origin: pins.find(is_current).map_or(path, unversioned).to_owned(),
             root: root.to_owned(),
+            path: path.to_owned(),
             package,
             directory: OnceLock::new(),
         }

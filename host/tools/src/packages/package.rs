@@ -5,9 +5,10 @@ use std::sync::Mutex;
 
 use apex_daemon::lock::lock;
 
-use super::bundled;
+use super::filters::is_filter;
 use super::manifest::Manifest;
 use super::watch::Contents;
+use super::{bundled, diagnosis};
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Applicant, Extent, GrantKey, Grants};
 
@@ -33,7 +34,12 @@ impl Package {
     }
 
     pub(crate) fn of(contents: &Contents) -> Result<Self, String> {
-        Self::new(contents.sha256.clone(), contents.manifest.clone()?)
+        diagnosis::check(&contents.bytes)?;
+        let package = Self::new(contents.sha256.clone(), contents.manifest.clone()?)?;
+        if package.manifest.program.is_some() && !is_filter(&contents.bytes) {
+            return Err("only a WASI command-line program can have [program]; remove it".into());
+        }
+        Ok(package)
     }
 
     /// Returns whether it ships with the daemon. A yes is remembered, as it can take a hash.
@@ -60,10 +66,16 @@ impl Package {
     /// Like [`Self::of`] for a filter, which may lack a manifest.
     pub(crate) fn of_filter(path: &Path, contents: &Contents) -> Result<Option<Self>, String> {
         if contents.manifest.is_err() && !path.with_extension("toml").exists() {
-            return Ok(None);
+            return diagnosis::check(&contents.bytes).map(|()| None);
         }
         Self::of(contents).map(Some)
     }
+}
+
+/// Returns whether a file is a program that only the shell runs.
+pub(crate) fn is_plain_filter(contents: &Contents) -> bool {
+    let is_tool = || Package::of(contents).is_ok_and(|package| package.manifest.program.is_some());
+    is_filter(&contents.bytes) && !is_tool()
 }
 
 impl Applicant for Package {

@@ -83,7 +83,7 @@ impl Receipts {
 
     /// Returns a WebAssembly file's hash and its [`sections::outline`].
     pub(crate) fn outline(&self, file: &Path) -> io::Result<(String, Vec<u8>)> {
-        let mut value = self.remember("outline", file, || {
+        let mut value = self.remember("outline-2", file, || {
             let bytes = read_bounded(file, limits::COMPONENT_LEN_MAX)?;
             Ok([hash::sha256(&bytes).into_bytes(), sections::outline(&bytes)].concat())
         })?;

@@ -47,6 +47,14 @@ pub(super) fn check(
 }
 
 impl Provision {
+    pub(super) fn new(files: Vec<String>, languages: Vec<String>) -> Self {
+        Self {
+            files,
+            languages,
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn coverage(&self) -> Coverage<'_> {
         let lists = [&self.files, &self.languages, &self.projects];
         let [files, languages, projects] = lists.map(|it| it.iter().map(String::as_str).collect());
@@ -71,7 +79,7 @@ impl Provision {
         words.join(" ")
     }
 
-    fn check(&self, served: &[String]) -> Result<(), String> {
+    pub(super) fn check(&self, served: &[String]) -> Result<(), String> {
         let lists = [&self.files, &self.languages, &self.projects, &self.watch];
         let mut items = lists.into_iter().flatten();
         if items.clone().count() > ITEM_COUNT_MAX {

@@ -2,7 +2,8 @@
 
 const HEADER_LEN: usize = 8;
 const CUSTOM: u8 = 0;
-pub(super) const MODULE_EXPORTS: u8 = 7;
+pub(super) const MODULE_IMPORTS: u8 = 2;
+const MODULE_EXPORTS: u8 = 7;
 const COMPONENT_IMPORTS: u8 = 10;
 pub(super) const COMPONENT_EXPORTS: u8 = 11;
 /// The name of the manifest's custom section, preceded by its length.
@@ -52,18 +53,28 @@ pub(super) fn is_complete(file: &[u8]) -> bool {
     file.starts_with(b"\0asm") && HEADER_LEN + len == file.len()
 }
 
+/// Returns whether a kind of section has these bytes in it.
+pub(super) fn mentions(file: &[u8], id: u8, name: &[u8]) -> bool {
+    of(file).any(|section| section.id == id && memchr::memmem::find(section.body, name).is_some())
+}
+
+/// Returns whether a core module is a program.
+pub(super) fn exports_start(module: &[u8]) -> bool {
+    mentions(module, MODULE_EXPORTS, b"\x06_start")
+}
+
 pub(super) fn manifest(file: &[u8]) -> Option<&[u8]> {
     of(file).find_map(|section| section.manifest())
 }
 
-/// Returns a file without its code: the header, the exports and the manifest.
+/// Returns a file without its code: the header, the imports, the exports and the manifest.
 pub(super) fn outline(file: &[u8]) -> Vec<u8> {
     let mut outline = file[..file.len().min(HEADER_LEN)].to_vec();
-    let exports = match outline.ends_with(&[1, 0]) {
-        true => COMPONENT_EXPORTS,
-        false => MODULE_EXPORTS,
+    let kept = match outline.ends_with(&[1, 0]) {
+        true => [COMPONENT_IMPORTS, COMPONENT_EXPORTS],
+        false => [MODULE_IMPORTS, MODULE_EXPORTS],
     };
-    for section in of(file).filter(|it| it.id == exports || it.manifest().is_some()) {
+    for section in of(file).filter(|it| kept.contains(&it.id) || it.manifest().is_some()) {
         outline.extend(section.encoded);
     }
     outline

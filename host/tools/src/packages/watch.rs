@@ -286,6 +286,16 @@ pub(crate) fn read_outline(receipts: &Receipts, path: &Path) -> Result<Contents,
     })
 }
 
+/// Reads the WebAssembly file with this hash, to which grants are bound.
+pub(crate) fn read_version(path: &Path, sha256: &str) -> Result<Vec<u8>, String> {
+    let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX);
+    let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
+    if hash::sha256(&bytes) != sha256 {
+        return Err("its file changed before it was compiled".into());
+    }
+    Ok(bytes)
+}
+
 fn component_manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {
     let manifest_path = path.with_extension("toml");
     match read_bounded(&manifest_path, limits::MANIFEST_LEN_MAX) {

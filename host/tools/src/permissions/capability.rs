@@ -15,6 +15,8 @@ pub const HERE: &str = ".";
 pub(crate) const TRUSTED_PROJECT: &str = "trusted-project";
 /// The scope of a `dir.read` permission for each project that has a window.
 pub(crate) const OPEN_PROJECT: &str = "open-project";
+/// The scope that lets a running tool ask the user for a host or a folder.
+pub(crate) const ASK: &str = "ask";
 
 /// A capability. Each import checks one of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -120,16 +122,19 @@ impl Cap {
             Self::Run => (programs::is_scope(scope), programs::EXPECTED),
             Self::ReadDir | Self::WriteDir => (
                 scope.starts_with('/')
-                    || matches!(scope, HERE | TRUSTED_PROJECT)
+                    || matches!(scope, HERE | TRUSTED_PROJECT | ASK)
                     || (scope == OPEN_PROJECT && self == Self::ReadDir),
                 "an absolute path such as \"/usr/share/dict\", \".\" (where a filter runs), \
-                 \"trusted-project\" or, for reading, \"open-project\"",
+                 \"ask\", \"trusted-project\" or, for reading, \"open-project\"",
             ),
             Self::Variable => (
                 is_variable(scope),
                 "the name of a variable such as \"LANG\"",
             ),
-            Self::Connect => (Endpoint::parse(scope).is_some(), network::EXPECTED),
+            Self::Connect => (
+                scope == ASK || Endpoint::parse(scope).is_some(),
+                network::EXPECTED,
+            ),
             Self::Type => (is_term, "\"term:GLOB\""),
             Self::Call => (
                 is_service(&scope.replace('*', "x")),

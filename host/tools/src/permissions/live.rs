@@ -4,12 +4,13 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use apex_core::ids::BufferId;
+use apex_core::model::access::AccessKind;
 use apex_core::model::reserved::is_reserved;
 use apex_daemon::lock::lock;
 use apex_wasi::network::{self, Endpoint, Endpoints};
 use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
 
-use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use super::grants::{Extent, GrantStatus};
 use super::programs::Program;
 
@@ -98,10 +99,6 @@ impl Permissions {
         Self::of(&[], GrantStatus::Unknown)
     }
 
-    pub(crate) fn set(&self, requested: &[Permission], status: GrantStatus) {
-        *lock(&self.answers) = Answers::new(requested, status);
-    }
-
     pub(crate) fn copy_from(&self, other: &Self) {
         let answers = lock(&other.answers).clone();
         *lock(&self.answers) = answers;
@@ -154,6 +151,16 @@ impl Permissions {
         self.granted(want.cap).iter().any(is_same)
     }
 
+    /// Returns whether the tool may ask for this kind of access, and use what the user allows.
+    pub(crate) fn may_ask(&self, kind: AccessKind) -> bool {
+        let has = |cap| self.granted(cap).iter().any(|want| want.scope == ASK);
+        match kind {
+            AccessKind::Connect => has(Cap::Connect),
+            AccessKind::Read => has(Cap::ReadDir) || has(Cap::WriteDir),
+            AccessKind::Change => has(Cap::WriteDir),
+        }
+    }
+
     /// Makes every later check fail.
     pub fn revoke(&self) {
         *lock(&self.answers) = None;
@@ -175,8 +182,8 @@ impl Permissions {
         // A tool can call itself, and then has the same lock twice.
         drop(answers);
         if let Some(caller) = &self.caller {
-            // The user opens a project's files to each tool separately.
-            granted.retain(|it| it.scope != TRUSTED_PROJECT && caller.has(it));
+            // The user opens a project's files, a folder or a host to each tool separately.
+            granted.retain(|it| ![TRUSTED_PROJECT, ASK].contains(&&*it.scope) && caller.has(it));
         }
         granted
     }
@@ -309,7 +316,9 @@ impl Permissions {
                     && writable
                         .iter()
                         .any(|other| Path::new(&want.scope).starts_with(&other.scope));
-                if is_redundant || [OPEN_PROJECT, TRUSTED_PROJECT].contains(&want.scope.as_str()) {
+                if is_redundant
+                    || [OPEN_PROJECT, TRUSTED_PROJECT, ASK].contains(&want.scope.as_str())
+                {
                     continue;
                 }
                 if let Err(error) = wasi.preopened_dir(&want.scope, &want.scope, permissions)
@@ -378,9 +387,15 @@ mod tests {
         let pending = || held.check(Cap::Notify, "").map_err(|it| it.is_pending);
         assert_eq!(held.check(Cap::Follow, "meta"), Ok(()));
         assert_eq!(pending(), Err(true));
-        permissions.set(&requested, GrantStatus::Answered(Extent::Least));
+        permissions.copy_from(&Permissions::of(
+            &requested,
+            GrantStatus::Answered(Extent::Least),
+        ));
         assert_eq!(pending(), Err(false));
-        permissions.set(&requested, GrantStatus::Answered(Extent::All));
+        permissions.copy_from(&Permissions::of(
+            &requested,
+            GrantStatus::Answered(Extent::All),
+        ));
         assert_eq!(pending(), Ok(()));
         let other = held.check(Cap::Propose, "buffer:x").unwrap_err();
         assert!(!other.is_pending);

@@ -4,7 +4,7 @@ use std::borrow::Borrow;
 
 use apex_core::protocol::v2::wording::OPTIONAL_MARK;
 
-use super::capability::{Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
+use super::capability::{ASK, Cap, HERE, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use super::programs::{command_line, inherited};
 use crate::log::visible;
 
@@ -98,6 +98,7 @@ fn action(group: &[&Permission]) -> String {
         HERE => "the current directory",
         OPEN_PROJECT => "each project that has a window",
         TRUSTED_PROJECT => "each project that you trust or allow it to use",
+        ASK => "each folder that you allow when it asks",
         path => path,
     };
     match want.cap {
@@ -120,6 +121,10 @@ fn action(group: &[&Permission]) -> String {
         Cap::OpenTerminal => "Open terminal windows for the programs that it may run".into(),
         Cap::Diagnostics => format!("Read the errors and warnings of {}", subjects(scope)),
         Cap::Variable => format!("Read the environment variable {scope}"),
+        Cap::Connect if scope == ASK => "Connect to each host that you allow when it asks".into(),
+        Cap::Connect if let Some(domain) = scope.strip_prefix("*.") => {
+            format!("Connect to any subdomain of {domain} over the network")
+        }
         Cap::Connect => format!("Connect to {scope} over the network"),
         Cap::Type => format!("Type into {}, which can run any command", subjects(scope)),
         Cap::Bind => format!("Give keys a new meaning in {}", subjects(scope)),

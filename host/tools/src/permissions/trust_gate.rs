@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use apex_core::model::access::Access;
 use apex_core::text::name::quote;
 use apex_daemon::project;
 use apex_daemon::trust::{TrustStatus, TrustStore};
@@ -24,10 +25,13 @@ pub(crate) enum Need {
 
 /// The subject of a decision.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Topic {
-    pub(crate) root: PathBuf,
-    /// Whether it is about this tool's access to files, instead of the project's code.
-    pub(crate) is_files: bool,
+pub(crate) enum Topic {
+    /// The code of the project with this root.
+    Code(PathBuf),
+    /// This tool's access to the project's files.
+    Files(PathBuf),
+    /// A host or folder that this tool has asked for.
+    Access(Access),
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -38,7 +42,7 @@ pub(crate) enum TrustError {
     #[error("{message}")]
     Untrusted {
         message: String,
-        topic: Topic,
+        root: PathBuf,
         cause: Cause,
     },
 }
@@ -56,6 +60,13 @@ pub(crate) enum Cause {
 impl Need {
     pub(crate) fn program(name: &str) -> Self {
         Self::Program(plain(name, 100))
+    }
+
+    pub(crate) fn topic(&self, root: &Path) -> Topic {
+        match self {
+            Self::Program(_) => Topic::Code(root.into()),
+            Self::Files { .. } => Topic::Files(root.into()),
+        }
     }
 
     /// Returns the line that tells the user what a tool needs consent for.
@@ -93,25 +104,21 @@ pub(crate) fn check(
 ) -> Result<PathBuf, TrustError> {
     let project = project::root(directory);
     let root = project.unwrap_or(directory);
-    let topic = Topic {
-        root: root.into(),
-        is_files: matches!(need, Need::Files { .. }),
-    };
-    let cause = match lack(store, tool, &topic)? {
-        None => return Ok(topic.root),
+    let cause = match lack(store, tool, &need.topic(root))? {
+        None => return Ok(root.into()),
         Some(Cause::Undecided) if project.is_none() => Cause::Unasked,
         Some(cause) => cause,
     };
     let shown = if given.starts_with(root) { root } else { given };
     Err(TrustError::Untrusted {
         message: need.refusal(tool, shown),
-        topic,
+        root: root.into(),
         cause,
     })
 }
 
 /// Returns `None` if the tool has consent. A decision about the tool precedes the project's trust.
-fn lack(
+pub(crate) fn lack(
     store: Option<&TrustStore>,
     tool: &str,
     topic: &Topic,
@@ -120,17 +127,21 @@ fn lack(
     let Some(store) = store else {
         return Ok(Some(Cause::Denied));
     };
-    let own = match topic.is_files {
-        true => store.file_status(tool, &topic.root),
-        false => Ok(Undecided),
+    let decisions = match topic {
+        Topic::Code(root) => (Ok(Undecided), store.status(root)),
+        Topic::Files(root) => (store.file_status(tool, root), store.status(root)),
+        Topic::Access(access) => {
+            let own = store.access(tool).map(|answers| answers.status(access));
+            (own, Ok(Undecided))
+        }
     };
-    let (Ok(own), Ok(project)) = (own, store.status(&topic.root)) else {
+    let (Ok(own), Ok(project)) = decisions else {
         return Err(TrustError::InvalidFile);
     };
     Ok(match (own, project) {
         (Trusted, _) | (Undecided, Trusted) => None,
         (Undecided, Undecided) => Some(Cause::Undecided),
-        (Undecided, Denied) if topic.is_files => Some(Cause::Unasked),
+        (Undecided, Denied) if matches!(topic, Topic::Files(_)) => Some(Cause::Unasked),
         (Denied, _) | (Undecided, Denied) => Some(Cause::Denied),
     })
 }
@@ -195,8 +206,7 @@ impl<Q> TrustGate<Q> {
 
     /// Returns whether the project's code may run.
     pub(crate) fn is_trusted(&self, root: &Path) -> bool {
-        let (root, is_files) = (root.into(), false);
-        self.lack(&Topic { root, is_files }).is_none()
+        self.lack(&Topic::Code(root.into())).is_none()
     }
 
     /// Removes and returns the answered questions, each with whether the answer is yes.

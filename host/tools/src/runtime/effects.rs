@@ -1,10 +1,12 @@
 //! What a call asks for. Effects are performed after the call returns, so one that traps has none.
 
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use apex_core::ids::{ProposalId, TermId};
+use apex_core::model::access::Access;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
@@ -48,7 +50,8 @@ pub(super) enum Effect {
     OpenStream(u64),
     KillChild(u64),
     /// Asks the user whether the tool may run a project's code, or access its files.
-    AskTrust(Topic, Need),
+    AskTrust(PathBuf, Need),
+    AskAccess(Access),
     /// Tells the tool if the user comes to allow something about which it may not ask.
     AwaitTrust(Topic),
     /// The import that queues an action must limit how many there are.

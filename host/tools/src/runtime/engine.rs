@@ -55,19 +55,22 @@ impl ToolEngine {
 /// # Errors
 /// When this machine cannot run WebAssembly.
 pub fn engine() -> wasmtime::Result<Engine> {
-    // Every feature that no tool needs is off.
+    Engine::new(config().epoch_interruption(true))
+}
+
+/// Returns an engine for filters. A signal stops them, so their code needs no checks of the epoch.
+pub(super) fn filter_engine() -> wasmtime::Result<Engine> {
+    Engine::new(&config())
+}
+
+/// Keeps wasmtime's default proposals, except the asynchronous components of WASI 0.3.
+fn config() -> Config {
     let mut config = Config::new();
     config
-        .epoch_interruption(true)
         .concurrency_support(false)
         .max_wasm_stack(limits::WASM_STACK_LEN)
         .async_stack_size(limits::ASYNC_STACK_LEN)
-        .wasm_backtrace_details(WasmBacktraceDetails::Enable)
-        .wasm_gc(false)
-        .wasm_memory64(false)
-        .wasm_tail_call(true)
-        .wasm_custom_page_sizes(false)
-        .wasm_wide_arithmetic(false);
+        .wasm_backtrace_details(WasmBacktraceDetails::Enable);
     // By default each memory reserves 4 GiB of addresses, which saves bounds checks. Under
     // `ulimit -v`, a few tools would use up the limit and leave nothing for the user's text.
     if getrlimit(Resource::As).current.is_some() {
@@ -75,12 +78,15 @@ pub fn engine() -> wasmtime::Result<Engine> {
         config
             .memory_reservation(len)
             .memory_reservation_for_growth(len)
-            .memory_guard_size(SMALL_GUARD_LEN);
+            .memory_guard_size(SMALL_GUARD_LEN)
+            .gc_heap_reservation(len)
+            .gc_heap_reservation_for_growth(len)
+            .gc_heap_guard_size(SMALL_GUARD_LEN);
     }
-    Engine::new(&config)
+    config
 }
 
-/// Sums the linear memories of a store. At the limit, growth fails instead of trapping.
+/// Sums a store's linear memories and its collected heap. At the limit, growth fails.
 #[derive(Debug)]
 pub struct Meter {
     len: u64,
@@ -88,6 +94,7 @@ pub struct Meter {
     /// What the last accepted growth added, in case the operating system refuses it.
     last_growth: u64,
     refused: u64,
+    table_len: usize,
     /// A copy of `len`, for `apex tools`.
     shown_len: Arc<AtomicU64>,
     log: Arc<ToolLog>,
@@ -102,6 +109,7 @@ impl Meter {
             len_max,
             last_growth: 0,
             refused: 0,
+            table_len: 0,
             shown_len,
             log,
         }
@@ -164,11 +172,18 @@ impl ResourceLimiter for Meter {
 
     fn table_growing(
         &mut self,
-        _current: usize,
+        current: usize,
         desired: usize,
         _maximum: Option<usize>,
     ) -> wasmtime::Result<bool> {
-        Ok(desired <= limits::TABLE_LEN_MAX)
+        let len = self
+            .table_len
+            .saturating_add(desired.saturating_sub(current));
+        let is_allowed = len <= limits::TABLE_LEN_MAX;
+        if is_allowed {
+            self.table_len = len;
+        }
+        Ok(is_allowed)
     }
 
     fn instances(&self) -> usize {
@@ -231,6 +246,31 @@ mod tests {
         let mut store = wasmtime::Store::new(engine.engine(), ());
         store.set_epoch_deadline(1);
         let error = wasmtime::Instance::new(&mut store, &module, &[]).unwrap_err();
+        assert_eq!(error.downcast_ref(), Some(&wasmtime::Trap::Interrupt));
+    }
+
+    #[test]
+    fn collected_memory_counts_against_the_limit_and_a_deadline_interrupts_its_user() {
+        let engine = ToolEngine::new().unwrap();
+        let _running = engine.clock().run();
+        let bytes = include_bytes!("../../../../tests/data/wasi-programs/collected.wasm");
+        let module = wasmtime::Module::new(engine.engine(), bytes).unwrap();
+        let run = |name: &str, tick_count: u64| {
+            let mut store = wasmtime::Store::new(engine.engine(), meter(4 << 20).0);
+            store.limiter(|meter| meter);
+            store.set_epoch_deadline(u64::from(u32::MAX));
+            let instance = wasmtime::Instance::new(&mut store, &module, &[]).unwrap();
+            let function = instance.get_typed_func::<(), ()>(&mut store, name).unwrap();
+            store.set_epoch_deadline(tick_count);
+            (
+                function.call(&mut store, ()).unwrap_err(),
+                store.into_data(),
+            )
+        };
+
+        let (_, meter) = run("hoard", u64::from(u32::MAX));
+        assert!(meter.refused() > 0 && (2 << 20..=4 << 20).contains(&meter.len));
+        let (error, _) = run("churn", 20);
         assert_eq!(error.downcast_ref(), Some(&wasmtime::Trap::Interrupt));
     }
 

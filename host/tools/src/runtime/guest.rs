@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use apex_core::exec::escapes::{Overwriter, Stripper};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, ViewId, WindowId};
 use apex_core::limits::MESSAGE_LEN_MAX;
+use apex_core::model::access::{Access, AccessKind};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Change;
 use apex_core::model::state::State;
@@ -20,6 +21,7 @@ use apex_daemon::channels::tool_port::ToolPort;
 use apex_daemon::storage::files::name_of;
 use apex_daemon::trust::TrustStore;
 use apex_wasi::data::Data;
+use apex_wasi::network::{self, Endpoint, Endpoints};
 use tokio::time::Instant;
 use wasmtime_wasi::WasiCtxBuilder;
 
@@ -29,6 +31,7 @@ use super::calls::Calls;
 use super::children::Children;
 use super::consoles::ConsoleCalls;
 use super::decorator::Decorator;
+use super::descriptors::Descriptors;
 use super::effects::{Action, CommandResult, Effect};
 use super::engine::Meter;
 use super::exports::Callback;
@@ -48,11 +51,15 @@ use crate::packages::owner::Owner;
 use crate::packages::roles::Provision;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
-use crate::permissions::trust_gate::{self, Cause, Need, TrustError};
+use crate::permissions::prompt::plain;
+use crate::permissions::trust_gate::{self, Cause, Need, Topic, TrustError};
 use crate::{interface, limits};
 
 /// The most responses, connections and terminals of one instance.
 const STREAM_COUNT_MAX: usize = 32;
+
+/// The longest host or folder that a tool can ask for, in bytes.
+const ASKED_LEN_MAX: usize = 400;
 
 /// Hands out the numbers from 1.
 #[derive(Debug, Default)]
@@ -89,6 +96,31 @@ impl Identity {
 
     pub(super) fn provides(&self, role: ToolRole) -> bool {
         self.roles().any(|(own, _)| *own == role)
+    }
+
+    /// Returns whether the user has allowed what the tool may ask for.
+    pub(super) fn is_allowed(&self, access: Access) -> bool {
+        self.permissions.may_ask(access.kind)
+            && matches!(self.lack(&Topic::Access(access)), Ok(None))
+    }
+
+    fn lack(&self, topic: &Topic) -> std::result::Result<Option<Cause>, TrustError> {
+        trust_gate::lack(self.trust.as_ref(), &self.tool, topic)
+    }
+
+    /// Returns a function that lists the granted hosts, and those that the user has allowed since.
+    pub(super) fn endpoints(self: &Arc<Self>) -> Endpoints {
+        let identity = Arc::clone(self);
+        Arc::new(move || {
+            let mut endpoints = identity.permissions.endpoints();
+            if identity.permissions.may_ask(AccessKind::Connect)
+                && let Some(store) = &identity.trust
+                && let Ok(answers) = store.access(&identity.tool)
+            {
+                endpoints.extend(answers.hosts().filter_map(|host| Endpoint::parse(&host)));
+            }
+            endpoints
+        })
     }
 }
 
@@ -136,6 +168,8 @@ pub struct Guest {
     pub(super) overlays: Overlays,
     pub(super) askpass: Askpass,
     pub(super) segments: Segments,
+    pub(super) descriptors: Descriptors,
+    pub(super) stderr: Printed,
     /// The buffers whose edits and selections the instance does not want.
     pub(super) skipped: BTreeSet<BufferId>,
 }
@@ -177,6 +211,8 @@ impl Guest {
             overlays: Overlays::default(),
             askpass: Askpass::default(),
             segments: Segments::default(),
+            descriptors: Descriptors::default(),
+            stderr: Printed::new(Arc::clone(&identity.log)),
             identity,
         }
     }
@@ -184,18 +220,26 @@ impl Guest {
     /// Adds the parts of WASI that the tool's permissions allow. What it prints goes to its log.
     /// Fails if a required directory cannot be opened.
     pub(super) fn into_store_data(self) -> std::result::Result<Data, String> {
-        let printed = Printed::new(Arc::clone(&self.identity.log));
+        let identity = &self.identity;
         let mut wasi = WasiCtxBuilder::new();
-        wasi.stdout(printed.clone()).stderr(printed);
-        match self.identity.port.is_live() {
-            true => self.identity.permissions.admit(&mut wasi, false)?,
-            false => self
-                .identity
-                .permissions
-                .read_only()
-                .admit(&mut wasi, false)?,
+        wasi.stdout(Printed::new(Arc::clone(&identity.log)))
+            .stderr(self.stderr.clone());
+
+        // A plain program gets its directories and variables in its own process.
+        let is_driver = identity
+            .owner
+            .as_ref()
+            .is_some_and(|owner| owner.package.manifest.program.is_some());
+        if !identity.port.is_live() {
+            identity.permissions.read_only().admit(&mut wasi, false)?;
+        } else if !is_driver {
+            identity.permissions.admit(&mut wasi, false)?;
         }
-        let endpoints = self.identity.permissions.live_endpoints();
+
+        let endpoints = identity.endpoints();
+        if identity.permissions.may_ask(AccessKind::Connect) {
+            network::admit(&mut wasi, Arc::clone(&endpoints));
+        }
         Ok(Data::new(wasi.build(), endpoints, self))
     }
 
@@ -205,6 +249,7 @@ impl Guest {
         self.consoles.len = 0;
         self.warning = None;
         self.lack_of_trust = None;
+        self.stderr.forget_tail();
         self.identity.log.begin_call();
     }
 
@@ -275,16 +320,16 @@ impl Guest {
         given: &Path,
     ) -> Result<PathBuf> {
         let (store, tool) = (self.identity.trust.as_ref(), &*self.identity.tool);
-        let (message, topic, cause) = match trust_gate::check(store, (tool, &need), dir, given) {
+        let (message, project, cause) = match trust_gate::check(store, (tool, &need), dir, given) {
             Ok(root) => return Ok(root),
             Err(TrustError::Untrusted {
                 message,
-                topic,
+                root,
                 cause,
-            }) => (message, topic, cause),
+            }) => (message, root, cause),
             Err(why) => return Err(Code::Failed.error(why.to_string())),
         };
-        let root = name_of(&topic.root);
+        let root = name_of(&project);
         let obstacle = match (&need, cause) {
             (Need::Program(_), Cause::Denied) => Some(Obstacle::Distrusted),
             (Need::Program(_), _) => Some(Obstacle::Undecided {
@@ -301,12 +346,53 @@ impl Guest {
         };
         self.lack_of_trust = self.lack_of_trust.take().or(obstacle);
         let (code, effect) = match cause {
-            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(topic, need)),
-            Cause::Unasked | Cause::Denied => (Code::NotGranted, Effect::AwaitTrust(topic)),
+            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(project, need)),
+            Cause::Unasked | Cause::Denied => {
+                (Code::NotGranted, Effect::AwaitTrust(need.topic(&project)))
+            }
         };
         // At the limit the tool gets the same error, and asks when it retries.
         drop(self.request(effect));
         Err(code.error(message))
+    }
+
+    /// Checks the user's answer about a host or folder, and queues the question if there is none.
+    /// Returns `None` if the tool cannot ask for it. An error calls it `label`.
+    pub(super) fn ask_for(&mut self, access: Access, label: &str) -> Option<Result> {
+        let is_legible = plain(&access.target, ASKED_LEN_MAX) == access.target;
+        if !is_legible || !self.identity.permissions.may_ask(access.kind) {
+            return None;
+        }
+
+        let tool = self.identity.tool.to_string();
+        let labelled = Access {
+            kind: access.kind,
+            target: label.into(),
+        };
+        let wish = labelled.phrase();
+        let advice = format!("run `apex trust {}` to allow it", labelled.arguments(&tool));
+
+        let topic = Topic::Access(access.clone());
+        let (error, effect) = match self.identity.lack(&topic) {
+            Ok(None) => return Some(Ok(())),
+            Err(why) => return Some(Err(Code::Failed.error(why.to_string()))),
+            Ok(Some(Cause::Undecided)) => {
+                let effect = Effect::AskAccess(access.clone());
+                self.lack_of_trust
+                    .get_or_insert(Obstacle::AccessUndecided { tool, access });
+                (
+                    Code::PendingGrant.error(format!("it wants to {wish}; {advice}")),
+                    effect,
+                )
+            }
+            Ok(Some(Cause::Denied | Cause::Unasked)) => {
+                let error = Code::NotGranted.error(format!("it may not {wish}; {advice}"));
+                (error, Effect::AwaitTrust(topic))
+            }
+        };
+        // At the limit the tool gets the same error, and asks when it retries.
+        drop(self.request(effect));
+        Some(Err(error))
     }
 
     /// Tells a command's UI that it has finished. The result lacks an error that the UI deals with.

@@ -34,6 +34,7 @@ mod storage;
 mod streams;
 mod terminal;
 mod timeline;
+mod wasi;
 
 pub(super) use self::consoles::may_use as may_use_console;
 pub(super) use self::highlighting::Job as HighlightJob;
@@ -42,6 +43,7 @@ pub(super) use self::overlays::event as overlay_event;
 pub(super) use self::panels::follow as follow_panels;
 pub(super) use self::services::{answering_identity, check_call};
 pub(super) use self::session::followable;
+pub(super) use self::wasi::{add_to_linker as add_wasi_to_linker, review_open_files};
 use super::bindings::wit;
 use super::exports::Callback;
 use super::guest::Guest;

@@ -7,9 +7,10 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
+use apex_core::model::access::{Access, AccessKind};
 use apex_core::timeouts::Deadline;
 use apex_wasi::data::Data;
-use wasmtime::{Store, UpdateDeadline, WasmBacktrace};
+use wasmtime::{Store, UpdateDeadline};
 
 use super::bindings::exports::commands::Command;
 use super::bindings::exports::highlighter::StyledSpan;
@@ -18,10 +19,13 @@ use super::bindings::exports::service_provider::ServiceCall;
 use super::bindings::wit::types::Executed;
 use super::bindings::{self, Code, Entry};
 use super::call_timer::{Overrun, within};
+use super::descriptors::Findings;
 use super::exports::{Callback, Exports};
 use super::guest::Guest;
-use super::imports::HighlightJob;
+use super::imports::{self, HighlightJob};
 use super::loader::Loaded;
+use super::postmortem;
+use super::scratch::Allowance;
 use crate::log::visible;
 use crate::{interface, limits};
 
@@ -29,7 +33,7 @@ use crate::{interface, limits};
 pub(super) enum Crash {
     #[error(transparent)]
     Overrun(#[from] Overrun),
-    /// A trap after memory was refused.
+    /// A trap in a call that was refused memory.
     #[error("it aborted at its limit of {0} MiB of memory (memory-mib in the manifest's [limits])")]
     Memory(u64),
     #[error("it trapped: {0}")]
@@ -53,6 +57,7 @@ macro_rules! call {
             let call = pin!($export.$method(&mut $sandbox.store, $($argument),*));
             within(cpu_ms, wall_ms, call, &$sandbox.busy_ns).await
         };
+        $sandbox.end_call();
         result.map_err(Crash::from).and_then(|it| it.map_err(|trap| $sandbox.explain(&trap)))
     }};
 }
@@ -173,6 +178,8 @@ struct Sandbox {
     store: Store<Data>,
     loaded: Arc<Loaded>,
     busy_ns: Arc<AtomicU64>,
+    /// How often memory had been refused when the call began.
+    refused_before: u64,
 }
 
 impl Sandbox {
@@ -180,7 +187,13 @@ impl Sandbox {
         let (engine, component) = (loaded.pre.engine(), loaded.pre.component().component_type());
         let imports = component.imports(engine);
         let versions = imports.filter_map(|(name, _)| interface::version_of(name));
-        data.own_mut::<Guest>().interface = versions.max().unwrap_or(interface::FIRST);
+        let guest = data.own_mut::<Guest>();
+        guest.interface = versions.max().unwrap_or(interface::FIRST);
+        guest.descriptors.allowance = Some(Allowance {
+            root: loaded.scratch_root.clone(),
+            quota_len: loaded.manifest.scratch_len,
+        });
+
         let mut store = Store::new(engine, data);
         store.limiter(|data| &mut data.own_mut::<Guest>().meter);
         store.set_hostcall_fuel(limits::HOSTCALL_LEN_MAX);
@@ -195,6 +208,7 @@ impl Sandbox {
             store,
             loaded: Arc::clone(loaded),
             busy_ns,
+            refused_before: 0,
         }
     }
 
@@ -203,34 +217,41 @@ impl Sandbox {
     }
 
     fn begin_call(&mut self) {
-        self.store.data_mut().own_mut::<Guest>().begin_call();
+        let guest = self.store.data_mut().own_mut::<Guest>();
+        imports::review_open_files(guest);
+        guest.begin_call();
+        self.refused_before = guest.meter.refused();
         // The epoch may have advanced since the last call.
         self.store.set_epoch_deadline(1);
     }
 
-    fn explain(&self, trap: &wasmtime::Error) -> Crash {
-        let meter = &self.store.data().own::<Guest>().meter;
-        match meter.refused() {
-            0 => Crash::Trap(describe_trap(trap)),
-            _ => Crash::Memory(meter.len_max() >> 20),
+    fn end_call(&mut self) {
+        let data = self.store.data_mut();
+        data.own_mut::<Guest>().descriptors.findings = Findings::default();
+        if let Some(target) = data.take_refused_host() {
+            let kind = AccessKind::Connect;
+            // The guest has had its error from `wasi:http`.
+            drop(data.own_mut::<Guest>().ask_for(Access { kind, target }, ""));
         }
     }
-}
 
-/// Returns the cause of a trap and the innermost functions of the tool's own code, on one line.
-fn describe_trap(trap: &wasmtime::Error) -> String {
-    const FRAME_COUNT_MAX: usize = 8;
-    const PANIC_MACHINERY: [&str; 5] = ["panic", "abort", "rust_", "__rust", "unreachable"];
-    let backtrace = trap.downcast_ref::<WasmBacktrace>();
-    let frames = backtrace.into_iter().flat_map(WasmBacktrace::frames);
-    let names: Vec<&str> = frames
-        .filter_map(|frame| frame.func_name()?.split("::h").next())
-        .filter(|name| !PANIC_MACHINERY.iter().any(|part| name.contains(part)))
-        .take(FRAME_COUNT_MAX)
-        .collect();
-    let mut line = trap.root_cause().to_string();
-    if !names.is_empty() {
-        line = format!("{line} in {}", names.join(" < "));
+    fn explain(&self, trap: &wasmtime::Error) -> Crash {
+        let guest = self.store.data().own::<Guest>();
+        let printed = guest.stderr.last_words();
+        let message = postmortem::message(&printed);
+
+        // A guest can survive a refusal, and then fail for another reason.
+        let is_about_memory = |message: &String| {
+            let message = message.to_lowercase();
+            message.contains("memory") || message.contains("alloc")
+        };
+        if guest.meter.refused() > self.refused_before
+            && message.as_ref().is_none_or(is_about_memory)
+        {
+            return Crash::Memory(guest.meter.len_max() >> 20);
+        }
+
+        let words = message.unwrap_or_else(|| postmortem::describe(trap, &printed));
+        Crash::Trap(visible(&guest.identity.log.mask(&words), 500))
     }
-    visible(&line, 500)
 }

@@ -1,12 +1,11 @@
 //! Checks, compiles and links a component or script, so that it can be instantiated.
 
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
 use apex_sys::allocator;
-use apex_sys::file::read_bounded;
 use apex_wasi::data::{self, Data};
 use tokio::sync::Semaphore;
 use wasmtime::Engine;
@@ -14,22 +13,23 @@ use wasmtime::component::{Component, HasSelf, InstancePre, Linker};
 
 use super::bindings::{FullTool, exports};
 use super::clock::Clock;
-use super::engine::ToolEngine;
+use super::engine::{ToolEngine, filter_engine};
 use super::exports::find;
 use super::guest::Guest;
 use super::script::Script;
+use super::{filter, imports};
 use crate::packages::cache::Cache;
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
 use crate::packages::receipts::{Receipts, Stamp};
-use crate::packages::{script, watch};
-use crate::{hash, limits};
+use crate::packages::{diagnosis, script, watch};
 
 /// Compiles and links tools, on all cores but one.
 pub struct Loader {
     engine: ToolEngine,
     linker: Linker<Data>,
     cache: Cache,
+    scratch_root: PathBuf,
     /// Identifies this build of apexd. Another may lack a tool's imports.
     program: Option<Stamp>,
     permits: Arc<Semaphore>,
@@ -53,6 +53,8 @@ pub struct Loaded {
     pub sha256: String,
     pub(super) pre: InstancePre<Data>,
     pub(super) clock: Clock,
+    /// Where its instances get their scratch directories.
+    pub(super) scratch_root: PathBuf,
     /// For a one-file tool, the source. The component is then the JavaScript engine.
     pub(super) script: Option<Script>,
 }
@@ -88,7 +90,7 @@ pub enum LoadError {
     )]
     CoreModule,
     /// It has no WebAssembly header.
-    #[error("not a WebAssembly component")]
+    #[error("{}", diagnosis::NOT_WASM)]
     NotWasm,
     /// It is invalid WebAssembly.
     #[error("it does not compile: {0:#}")]
@@ -127,6 +129,7 @@ impl Loader {
             engine: tool_engine,
             linker,
             cache: Cache::open(cache_dir),
+            scratch_root: cache_dir.join("scratch"),
             program: apex_sys::program::path().ok().and_then(|it| Stamp::of(&it)),
             permits: Arc::new(Semaphore::new(cores.saturating_sub(1).max(1))),
             script_engine: Mutex::default(),
@@ -178,7 +181,12 @@ impl Loader {
 
     /// Returns the hash of the component that runs a tool, if that is in the cache.
     fn cached_hash(&self, file: &Path, package: &Package) -> Option<String> {
-        let sha256 = match script::is_script(file) {
+        let is_program = package.manifest.program.is_some();
+        if is_program && !self.cache.contains(&filter_engine().ok()?, &package.sha256) {
+            return None;
+        }
+
+        let sha256 = match is_program || script::is_script(file) {
             true => self.receipts().outline(&script::find_engine()?).ok()?.0,
             false => package.sha256.clone(),
         };
@@ -196,6 +204,11 @@ impl Loader {
     ) -> Result<Loaded, String> {
         let manifest = &package.manifest;
         let script = text.map(|text| Script::new(file, text, manifest));
+        let script = script.or_else(|| Script::driver(file, manifest));
+        if manifest.program.is_some() {
+            filter::precompile(&self.cache, file)?;
+        }
+
         let pre = match script {
             Some(_) => self.script_engine(script::find_engine().as_deref())?,
             None => self.link_file(file, &package.sha256)?,
@@ -237,17 +250,17 @@ impl Loader {
 
     /// Links the component with this hash. Its file is read only if it has to be compiled.
     fn link_file(&self, file: &Path, sha256: &str) -> Result<InstancePre<Data>, String> {
-        if let Some(component) = self.cache.load::<Component>(self.engine(), sha256) {
-            return self.link(&component).map_err(|error| error.to_string());
-        }
-        let bytes = read_bounded(file, limits::COMPONENT_LEN_MAX);
-        let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
-        // Grants are bound to the hash.
-        if hash::sha256(&bytes) != sha256 {
-            return Err("its file changed before it was compiled".into());
-        }
-        let linked = self.compile(&bytes, sha256).and_then(|it| self.link(&it));
-        linked.map_err(|error| error.to_string())
+        let component = match self.cache.load::<Component>(self.engine(), sha256) {
+            Some(component) => Ok(component),
+            None => self.compile(&watch::read_version(file, sha256)?, sha256),
+        };
+        component
+            .and_then(|component| self.link(&component))
+            .or_else(|error| {
+                // Otherwise a tool for a later release would be blamed for some type.
+                diagnosis::check_interface(&watch::read_outline(self.receipts(), file)?.bytes)?;
+                Err(error.to_string())
+            })
     }
 
     fn compile(&self, bytes: &[u8], sha256: &str) -> Result<Component, LoadError> {
@@ -270,6 +283,7 @@ impl Loader {
             sha256: sha256.to_owned(),
             pre,
             clock: self.engine.clock().clone(),
+            scratch_root: self.scratch_root.clone(),
             script: None,
         }
     }
@@ -313,6 +327,7 @@ fn check_kind(bytes: &[u8]) -> Result<(), LoadError> {
 fn linker(engine: &Engine) -> wasmtime::Result<Linker<Data>> {
     let mut linker = data::linker(engine)?;
     FullTool::add_to_linker::<_, HasSelf<Guest>>(&mut linker, Data::own_mut)?;
+    imports::add_wasi_to_linker(&mut linker)?;
     Ok(linker)
 }
 

@@ -4,8 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::loader::Loader;
 use crate::log::visible;
-use crate::packages::filters::is_filter;
-use crate::packages::package::Package;
+use crate::packages::package::{Package, is_plain_filter};
 use crate::packages::{script, watch};
 
 const NAME_LEN_MAX: usize = 200;
@@ -31,7 +30,7 @@ pub fn run(cache_dir: &Path, dirs: &[PathBuf], progress: impl Fn(&str)) -> Resul
 
 fn compile(loader: &Loader, file: &Path, announce: impl Fn()) -> Result<(), String> {
     let contents = watch::read_outline(loader.receipts(), file)?;
-    if is_filter(&contents.bytes) {
+    if is_plain_filter(&contents) {
         return Ok(());
     }
     let package = Package::of(&contents)?;

@@ -16,6 +16,11 @@ use super::clock::Clock;
 use crate::limits;
 use crate::log::visible;
 use crate::packages::manifest::Manifest;
+use crate::permissions::capability::{Cap, HERE, Permission};
+
+const DRIVER: &str = include_str!("script/driver.js");
+/// How long a program may format during a save, which waits 1.5 seconds for all tools.
+const SAVE_MS: u64 = 1400;
 
 /// The result of compiling a script. The error starts with its file, and its line if known.
 pub(super) type Compiled = Result<(), String>;
@@ -37,6 +42,21 @@ impl Script {
             source: source.trim_start_matches('\u{feff}').to_owned(),
             call_ms: Deadline::ToolCall.scale(manifest.call_ms),
         }
+    }
+
+    /// Returns the script that runs a plain WASI program, if the manifest is for one.
+    pub(super) fn driver(file: &Path, manifest: &Manifest) -> Option<Self> {
+        let reads_files = |want: &Permission| want.scope == HERE;
+        let followed = manifest.wants.iter().filter(|want| want.cap == Cap::Follow);
+        let program = serde_json::json!({
+            "uses": manifest.program.as_ref()?,
+            "summaries": manifest.start.as_ref()?.commands,
+            "sources": Vec::from_iter(followed.map(|want| &want.scope)),
+            "saveMs": Deadline::SaveHook.scale(SAVE_MS),
+            "readsFiles": manifest.wants.iter().any(reads_files),
+        });
+        let source = format!("{DRIVER}\nserve({program});");
+        Some(Self::new(file, source.as_bytes(), manifest))
     }
 
     /// Compiles the script in a new instance of the engine. Its first call will run it.

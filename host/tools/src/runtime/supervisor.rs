@@ -14,7 +14,8 @@ mod runner;
 mod vocabulary;
 
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,11 +46,11 @@ use super::actor::Registry;
 use super::loader::Loader;
 use super::starting::Starts;
 use crate::limits;
-use crate::packages::bundled;
 use crate::packages::filters::Scripts;
 use crate::packages::receipts::Receipts;
 use crate::packages::script::write_support_files;
 use crate::packages::watch::{WatchEvent, tool_files, watch_with};
+use crate::packages::{bundled, strays};
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
 const WORKER_COUNT: usize = 2;
@@ -182,6 +183,8 @@ struct Supervisor {
     vocabularies: Vocabularies,
     /// Whether the first scan has ended.
     is_listed: bool,
+    /// The manifests of tools that the user has deleted, which need no explanation.
+    leftovers: BTreeSet<PathBuf>,
     registry: Registry,
     starts: Arc<Starts>,
     published: Published,
@@ -243,6 +246,7 @@ impl Supervisor {
             runner: Runner::new(spawner),
             vocabularies: Vocabularies::new(&config.cache_dir),
             is_listed: false,
+            leftovers: BTreeSet::new(),
             config,
             registry,
             starts,
@@ -340,6 +344,7 @@ impl Supervisor {
                 self.runner.apply(self.catalog.found(found, running));
             }
             WatchEvent::Gone(path) => {
+                self.leftovers.insert(path.with_extension("toml"));
                 self.vocabularies.removed(&path);
                 self.runner.apply(self.catalog.removed(path));
             }
@@ -472,7 +477,16 @@ impl Supervisor {
             row.note_roles(&declarations::held_roles(&tool, &published, &sessions));
             row
         };
-        self.reports().map(row).collect()
+        let strays = self
+            .config
+            .plugin_dirs
+            .iter()
+            .flat_map(|dir| strays::find(dir))
+            .filter(|stray| !self.leftovers.contains(&stray.path));
+        self.reports()
+            .map(row)
+            .chain(strays.map(|stray| report::stray_row(&stray)))
+            .collect()
     }
 
     /// Publishes the tools' permission requests and declarations to the sessions.

@@ -55,6 +55,28 @@ fn the_most_specific_tool_wins_then_the_users_and_a_setting_overrides_both() {
     assert!(winners().iter().all(|it| it.contains("START")));
     assert_eq!(roles("find"), json!(["files", "search"]));
     assert_eq!(roles("by-name"), json!(null));
+
+    user.home.ok(&["set", "role.search", "misspelt"]);
+    assert_eq!(
+        roles("general"),
+        json!(["search while misspelt is not running"])
+    );
+}
+
+#[test]
+fn a_new_repository_above_an_open_file_gets_its_tool() {
+    let user = User::new();
+    user.open("new/src/b.txt");
+    let role = "roles.version-control.projects = ['.hg']";
+    user.add("hg", &[role], &printer("Status", "by hg"));
+    user.expect("b.txt", "Status", "only for other files");
+
+    fs::create_dir(user.home.files().join("new/.hg")).unwrap();
+    Peer::follow(&user.home).wait(|peer| {
+        let mut projects = PROJECT_MARKERS.members(peer.state().meta());
+        projects.find(|(_, markers)| *markers == [".hg"]).map(drop)
+    });
+    user.expect("b.txt", "Status", "by hg");
 }
 
 #[test]
@@ -125,7 +147,7 @@ fn saving_runs_only_the_formatter_that_has_the_role() {
                  { cap = 'shard.propose', scope = 'buffer:*' }]";
     for (tool, coverage) in [("general", ""), ("special", "languages = ['lua']")] {
         let hook = format!("apex.beforeSave((it) => it.setText('{tool} ' + it.read()));");
-        let role = format!("roles.format = {{ {coverage} }}");
+        let role = format!("roles = {{ format = {{ {coverage} }}, tests = {{}} }}");
         user.add(tool, &[wants, &role], &(hook + &printer("Format", tool)));
     }
 

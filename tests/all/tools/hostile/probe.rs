@@ -5,7 +5,7 @@ use std::fs;
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer};
 
-pub(super) const RUN: &str = "{ cap = 'process.run', scope = 'sh -c ...', directory = '*' },";
+pub(crate) const RUN: &str = "{ cap = 'process.run', scope = 'sh -c ...', directory = '*' },";
 
 /// `code` yields the code of the error with which apex refuses an action.
 const SCRIPT: &str = r#"// apex-tool
@@ -24,26 +24,26 @@ apex.command("COMMAND", "", async (call) => {
 "#;
 
 /// Returns a session with the file `a.txt`, and without a UI.
-pub(super) fn session() -> Home {
+pub(crate) fn session() -> Home {
     let home = Home::new();
     open(&home);
     home
 }
 
-pub(super) fn open(home: &Home) {
+pub(crate) fn open(home: &Home) {
     home.precompile_script_engine();
     home.ok(&["new", "main"]);
     home.ok(&["open", text(&home.file("a.txt", b"one\ntwo\n"))]);
 }
 
-pub(super) struct Probe<'a> {
+pub(crate) struct Probe<'a> {
     home: &'a Home,
     command: &'static str,
 }
 
 impl<'a> Probe<'a> {
     /// Starts a tool whose name is its command in lower case. All probes claim the same id.
-    pub(super) fn start(home: &'a Home, command: &'static str, wants: &str) -> Self {
+    pub(crate) fn start(home: &'a Home, command: &'static str, wants: &str) -> Self {
         let name = command.to_lowercase();
         let script = SCRIPT.replace("WANTS", wants).replace("COMMAND", command);
         fs::write(home.plugins().join(format!("{name}.js")), script).unwrap();
@@ -54,7 +54,7 @@ impl<'a> Probe<'a> {
 
     /// Returns the result of the body of an async function.
     #[track_caller]
-    pub(super) fn eval(&self, body: &str) -> String {
+    pub(crate) fn eval(&self, body: &str) -> String {
         let line = format!("{} {}", self.command, body.replace('\n', " "));
         let window = self.home.window_id("a.txt");
         self.home
@@ -64,13 +64,13 @@ impl<'a> Probe<'a> {
     }
 
     #[track_caller]
-    pub(super) fn check(&self, body: &str, expected: &str) {
+    pub(crate) fn check(&self, body: &str, expected: &str) {
         assert_eq!(self.eval(body), expected, "{body}");
     }
 
     /// Checks the error code of each expression.
     #[track_caller]
-    pub(super) fn refuses(&self, cases: &[(&str, u32)]) {
+    pub(crate) fn refuses(&self, cases: &[(&str, u32)]) {
         for (expression, code) in cases {
             self.check(
                 &format!("return code(() => {expression})"),

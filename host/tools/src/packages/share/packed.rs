@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
-use crate::interface::NEWEST;
 use crate::packages::package::Package;
 use crate::packages::script::{self, is_script};
-use crate::packages::{filters, sections, watch};
+use crate::packages::{diagnosis, filters, sections, watch};
 use crate::{hash, limits};
 
 const INCOMPLETE: &str = "it is not a WebAssembly file, or it is incomplete";
@@ -65,14 +64,8 @@ impl Packed {
         if !sections::is_complete(&bytes) {
             return Err(INCOMPLETE.into());
         }
-        let version = sections::interface_version(&bytes);
-        if let Some((major, minor)) = version.filter(|version| *version > NEWEST) {
-            return Err(format!(
-                "it needs the newer interface apex:tool@{major}.{minor}, and this apex has {}.{}; \
-                 upgrade apex",
-                NEWEST.0, NEWEST.1
-            ));
-        }
+        diagnosis::check(&bytes)?;
+        diagnosis::check_interface(&bytes)?;
         let text = watch::embedded_manifest(&bytes)
             .ok_or("it has no embedded manifest; its author must run `apex tool pack`")??;
         let package = Package::new(sha256, text)?;

@@ -3,12 +3,14 @@
 //! This only queues messages. The connection sends them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::path::Path;
 use std::sync::Arc;
 
 use apex_core::editing::roles::is_bundled;
 use apex_core::exec::is_reserved;
 use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
 use apex_core::limits::MESSAGE_LEN_MAX;
+use apex_core::model::access::Access;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
 use apex_core::model::plumb;
@@ -21,6 +23,7 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::text::name::quote;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::storage::files::name_of;
+use serde_json::json;
 
 use super::config::End;
 use super::registrations::Registrations;
@@ -461,11 +464,9 @@ impl PendingRequests {
     }
 
     /// Publishes a new question. The notice is for clients that do not show questions.
-    pub(super) fn ask_trust(&mut self, topic: Topic, need: &Need) {
-        if self.trust.is_asking(&topic) {
-            return;
-        }
-        let (root, tool) = (&name_of(&topic.root), Arc::clone(&self.identity.tool));
+    pub(super) fn ask_trust(&mut self, root: &Path, need: &Need) {
+        let topic = need.topic(root);
+        let (root, tool) = (&name_of(root), Arc::clone(&self.identity.tool));
         let (key, reason) = ((PathDigest::of(root), &*tool), &need.reason(&tool));
         let (setting, advice) = match *need {
             Need::Program(_) => (
@@ -484,9 +485,27 @@ impl PendingRequests {
                 ),
             ),
         };
+        self.raise(topic, setting, &advice, &format!("{reason} in {root}"));
+    }
+
+    pub(super) fn ask_access(&mut self, access: Access) {
+        let tool = &*self.identity.tool;
+        let advice = format!("to allow it, run `apex trust {}`", access.arguments(tool));
+        let detail = format!("{tool} wants to {}", access.phrase());
+        let record = records::ACCESS_QUESTION.at((PathDigest::of(&access.to_string()), tool));
+        let setting = record.set(access.clone());
+        self.raise(Topic::Access(access), setting, &advice, &detail);
+    }
+
+    /// Publishes a question, and lists a notice for the UIs that do not show it.
+    fn raise(&mut self, topic: Topic, setting: Setting, advice: &str, detail: &str) {
+        if self.trust.is_asking(&topic) {
+            return;
+        }
+
         let removal = Setting::new(&setting.key, None);
         self.set(setting);
-        let detail = visible(&format!("{reason} in {root}"), MESSAGE_LEN_MAX / 2);
+        let detail = visible(detail, MESSAGE_LEN_MAX / 2);
         let notice = self.identity.counters.notices.next();
         self.notify(notice, LISTED, format!("{advice}\n{detail}"));
         if let Some(oldest) = self.trust.asked(topic, (removal, notice)) {
@@ -503,13 +522,22 @@ impl PendingRequests {
             self.withdraw(question);
             answers.insert(topic, is_trusted);
         }
-        let events = answers.into_iter().map(|(topic, is_trusted)| {
-            let root = name_of(&topic.root);
-            let mut body = serde_json::json!({ "root": root, "trusted": is_trusted });
-            if topic.is_files {
-                body["files"] = true.into();
-            }
-            Entry::unlogged(Shard::Meta, Event::other("trust", &body))
+        let events = answers.into_iter().map(|(topic, is_yes)| {
+            let (kind, body) = match topic {
+                Topic::Code(root) => (
+                    "trust",
+                    json!({ "root": name_of(&root), "trusted": is_yes }),
+                ),
+                Topic::Files(root) => (
+                    "trust",
+                    json!({ "root": name_of(&root), "trusted": is_yes, "files": true }),
+                ),
+                Topic::Access(Access { kind, target }) => (
+                    "access",
+                    json!({ "kind": kind.name(), "target": target, "allowed": is_yes }),
+                ),
+            };
+            Entry::unlogged(Shard::Meta, Event::other(kind, &body))
         });
         events.collect()
     }

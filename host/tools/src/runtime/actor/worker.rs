@@ -8,6 +8,7 @@ use apex_core::editing::roles::Site;
 use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::model::records::TOOL_TERMINALS;
+use apex_core::model::tool::ToolRole;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::highlight::Source;
@@ -324,7 +325,8 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::Console(name, request) => pending.consoles.request(name, request),
                 Effect::Bind(setting) => pending.set_keymap(setting),
                 Effect::Step(call, step) => self.running.step(call, step, pending),
-                Effect::AskTrust(topic, need) => pending.ask_trust(topic, &need),
+                Effect::AskTrust(root, need) => pending.ask_trust(&root, &need),
+                Effect::AskAccess(access) => pending.ask_access(access),
                 Effect::AwaitTrust(topic) => pending.trust.refused(topic),
                 Effect::Print(call, text) => self.running.print(call, text, pending),
                 Effect::Finish(call, result) => self.running.finish(call, result, pending),
@@ -835,7 +837,14 @@ fn may_hook(guest: &Guest, put: HeldPut) -> bool {
     let buffer = guest.state.buffer(BufferId::new(put.buffer));
     buffer.is_some_and(|buffer| {
         let has = |cap| guest.check_buffer(cap, buffer.name()).is_ok();
-        let is_replaced = Site::of_buffer(&guest.state, buffer).excludes(&guest.identity.tool);
+        let site = Site::of_buffer(&guest.state, buffer);
+        let tool = &*guest.identity.tool;
+        // Whatever other roles a formatter has, only one formats.
+        let is_replaced = if guest.identity.provides(ToolRole::Format) {
+            site.holder(ToolRole::Format) != Some(tool)
+        } else {
+            site.excludes(tool)
+        };
         buffer.version().raw() == put.version
             && has(Cap::Follow)
             && has(Cap::Propose)

@@ -1,6 +1,6 @@
 //! The `files` interface.
 
-mod access;
+pub(super) mod access;
 mod directories;
 mod jobs;
 mod recorded;
@@ -11,7 +11,6 @@ use std::time::UNIX_EPOCH;
 
 use apex_core::ids::BufferId;
 use apex_core::protocol::request::{FileRequest, Request};
-use apex_daemon::project::buffers::Buffers;
 use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
 use apex_daemon::storage::files::{self, Found, name_of};
@@ -70,7 +69,7 @@ impl Host for Guest {
             return recorded::read(self, &name);
         }
         let path = access::readable(self, &name)?;
-        if Buffers::of(&access::daemon_state(&self.identity)?, |_| false).is_private(&path) {
+        if access::buffers(&self.identity)?.is_private(&path) {
             return Err(Code::Refused.error(format!("{name} is private")));
         }
         let failed =
@@ -162,7 +161,7 @@ pub(super) fn permitted(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathB
     if guest.identity.port.is_simulated() {
         return recorded::resolve(guest, name, cap);
     }
-    access::resolve(guest, name, cap).and_then(access::outside_metadata)
+    access::resolve_or_ask(guest, name, cap).and_then(access::outside_metadata)
 }
 
 fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use apex_core::model::access::{Access, AccessKind};
 use apex_wasi::http::Gate;
 use apex_wasi::network::{Endpoint, Endpoints};
 use http_body_util::{BodyExt as _, Full};
@@ -113,18 +114,26 @@ impl Body {
 }
 
 /// Checks that a request is valid and permitted.
-pub(super) fn authorize(guest: &Guest, request: HttpRequest) -> Result<(Exchange, Outgoing)> {
+pub(super) fn authorize(guest: &mut Guest, request: HttpRequest) -> Result<(Exchange, Outgoing)> {
     let deadline_ms = duration(request.deadline_ms, DEADLINE_MS_MAX)?;
     let request = convert(request)?;
     let (host, port) = destination(request.uri())?;
     let permissions = &guest.identity.permissions;
     let place = format!("{host}:{port}");
-    permissions.check_by(Cap::Connect, &place, |want| {
+    let granted = permissions.check_by(Cap::Connect, &place, |want| {
         let host = host.trim_matches(['[', ']']);
         want.cap == Cap::Connect && Endpoint::parse(&want.scope).is_some_and(|it| it.is(host, port))
-    })?;
+    });
+    if let Err(denial) = granted {
+        let access = Access {
+            kind: AccessKind::Connect,
+            target: place.to_lowercase(),
+        };
+        guest.ask_for(access, &place).ok_or(denial)??;
+    }
+
     let exchange = Exchange {
-        endpoints: permissions.live_endpoints(),
+        endpoints: guest.identity.endpoints(),
         place,
         deadline_ms,
     };
@@ -195,9 +204,18 @@ fn destination(uri: &Uri) -> Result<(&str, u16)> {
 fn failed(error: wasmtime_wasi_http::Error) -> Error {
     Code::Failed.error(match error {
         wasmtime_wasi_http::Error::HttpRequestDenied => {
-            "the name cannot be resolved, or leads only to local or private addresses".into()
+            "the name cannot be resolved, or leads only to local or private addresses, which \
+             need a permission of their own"
+                .into()
         }
         wasmtime_wasi_http::Error::Hyper(error) => error.to_string(),
+        wasmtime_wasi_http::Error::InternalError(Some(why)) => why,
+        wasmtime_wasi_http::Error::Tls(why) if why.to_string().contains("UnknownIssuer") => {
+            format!("{why}; add its certificate authority to the system's, and restart the daemon")
+        }
+        wasmtime_wasi_http::Error::Tls(why) if why.to_string().contains("CaUsedAsEndEntity") => {
+            "its certificate is that of an authority; the server needs one with CA:FALSE".into()
+        }
         error => error.to_string(),
     })
 }

@@ -16,6 +16,9 @@ use crate::runtime::children::Launch;
 use crate::runtime::effects::Effect;
 use crate::runtime::guest::{Guest, Identity};
 
+/// The name under which the driver of a plain WASI program starts that program.
+const OWN_PROGRAM: &str = "@self";
+
 type Variables = Vec<(String, String)>;
 
 impl wit::programs::Host for Guest {
@@ -108,6 +111,14 @@ pub(super) fn authorize(
 fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Result<Option<Launch>> {
     guest.check_not_answering()?;
     guest.check_request()?;
+    if let Some(owner) = &guest.identity.owner
+        && owner.package.manifest.program.is_some()
+        && let [name, arguments @ ..] = &argv[..]
+        && name == OWN_PROGRAM
+    {
+        return own_program(&owner.path, arguments, dir).map(Some);
+    }
+
     let mut program = validate(argv, dir, set)?;
     let subject = super::config::permission_subject(guest, &program);
     let environment = inherited(&guest.identity, &subject);
@@ -136,6 +147,20 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
         is_authenticated: false,
         is_contained: false,
     }))
+}
+
+/// A filter needs no permission to run. It has a sandbox, and checks its grant itself.
+fn own_program(file: &Path, arguments: &[String], directory: &str) -> Result<Launch> {
+    let apexd = apex_sys::program::path();
+    let apexd = apexd.map_err(|why| Code::Failed.error(format!("cannot find apexd: {why}")))?;
+    let start = [name_of(&apexd), "filter".into(), "--".into(), name_of(file)];
+    Ok(Launch {
+        program: validate([&start, arguments].concat(), directory, Vec::new())?,
+        environment: Environment::of_daemon(),
+        trusted_root: None,
+        is_authenticated: false,
+        is_contained: false,
+    })
 }
 
 /// Returns whether a program that may run anywhere gives way to the project's copy, which needs

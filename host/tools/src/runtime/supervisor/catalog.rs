@@ -9,10 +9,11 @@ use apex_core::model::released_tools;
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version, conclude_update};
 use crate::log::ToolLog;
-use crate::packages::filters::{Scripts, is_filter};
+use crate::packages::diagnosis::NOT_WASM;
+use crate::packages::filters::Scripts;
 use crate::packages::install::previous::{self, Trial};
 use crate::packages::owner::Owner;
-use crate::packages::package::Package;
+use crate::packages::package::{Package, is_plain_filter};
 use crate::packages::receipts::Stamp;
 use crate::packages::script::is_script;
 use crate::packages::watch::{Contents, Found};
@@ -273,7 +274,15 @@ impl Catalog {
         }
         match contents {
             Err(why) => slot.reject(why, String::new()),
-            Ok(contents) if is_filter(&contents.bytes) => {
+            // A manifest would not help.
+            Ok(contents)
+                if contents.manifest.is_err()
+                    && !is_script(&path)
+                    && !contents.bytes.starts_with(b"\0asm") =>
+            {
+                slot.reject(NOT_WASM.into(), contents.sha256);
+            }
+            Ok(contents) if is_plain_filter(&contents) => {
                 slot.replace(filter_state(&path, &contents));
                 return self.resolve(&name).stopping(path);
             }
@@ -426,7 +435,10 @@ impl Catalog {
         if let Err(error) = &grants {
             winner.log.push_host(&error.to_string());
         }
-        if !matches!(winner.file, FileState::Filter { .. }) {
+        let is_program = winner
+            .package()
+            .is_some_and(|package| package.manifest.program.is_some());
+        if !is_program && !matches!(winner.file, FileState::Filter { .. }) {
             self.scripts.remove(name);
         } else if let Err(error) = self.scripts.add(name, &winner.path) {
             let why = format!("cannot add the filter to PATH: {error}");

@@ -14,9 +14,12 @@ use apex_core::protocol::v2::{ToolInfo, ToolLoad};
 use super::catalog::{Catalog, FileState, Seat, Slot};
 use super::runner::{Runner, Running};
 use crate::hash::digest;
+use crate::limits;
+use crate::log::visible;
 use crate::packages::filters;
 use crate::packages::package::Package;
 use crate::packages::request::Request;
+use crate::packages::strays::Stray;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::{Extent, GrantStatus};
 use crate::permissions::prompt;
@@ -319,6 +322,26 @@ impl<'a> Report<'a> {
             format!("it asks for {caps}, and `apex tool wants {name}` says why")
         };
         format!("{why}{wants}; `apex tool grant {name}` lets it run")
+    }
+}
+
+pub(super) fn stray_row(stray: &Stray) -> ToolInfo {
+    let shown = |text: &str| visible(text, limits::LOG_LINE_LEN_MAX);
+    let name = stray.path.file_name().unwrap_or_default().display();
+    // Without the slash, a folder could be taken for the tool of its name.
+    let slash = if stray.path.is_dir() { "/" } else { "" };
+    ToolInfo {
+        name: shown(&format!("{name}{slash}")),
+        id: String::new(),
+        path: shown(&stray.path.to_string_lossy()),
+        sha256: String::new(),
+        state: "ignored".into(),
+        note: shown(&stray.advice),
+        restarts: 0,
+        calls: 0,
+        entries: 0,
+        memory_len: 0,
+        attachments: Vec::new(),
     }
 }
 

@@ -62,8 +62,8 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
         .acquire_many_owned(count)
         .await
         .unwrap();
-    // A core module, then an empty component: the reasons tell them apart.
-    drop(catalog.found(found(&path, b"\0asm\x01\0\0\0"), None));
+    // Text, then an empty component: the reasons tell them apart.
+    drop(catalog.found(found(&path, b"text"), None));
     assert!(matches!(catalog.slots()[0].file, FileState::Compiling(_)));
     drop(catalog.found(found(&path, b"\0asm\x0d\0\x01\0"), None));
     drop(held);

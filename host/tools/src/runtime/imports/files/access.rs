@@ -5,9 +5,11 @@ use std::path::{Component, Path, PathBuf};
 
 use apex_core::ids::ViewId;
 use apex_core::limits::NAME_LEN_MAX;
+use apex_core::model::access::{Access, AccessKind};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_daemon::project;
+use apex_daemon::project::buffers::Buffers;
 use apex_daemon::storage::files::{name_of, path_of, paths};
 
 use crate::permissions::capability::{Cap, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
@@ -17,10 +19,43 @@ use crate::runtime::changes::has_parent_step;
 use crate::runtime::guest::{Guest, Identity};
 
 /// Resolves the links in a name, and checks that the tool has access to the result.
-pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf> {
+pub(in crate::runtime::imports) fn resolve(
+    guest: &mut Guest,
+    name: &str,
+    cap: Cap,
+) -> Result<PathBuf> {
     let path = canonical(name)?;
     check(guest, name, &path, cap)?;
     Ok(path)
+}
+
+/// Like [`resolve`], but a tool with the scope `ask` asks for a folder that it lacks.
+pub(super) fn resolve_or_ask(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf> {
+    let path = canonical(name)?;
+    let denial = match check(guest, name, &path, cap) {
+        Err(denial) if denial.is(Code::NotGranted) && path.exists() => denial,
+        checked => return checked.map(|()| path),
+    };
+
+    let label = name_of(enclosing_directory(&path_of(name)));
+    let access = access_to(enclosing_directory(&path), cap);
+    let answer = access.and_then(|access| guest.ask_for(access, &label));
+    answer.unwrap_or(Err(denial)).map(|()| path)
+}
+
+fn access_to(path: &Path, cap: Cap) -> Option<Access> {
+    let kind = match cap {
+        Cap::ReadDir => AccessKind::Read,
+        Cap::WriteDir => AccessKind::Change,
+        _ => return None,
+    };
+    let target = name_of(path);
+    Some(Access { kind, target })
+}
+
+/// Returns an index that knows which files are private.
+pub(in crate::runtime::imports) fn buffers(identity: &Identity) -> Result<Buffers> {
+    Ok(Buffers::of(&daemon_state(identity)?, |_| false))
 }
 
 fn canonical(name: &str) -> Result<PathBuf> {
@@ -40,9 +75,9 @@ fn canonical(name: &str) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// Like [`resolve`] for reading, but refuses version control metadata.
-pub(super) fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
-    resolve(guest, name, Cap::ReadDir).and_then(outside_metadata)
+/// Like [`resolve_or_ask`] for reading, but refuses version control metadata.
+pub(in crate::runtime::imports) fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    resolve_or_ask(guest, name, Cap::ReadDir).and_then(outside_metadata)
 }
 
 /// Returns a directory entry that the tool may change. If it is a link, it is not followed.
@@ -52,7 +87,7 @@ pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
     let (Some(parent), Some(last)) = (path.parent(), path.file_name()) else {
         return Err(Code::OutOfRange.error("the path must name a file"));
     };
-    let parent = resolve(guest, &name_of(parent), Cap::WriteDir)?;
+    let parent = resolve_or_ask(guest, &name_of(parent), Cap::WriteDir)?;
     outside_metadata(parent.join(last))
 }
 
@@ -69,7 +104,7 @@ pub(super) fn enclosing_directory(path: &Path) -> &Path {
 }
 
 /// Returns the permissions that give a capability.
-pub(super) fn granted(guest: &Guest, cap: Cap) -> Vec<Permission> {
+pub(in crate::runtime::imports) fn granted(guest: &Guest, cap: Cap) -> Vec<Permission> {
     let mut wants = guest.identity.permissions.granted(cap);
     if cap == Cap::ReadDir {
         wants.extend(guest.identity.permissions.granted(Cap::WriteDir));
@@ -87,7 +122,9 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
         OPEN_PROJECT => is_in_open_project(&guest.state, path),
         _ => scope.starts_with('/') && path.starts_with(paths::canonical(scope)),
     };
-    if wants.iter().any(|want| covers(&want.scope)) {
+    let is_allowed =
+        || access_to(path, cap).is_some_and(|access| guest.identity.is_allowed(access));
+    if wants.iter().any(|want| covers(&want.scope)) || is_allowed() {
         return Ok(());
     }
     if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
@@ -110,8 +147,20 @@ fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
     Err(Code::NotGranted.error(message))
 }
 
-/// Scratch windows do not count, because a tool can give them any name.
+/// Returns whether a canonical directory is above a project that the tool may read.
+pub(in crate::runtime::imports) fn is_above_project(guest: &mut Guest, directory: &Path) -> bool {
+    let below = Vec::from_iter(open_roots(&guest.state).filter(|root| root.starts_with(directory)));
+    below
+        .iter()
+        .any(|root| check(guest, &name_of(root), root, Cap::ReadDir).is_ok())
+}
+
 fn is_in_open_project(state: &State, path: &Path) -> bool {
+    open_roots(state).any(|root| path.starts_with(root))
+}
+
+/// Scratch windows do not count, because a tool can give them any name.
+fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
     let bodies = state
         .windows()
         .filter_map(|(id, _)| state.buffer(state.buffer_of(ViewId::Body(id))?));
@@ -120,9 +169,9 @@ fn is_in_open_project(state: &State, path: &Path) -> bool {
         .map(|buffer| directory(buffer.name()))
         .filter(|name| name.starts_with('/'))
         .collect();
-    directories.into_iter().any(|name| {
-        project::root(&paths::canonical(name)).is_some_and(|root| path.starts_with(root))
-    })
+    directories
+        .into_iter()
+        .filter_map(|name| project::root(&paths::canonical(name)).map(Path::to_owned))
 }
 
 /// The tool's own replica lacks the private buffers.

@@ -51,7 +51,7 @@ impl Host for Guest {
         if self.identity.port.is_simulated() {
             return writable(self, &path).map(drop);
         }
-        access::resolve(self, &path, Cap::WriteDir).map(drop)
+        access::resolve_or_ask(self, &path, Cap::WriteDir).map(drop)
     }
 
     fn create_directory(&mut self, path: String) -> Result<u64> {
