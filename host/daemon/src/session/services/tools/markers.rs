@@ -128,6 +128,14 @@ impl Markers {
         }
         let named = path_of(directory.trim_end_matches('/'));
         let real = project::resolve(&named);
+
+        // A new repository can make any of these the root. The watches come first, so that one
+        // which appears meanwhile is either found or reported.
+        for directory in real.ancestors() {
+            if self.watched.len() < WATCHED_COUNT_MAX && project::root(directory).is_some() {
+                self.watch(directory);
+            }
+        }
         let Some(root) = project::root(&real).filter(|root| root.is_absolute()) else {
             return false;
         };
@@ -139,14 +147,7 @@ impl Markers {
             .roots
             .insert(name.trim_end_matches('/').into(), root.into())
             .is_none();
-
-        // A new repository can make any of these the root.
         self.watch(root);
-        for directory in real.ancestors() {
-            if self.watched.len() < WATCHED_COUNT_MAX && project::root(directory).is_some() {
-                self.watch(directory);
-            }
-        }
         is_new
     }
 
