@@ -109,9 +109,6 @@ pub enum DaemonRequest {
         /// Whether the user named the directory, which is required for the home directory and `/`.
         is_explicit: bool,
     },
-    /// Internal: decides about one more host or folder for the tool of this name.
-    #[doc(hidden)]
-    SetAccess(String, Access, trust::Action),
     /// Like [`Self::SetTrust`], for one tool's access to the project's files.
     SetFileAccess {
         /// The tool's name.
@@ -140,6 +137,9 @@ pub enum DaemonRequest {
     /// Internal: writes the name of a theme to the user's settings file.
     #[doc(hidden)]
     KeepTheme(String),
+    /// Internal: decides about one more host or folder for the tool of this name.
+    #[doc(hidden)]
+    SetAccess(String, Access, trust::Action),
 }
 
 /// A read-only request to a session.
