@@ -45,6 +45,8 @@ fn keys_arrive_once_across_a_kill_of_the_daemon() {
     terminal.wait("AABB");
     // This also waits until the daemon has finished writing those keys.
     terminal.send("");
+    // A kill can lose output that the daemon has read and not yet recorded.
+    terminal.wait(r"got \[AABB\]");
     drop(daemon);
     pty.keys("CC");
     let _daemon = home.daemon();
