@@ -131,6 +131,11 @@ impl Coverage<'_> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Launch(pub u64);
 
+impl Launch {
+    /// Differs from every real launch.
+    pub const NONE: Self = Self(0);
+}
+
 /// Whether an installed tool can run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {

@@ -414,9 +414,17 @@ impl PendingRequests {
     }
 
     pub(super) fn remove_settings(&mut self) {
-        // Commands must wait for a successor as soon as the first of them is gone.
+        // The records go one by one. Meanwhile a command must wait for the successor, whether or not
+        // it is still registered, so the tool counts as outdated until the last is gone.
+        let outdated = records::TOOL_STARTED
+            .at(&self.identity.tool)
+            .set(Launch::NONE);
+        if self.settings.contains(&outdated.key) {
+            self.set(outdated);
+        }
+
         let mut keys = Vec::from_iter(std::mem::take(&mut self.settings));
-        keys.sort_by_key(|key| records::TOOL_STARTED.parameter(key).is_none());
+        keys.sort_by_key(|key| records::TOOL_STARTED.parameter(key).is_some());
         for key in keys {
             self.request(MetaOp::Setting { key, value: None });
         }
@@ -466,8 +474,11 @@ impl PendingRequests {
     /// Publishes a new question. The notice is for clients that do not show questions.
     pub(super) fn ask_trust(&mut self, root: &Path, need: &Need) {
         let topic = need.topic(root);
-        let (root, tool) = (&name_of(root), Arc::clone(&self.identity.tool));
-        let (key, reason) = ((PathDigest::of(root), &*tool), &need.reason(&tool));
+        let root = &name_of(root);
+        let tool = Arc::clone(&self.identity.tool);
+        let key = (PathDigest::of(root), &*tool);
+        let reason = &need.reason(&tool);
+
         let (setting, advice) = match *need {
             Need::Program(_) => (
                 records::TRUST_QUESTION
@@ -606,10 +617,9 @@ mod tests {
     use apex_daemon::channels::session_link::SessionLink;
     use apex_daemon::channels::tool_port::ToolPort;
 
-    #[test]
-    fn proposals_are_decided_once_and_in_any_order() {
+    fn pending() -> PendingRequests {
         let (link, _) = SessionLink::detached();
-        let mut pending = PendingRequests::new(Identity {
+        PendingRequests::new(Identity {
             tool: "t".into(),
             me: SERVER,
             permissions: Permissions::none(),
@@ -620,7 +630,34 @@ mod tests {
             counters: Arc::default(),
             services: Directory::default(),
             owner: None,
-        });
+        })
+    }
+
+    #[test]
+    fn a_stopping_tool_is_outdated_for_as_long_as_it_has_commands() {
+        let started = records::TOOL_STARTED.at("t");
+        let command = records::COMMAND.at("Try");
+        let mut stopping = pending();
+        stopping.set(command.set(("t", "")));
+        stopping.mark_started(Launch(1));
+        stopping.remove_settings();
+
+        let mut expected = pending();
+        for setting in [
+            command.set(("t", "")),
+            started.set(Launch(1)),
+            started.set(Launch::NONE),
+            command.clear(),
+            started.clear(),
+        ] {
+            expected.set(setting);
+        }
+        assert_eq!(stopping.outgoing, expected.outgoing);
+    }
+
+    #[test]
+    fn proposals_are_decided_once_and_in_any_order() {
+        let mut pending = pending();
         for (id, count) in (1..=3).zip(1..) {
             let change = Change::Close(apex_core::ids::WindowId::new(1));
             pending.propose(ProposalId::new(id), vec![change; count]);

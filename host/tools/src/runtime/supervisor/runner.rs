@@ -260,7 +260,7 @@ impl Runner {
             stopping: BTreeMap::new(),
             sessions: BTreeMap::new(),
             languages: BTreeSet::new(),
-            last_launch: Launch(0),
+            last_launch: Launch::NONE,
             spawner,
         }
     }
