@@ -247,13 +247,31 @@ export class Buffer {
     const old = version === undefined && lastRead?.id === this.id ? lastRead.text : undefined;
     if (text === old) return;
     if (version !== undefined || base === this.version) {
-      await this.#change({ tag: "replace", val: { buffer: this.id, base: BigInt(base), text } });
-    } else if (old !== undefined) {
-      await this.edit([difference(new Snapshot(old, 0, base), text)]);
-    } else {
+      return this.#change({ tag: "replace", val: { buffer: this.id, base: BigInt(base), text } });
+    }
+
+    const snapshot = old === undefined ? undefined : new Snapshot(old, 0, base);
+    const edit = snapshot && difference(snapshot, text);
+    if (!edit || this.#hasChangedAtEdge(snapshot, edit)) {
       const message = "the buffer was edited meanwhile, so its text was not replaced; try again";
       throw refusal({ code: Code.stale, message, retry: false });
     }
+    await this.edit([edit]);
+  }
+
+  /**
+   * Returns whether a range of lines has lost its place at the start or end of the buffer. Typing
+   * there is not a conflict to apex, but would join another line if the lines have moved.
+   * @param {Snapshot} old
+   * @param {apex.Range} range
+   */
+  #hasChangedAtEdge(old, { start, end }) {
+    const removed = old.text.slice(old.index(start), old.index(end));
+    if (!removed.includes("\n")) return false;
+
+    const now = this.#slice();
+    const endsInLastLine = end === old.end && !removed.endsWith("\n");
+    return (start === 0 && !now.startsWith(removed)) || (endsInLastLine && !now.endsWith(removed));
   }
 
   async save() {

@@ -74,7 +74,7 @@ export class Snapshot {
 }
 
 /**
- * Returns the shortest single edit that turns a snapshot into a text.
+ * Returns one short edit that turns a snapshot into a text.
  * @param {Snapshot} old
  * @param {string} text
  */
@@ -85,6 +85,16 @@ export function difference(old, text) {
   let tail = 0;
   while (head + tail < most && old.text.at(-1 - tail) === text.at(-1 - tail)) tail++;
   if (LOW_SURROGATE.test(text.charAt(text.length - tail))) tail--;
+
+  // Lines may have moved, and then their equal beginnings and ends belong to different lines. The
+  // edit covers them with the line feeds around them, so that typing in them is a conflict.
+  const crossesLines = [old.text, text].some((it) => it.slice(head, it.length - tail).includes("\n"));
+  const onlyAddsAtAnEnd = text.startsWith(old.text) || (head === 0 && tail === old.text.length);
+  if (crossesLines && !onlyAddsAtAnEnd) {
+    const lineEnd = old.text.indexOf("\n", old.text.length - tail);
+    head = Math.max(old.text.slice(0, head).lastIndexOf("\n"), 0);
+    tail = lineEnd < 0 ? 0 : old.text.length - lineEnd - 1;
+  }
   return { ...old.range(head, old.text.length - tail), text: text.slice(head, text.length - tail) };
 }
 

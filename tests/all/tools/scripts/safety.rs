@@ -101,6 +101,24 @@ fn set_text_keeps_the_edits_that_its_handler_has_not_read() {
             "A😀 !B\r\nC",
             true,
         ),
+        (
+            "await b.setText('x2;\\nx1;'); b.read(); await typing(b, 0)",
+            "'x1;\\nx2;'",
+            "!x2;\nx1;",
+            false,
+        ),
+        (
+            "await b.setText('x2;\\nx1;'); b.read(); await typing(b, 1)",
+            "'x1;\\nx2;'",
+            "x!2;\nx1;",
+            false,
+        ),
+        (
+            "await b.setText('x2;\\nx1;'); b.read(); await typing(b, 7)",
+            "'x1;\\nx2;'",
+            "x2;\nx1;!",
+            false,
+        ),
         ("await typing(b, 0)", "'unread'", "!a😀 b\r\nc", false),
         ("b.read(); await b.setText('one')", "'two'", "two", true),
     ];
