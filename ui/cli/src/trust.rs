@@ -44,7 +44,7 @@ pub(super) struct Arguments {
 
 impl Arguments {
     /// Returns the tool that a decision about a host or folder is for.
-    fn asker(&self) -> Option<(String, AccessKind)> {
+    fn requester(&self) -> Option<(String, AccessKind)> {
         let flags = [
             (&self.connect, AccessKind::Connect),
             (&self.read, AccessKind::Read),
@@ -73,7 +73,7 @@ pub(super) async fn run(
         .filter(|name| !name.is_empty());
     let request = if arguments.list {
         Request::ListTrust
-    } else if let Some((tool, kind)) = arguments.asker() {
+    } else if let Some((tool, kind)) = arguments.requester() {
         let target = match (kind, named) {
             (AccessKind::Read | AccessKind::Change, Some(folder)) => context.absolute(folder)?,
             _ => named.unwrap_or_default().into(),

@@ -29,7 +29,7 @@ pub struct Chunk {
     pub(crate) is_rearranged: bool,
 }
 
-/// What a merge does with a chunk.
+/// The treatment of a chunk in a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resolution {
     /// Our changes apply.

@@ -1,4 +1,4 @@
-//! What the files of decisions have in common: their reading, their writing and their errors.
+//! Reads and writes the files that hold the user's decisions.
 
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use crate::project::{self, ProjectError};
 use crate::storage::files::{name_of, path_of, paths};
 
-/// What the user decided about a project, a host or a folder.
+/// The user's decision about a project, a host or a folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrustStatus {
     Trusted,
@@ -23,7 +23,7 @@ pub enum TrustStatus {
 pub enum TrustError {
     #[error(transparent)]
     Read(#[from] ProjectError),
-    #[error("invalid trust file {0}: {1}; no project is trusted until you fix or remove it")]
+    #[error("invalid trust file {0}: {1}; it allows nothing until you fix or remove it")]
     Invalid(PathBuf, String),
     #[error("cannot write {0}: {1}")]
     Write(PathBuf, #[source] io::Error),

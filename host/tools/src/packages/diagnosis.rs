@@ -12,8 +12,10 @@ const NAME_LEN_MAX: usize = 100;
 
 pub(crate) const NOT_WASM: &str =
     "not a WebAssembly component or module; build or download it again";
+pub(crate) const CORE_MODULE: &str = "it is a core WebAssembly module, not a component; build it \
+    for wasm32-wasip2, or wrap it with `wasm-tools component new`";
 
-/// Finds the faults that no manifest can mend. Files that are not WebAssembly pass.
+/// Finds the faults that no manifest can fix. Files that are not WebAssembly pass.
 pub(crate) fn check(file: &[u8]) -> Result<(), String> {
     if file.starts_with(MODULE_HEADER) {
         check_module(file)
@@ -35,14 +37,10 @@ fn check_module(file: &[u8]) -> Result<(), String> {
         None if sections::exports_start(file) => Ok(()),
         None => Err(
             "it is a core WebAssembly module, not a component, and has no `_start`, so it \
-                     is probably a library; build it for wasm32-wasip2, as a program or a tool"
+             is probably a library; build it for wasm32-wasip2, as a program or a tool"
                 .into(),
         ),
-        Some(_) => Err(
-            "it is a core WebAssembly module, not a component; build it for \
-                        wasm32-wasip2, or wrap it with `wasm-tools component new`"
-                .into(),
-        ),
+        Some(_) => Err(CORE_MODULE.into()),
     }
 }
 

@@ -39,7 +39,7 @@ pub struct Manifest {
     /// The triggers that wake the tool. Without them it starts with the session.
     pub(crate) start: Option<Triggers>,
     pub(crate) roles: Roles,
-    /// What a plain WASI program is used for.
+    /// The uses of a plain WASI program.
     pub(crate) program: Option<Uses>,
     /// The quota of the scratch directory in bytes.
     pub(crate) scratch_len: u64,

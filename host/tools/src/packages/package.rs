@@ -35,11 +35,15 @@ impl Package {
 
     pub(crate) fn of(contents: &Contents) -> Result<Self, String> {
         diagnosis::check(&contents.bytes)?;
-        let package = Self::new(contents.sha256.clone(), contents.manifest.clone()?)?;
-        if package.manifest.program.is_some() && !is_filter(&contents.bytes) {
+        Self::new(contents.sha256.clone(), contents.manifest.clone()?)?.for_file(&contents.bytes)
+    }
+
+    /// Fails unless the manifest suits this kind of file.
+    pub(super) fn for_file(self, bytes: &[u8]) -> Result<Self, String> {
+        if self.manifest.program.is_some() && !is_filter(bytes) {
             return Err("only a WASI command-line program can have [program]; remove it".into());
         }
-        Ok(package)
+        Ok(self)
     }
 
     /// Returns whether it ships with the daemon. A yes is remembered, as it can take a hash.

@@ -70,10 +70,13 @@ pub(super) fn manifest(file: &[u8]) -> Option<&[u8]> {
 /// Returns a file without its code: the header, the imports, the exports and the manifest.
 pub(super) fn outline(file: &[u8]) -> Vec<u8> {
     let mut outline = file[..file.len().min(HEADER_LEN)].to_vec();
-    let kept = match outline.ends_with(&[1, 0]) {
-        true => [COMPONENT_IMPORTS, COMPONENT_EXPORTS],
-        false => [MODULE_IMPORTS, MODULE_EXPORTS],
+    let is_component = outline.ends_with(&[1, 0]);
+    let kept = if is_component {
+        [COMPONENT_IMPORTS, COMPONENT_EXPORTS]
+    } else {
+        [MODULE_IMPORTS, MODULE_EXPORTS]
     };
+
     for section in of(file).filter(|it| kept.contains(&it.id) || it.manifest().is_some()) {
         outline.extend(section.encoded);
     }

@@ -1,13 +1,13 @@
 //! Finds the files and folders in a plugin directory that were probably meant to be tools.
 
 use std::fs;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::text::name::quote;
 
 use super::watch::is_tool;
 use crate::limits;
+use crate::permissions::programs::is_program;
 
 /// The folders that apex or the author of a script keeps there.
 const OWN_FOLDERS: [&str; 3] = ["examples", "tests", "node_modules"];
@@ -73,11 +73,6 @@ fn advice(path: &Path) -> Option<String> {
         _ => return None,
     };
     Some(advice.into())
-}
-
-fn is_program(path: &Path) -> bool {
-    path.metadata()
-        .is_ok_and(|metadata| metadata.mode() & 0o111 != 0)
 }
 
 fn for_folder(folder: &Path) -> String {

@@ -181,9 +181,11 @@ impl Permissions {
         let mut granted: Vec<_> = granted.filter(|it| it.cap == cap).cloned().collect();
         // A tool can call itself, and then has the same lock twice.
         drop(answers);
+
         if let Some(caller) = &self.caller {
             // The user opens a project's files, a folder or a host to each tool separately.
-            granted.retain(|it| ![TRUSTED_PROJECT, ASK].contains(&&*it.scope) && caller.has(it));
+            let is_personal = |want: &Permission| [TRUSTED_PROJECT, ASK].contains(&&*want.scope);
+            granted.retain(|it| !is_personal(it) && caller.has(it));
         }
         granted
     }

@@ -156,7 +156,7 @@ pub fn find(name: &str, path: &OsStr) -> Option<PathBuf> {
     dirs.map(|dir| dir.join(name)).find(|file| is_program(file))
 }
 
-fn is_program(path: &Path) -> bool {
+pub(crate) fn is_program(path: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt as _;
     let metadata = path.metadata();
     metadata.is_ok_and(|data| data.is_file() && data.permissions().mode() & 0o111 != 0)

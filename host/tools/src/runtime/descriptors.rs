@@ -14,8 +14,10 @@ use rustix::io::Errno;
 use super::scratch::{Allowance, Scratch};
 use crate::permissions::live::Permissions;
 
-/// They count against the daemon's own limit.
-const OPEN_COUNT_MAX: usize = 128;
+/// Open files count against the daemon's own limit.
+const OPEN_COUNT_MAX: usize = 126;
+/// `/` and `/tmp`, which are always open.
+const PREOPEN_COUNT: usize = 2;
 
 #[derive(Clone, Debug)]
 pub(super) enum Origin {
@@ -30,7 +32,7 @@ pub(super) enum Origin {
 /// The permission to keep reading an open file or directory.
 #[derive(Debug)]
 pub(super) struct Pass {
-    /// Canonical.
+    /// The path with all links resolved.
     pub(super) path: PathBuf,
     permissions: Permissions,
     is_valid: AtomicBool,
@@ -57,7 +59,7 @@ impl Pass {
     }
 }
 
-/// What the checks of one call have found. Without it, a walk would read the trust file and ask the
+/// The results of one call's checks. Without them, a walk would read the trust file and ask the
 /// session for each file.
 #[derive(Debug, Default)]
 pub(super) struct Findings {
@@ -90,7 +92,7 @@ impl Descriptors {
 
     pub(super) fn check_room(&mut self) -> io::Result<()> {
         self.open.retain(|(file, _)| file.strong_count() > 0);
-        if self.open.len() >= OPEN_COUNT_MAX {
+        if self.open.len() >= OPEN_COUNT_MAX + PREOPEN_COUNT {
             return Err(io::Error::other(format!(
                 "at most {OPEN_COUNT_MAX} files can be open; close some"
             )));

@@ -50,8 +50,8 @@ impl Compiled {
 pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String> {
     let cache = Cache::open(&paths.cache_dir);
     let outline = watch::read_outline(&cache.receipts, file)?;
-    diagnosis::check(&outline.bytes)?;
     if !is_filter(&outline.bytes) {
+        diagnosis::check(&outline.bytes)?;
         return Err("not a filter: it exports neither wasi:cli/run nor _start".into());
     }
 

@@ -369,7 +369,7 @@ impl Guest {
             kind: access.kind,
             target: label.into(),
         };
-        let wish = labelled.phrase();
+        let action = labelled.phrase();
         let advice = format!("run `apex trust {}` to allow it", labelled.arguments(&tool));
 
         let topic = Topic::Access(access.clone());
@@ -381,12 +381,12 @@ impl Guest {
                 self.lack_of_trust
                     .get_or_insert(Obstacle::AccessUndecided { tool, access });
                 (
-                    Code::PendingGrant.error(format!("it wants to {wish}; {advice}")),
+                    Code::PendingGrant.error(format!("it wants to {action}; {advice}")),
                     effect,
                 )
             }
             Ok(Some(Cause::Denied | Cause::Unasked)) => {
-                let error = Code::NotGranted.error(format!("it may not {wish}; {advice}"));
+                let error = Code::NotGranted.error(format!("it may not {action}; {advice}"));
                 (error, Effect::AwaitTrust(topic))
             }
         };

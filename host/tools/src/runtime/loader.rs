@@ -84,10 +84,7 @@ pub enum LoadError {
     )]
     Precompiled,
     /// It is a core module.
-    #[error(
-        "it is a core WebAssembly module, not a component; build it for wasm32-wasip2, or wrap it \
-         with `wasm-tools component new`"
-    )]
+    #[error("{}", diagnosis::CORE_MODULE)]
     CoreModule,
     /// It has no WebAssembly header.
     #[error("{}", diagnosis::NOT_WASM)]

@@ -5,8 +5,8 @@ use std::fs;
 use apex_tests::harness::Pty;
 use apex_tests::harness::home::text;
 
-use super::assert_has;
 use super::network::{echo, serve};
+use super::{add_changed, assert_has, exec};
 use crate::tools::hostile::probe::{Probe, session};
 
 const NOT_GRANTED: u32 = 1;
@@ -47,6 +47,26 @@ fn a_yes_in_the_prompt_allows_one_host_to_one_tool_until_it_is_revoked() {
 
     home.ok(&["tool", "revoke", "one"]);
     assert!(!home.ok(&["trust", "--list"]).contains("for one"));
+}
+
+#[test]
+fn a_request_through_wasi_http_raises_the_same_question() {
+    let home = session();
+    add_changed(
+        &home,
+        "ordinary",
+        r#""dir.read", scope = "open-project""#,
+        "'net.connect', scope = 'ask'",
+    );
+    let host = serve(echo);
+    let get = || exec(&home, "a.txt", &format!("Try get {host}"));
+    assert_eq!(get(), "Other");
+
+    let mut ui = Pty::apex(&home, &[]);
+    ui.wait_for("Allow this tool to connect?  Alt-Shift-Y");
+    ui.keys("\x1bY");
+    ui.wait_for("allowed ordinary to");
+    assert_eq!(get(), "200");
 }
 
 #[test]

@@ -29,6 +29,7 @@ impl Project {
             ("near", "a.txt"),
             ("far", "../outside/c.txt"),
             ("out", "../outside"),
+            ("../beside", "outside"),
             ("head", ".git/HEAD"),
         ] {
             symlink(target, home.files().join(link)).unwrap();
@@ -73,6 +74,9 @@ fn it_reads_the_open_projects_and_nothing_else() {
         ("read @/far", ABSENT),
         ("size @/far", ABSENT),
         ("target @/far", "InvalidInput"),
+        ("is-link @/near", "true"),
+        ("is-link @/../beside", ABSENT),
+        ("target /tmp/no-such-name", "InvalidInput"),
         ("read @/out/c.txt", ABSENT),
         ("read @/../outside/c.txt", ABSENT),
         ("read @/.git/HEAD", ABSENT),

@@ -142,6 +142,20 @@ fn it_formats_only_its_files_and_on_save_only_with_the_permission() {
 }
 
 #[test]
+fn a_pattern_for_files_does_not_match_their_directory() {
+    let home = session();
+    add_changed(&home, "plain", "*.txt", "test_*");
+    fs::create_dir(home.files().join("test_data")).unwrap();
+    for name in ["test_a", "test_data/b"] {
+        home.file(name, b"one\n");
+        home.ok(&["open", name]);
+    }
+
+    assert_has(&exec(&home, "test_a", "Words"), "test_a");
+    assert_has(&exec(&home, "test_data/b", "Words"), "works only on test_*");
+}
+
+#[test]
 fn its_messages_become_diagnostics_that_follow_the_unsaved_text() {
     let home = session_with_program();
     let wants = "{ cap = 'diagnostics.read', scope = 'buffer:*' }, \

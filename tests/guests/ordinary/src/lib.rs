@@ -13,6 +13,8 @@ use walkdir::WalkDir;
 use wasi::config::store as config;
 use wasi::keyvalue::{atomics, batch, store};
 use wasi::logging::logging::{Level, log};
+use wasip2::http::outgoing_handler;
+use wasip2::http::types::{ErrorCode, Fields, OutgoingRequest, Scheme};
 
 wit_bindgen::generate!({
     path: ["../../../wit/1.4", "world.wit"],
@@ -63,8 +65,10 @@ fn act(action: &str, argument: &str) -> io::Result<String> {
         "walk" => return walk(argument),
         "read" => return fs::read_to_string(argument),
         "size" => return Ok(fs::metadata(argument)?.len().to_string()),
+        "is-link" => return Ok(fs::symlink_metadata(argument)?.is_symlink().to_string()),
         "target" => return Ok(fs::read_link(argument)?.display().to_string()),
         "resolve" => return Ok(fs::canonicalize(argument)?.display().to_string()),
+        "get" => return get(argument).map_err(io::Error::other),
         "fill" => return fill(argument),
         "count" => return count(argument).map_err(io::Error::other),
         "config" => {
@@ -103,6 +107,18 @@ fn walk(root: &str) -> io::Result<String> {
         }
     }
     Ok(found.join(" "))
+}
+
+/// Returns the status with which a host answers.
+fn get(host: &str) -> Result<String, ErrorCode> {
+    let request = OutgoingRequest::new(Fields::new());
+    request.set_scheme(Some(&Scheme::Http)).unwrap();
+    request.set_authority(Some(host)).unwrap();
+    request.set_path_with_query(Some("/")).unwrap();
+
+    let answer = outgoing_handler::handle(request, None)?;
+    answer.subscribe().block();
+    Ok(answer.get().unwrap().unwrap()?.status().to_string())
 }
 
 /// Reads one open file for as long as that works.

@@ -54,7 +54,8 @@ impl Packed {
                 return Err(apex_oci::Error::TooLarge(limits::SCRIPT_LEN_MAX).to_string());
             }
             let file = Path::new(name).with_added_extension(script::EXTENSION);
-            let package = Package::new(sha256, script::manifest(&file, &bytes)?)?;
+            let package =
+                Package::new(sha256, script::manifest(&file, &bytes)?)?.for_file(&bytes)?;
             check(Some(&file), &bytes, &package)?;
             return Ok(Self { bytes, package });
         }
@@ -68,7 +69,7 @@ impl Packed {
         diagnosis::check_interface(&bytes)?;
         let text = watch::embedded_manifest(&bytes)
             .ok_or("it has no embedded manifest; its author must run `apex tool pack`")??;
-        let package = Package::new(sha256, text)?;
+        let package = Package::new(sha256, text)?.for_file(&bytes)?;
         if !filters::is_filter(&bytes) {
             check(None, &bytes, &package)?;
         }

@@ -65,13 +65,25 @@ export function serve(described) {
   if (check) keepChecking(check);
 }
 
-/**
- * The tool's permissions already hide the buffers that `files` leaves out.
- * @param {Buffer} buffer
- */
+/** @param {Buffer} buffer */
 function serves(buffer) {
-  const { languages } = program.uses;
+  const { files, languages } = program.uses;
+  // The permissions are wider: for `test_*`, they cover a directory of such a name too.
+  if (files.length > 0 && !files.some((pattern) => matchesFile(pattern, buffer.name))) return false;
   return languages.length === 0 || languages.some((name) => name.toLowerCase() === buffer.language);
+}
+
+/**
+ * Applies a pattern without a slash to the last part of a path. The permissions enforce the others.
+ * @param {string} pattern
+ * @param {string} path
+ */
+function matchesFile(pattern, path) {
+  if (pattern.includes("/")) return true;
+
+  const literal = pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&");
+  const expression = literal.replaceAll("?", ".").replaceAll("*", ".*");
+  return new RegExp(`^${expression}$`, "su").test(path.slice(path.lastIndexOf("/") + 1));
 }
 
 /** @param {Call} call */
@@ -96,9 +108,10 @@ async function runCommand(call, { args, output }) {
   if (isWhole && output === "replace") return rewrite(buffer, words, timeoutMs);
 
   const inputs = isWhole ? [buffer.snapshot()] : selections.map((range) => buffer.snapshot(range));
+  const isCrlf = hasOnlyCrlf(buffer.read());
   const edits = [];
   for (const { start, end, version, text: input } of inputs) {
-    const text = await filter(buffer, words, input, timeoutMs);
+    const text = await filter(buffer, words, input, isCrlf, timeoutMs);
     if (output === "show") call.print(text.trimEnd());
     else if (text !== input) edits.push({ start, end, version, text });
   }
@@ -128,7 +141,7 @@ function formatOnSave(args) {
  */
 async function rewrite(buffer, words, timeoutMs) {
   const { text: input, version } = buffer.snapshot();
-  const output = await filter(buffer, words, input, timeoutMs);
+  const output = await filter(buffer, words, input, hasOnlyCrlf(input), timeoutMs);
   if (output === input) return;
 
   // It has probably expected to change a file in place.
@@ -149,10 +162,10 @@ function explainRefusal(error) {
  * @param {Buffer} buffer
  * @param {string[]} words
  * @param {string} input
+ * @param {boolean} isCrlf
  * @param {number} timeoutMs
  */
-async function filter(buffer, words, input, timeoutMs) {
-  const isCrlf = hasOnlyCrlf(buffer.read());
+async function filter(buffer, words, input, isCrlf, timeoutMs) {
   const result = await run(buffer, words, plain(input, isCrlf), timeoutMs);
   if (result.code !== 0) apex.fail(describeFailure(result));
 

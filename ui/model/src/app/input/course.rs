@@ -38,7 +38,7 @@ pub(super) struct Course {
     receiver: Receiver,
 }
 
-/// What would get the next key.
+/// The receiver of the next key.
 #[derive(Clone, Debug, Default)]
 enum Receiver {
     #[default]

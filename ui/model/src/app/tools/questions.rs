@@ -202,10 +202,10 @@ fn files_prompt(tool: &str, question: &FilesQuestion<'_>) -> String {
 }
 
 fn access_prompt(tool: &str, access: &Access) -> String {
-    let wish = access.phrase();
+    let action = access.phrase();
     let answer = access.arguments(tool);
     format!(
-        "Allow {tool} to {wish}?\n\
+        "Allow {tool} to {action}?\n\
          Press F5 on Trust or Distrust, or middle-click it:\n\
          Trust {answer}\n\
          Distrust {answer}\n\n"

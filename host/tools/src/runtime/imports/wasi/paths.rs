@@ -1,5 +1,6 @@
 //! Decides what a guest's path stands for, by the rules of the `files` interface.
 
+use std::ffi::OsStr;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
@@ -79,7 +80,8 @@ pub(super) fn is_hidden(guest: &mut Guest, origin: Option<Origin>, path: &str) -
         PathFlags::SYMLINK_FOLLOW,
         Purpose::Metadata,
     ) {
-        Ok(Place::Scratch(scratch)) => is_in_tmp && is_only_in_host_tmp(&scratch, path),
+        // The answer must not show whether the host has this name.
+        Ok(Place::Scratch(scratch)) => is_in_tmp && missing_from(&scratch, path).is_some(),
         Ok(Place::Granted | Place::Project(_)) => false,
         Err(_) => true,
     }
@@ -111,7 +113,7 @@ fn in_project(
         Some((parent, name))
             if !lookup.contains(PathFlags::SYMLINK_FOLLOW) && path.is_symlink() =>
         {
-            resolve(guest, parent, purpose).map(|parent| parent.join(name))
+            resolve_link(guest, parent, name, purpose)
         }
         _ => resolve(guest, path, purpose),
     };
@@ -126,6 +128,20 @@ fn in_project(
             ErrorCode::NoEntry
         }
     })
+}
+
+/// Resolves the path of a link itself. One above a project is visible only if its target is.
+fn resolve_link(
+    guest: &mut Guest,
+    parent: &Path,
+    name: &OsStr,
+    purpose: Purpose,
+) -> bindings::Result<PathBuf> {
+    let link = resolve(guest, parent, purpose)?.join(name);
+    if access::resolve(guest, &name_of(parent), Cap::ReadDir).is_err() {
+        resolve(guest, &link, purpose)?;
+    }
+    Ok(link)
 }
 
 fn resolve(guest: &mut Guest, path: &Path, purpose: Purpose) -> bindings::Result<PathBuf> {
@@ -192,8 +208,18 @@ fn join(guest: &mut Guest, base: &Path, relative: &str) -> Result<PathBuf, Error
 }
 
 fn is_only_in_host_tmp(scratch: &Scratch, path: &str) -> bool {
-    let Some(Component::Normal(first)) = Path::new(path).components().next() else {
-        return false;
+    missing_from(scratch, path).is_some_and(|first| Path::new(TMP).join(first).exists())
+}
+
+/// Returns the first part of a path, unless the scratch directory has an entry of that name.
+fn missing_from<'a>(scratch: &Scratch, path: &'a str) -> Option<&'a OsStr> {
+    let Component::Normal(first) = Path::new(path).components().next()? else {
+        return None;
     };
-    Path::new(TMP).join(first).exists() && scratch.path().join(first).symlink_metadata().is_err()
+    scratch
+        .path()
+        .join(first)
+        .symlink_metadata()
+        .is_err()
+        .then_some(first)
 }

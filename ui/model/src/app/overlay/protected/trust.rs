@@ -78,7 +78,7 @@ pub(crate) enum Need {
     Binary(BufferId),
 }
 
-/// What a stored answer applies to.
+/// The subject of a stored answer.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
     Code { root: String },
@@ -204,7 +204,7 @@ impl Question {
                 (title, "Allow?", detail)
             }
             Need::Access { tool, kind } => {
-                let (title, wish) = match kind {
+                let (title, action) = match kind {
                     AccessKind::Connect => ("Allow this tool to connect?", "connect to this host"),
                     AccessKind::Read => (
                         "Allow this tool to read files?",
@@ -215,7 +215,7 @@ impl Question {
                         "change anything in this folder",
                     ),
                 };
-                (title, "Allow?", format!("{tool} wants to {wish}"))
+                (title, "Allow?", format!("{tool} wants to {action}"))
             }
             Need::Sudo => (
                 "Save this file as root, with sudo?",
