@@ -20,8 +20,9 @@ const PATHS: &[&str] = &[
     "plugins/lsp",
     "plugins/runners",
     "plugins/script",
-    "plugins/sdk",
+    "plugins/sdks",
     "plugins/syntax",
+    "plugins/templates",
     "plugins/test",
     "plugins/tidy",
     "plugins/tree",
@@ -30,7 +31,7 @@ const PATHS: &[&str] = &[
     "xtask/toolchains/packages.sh",
     "xtask/toolchains/rust.sh",
 ];
-const BUILD_OUTPUT: [&str; 2] = ["target", "node_modules"];
+const BUILD_OUTPUT: [&str; 3] = ["target", "node_modules", "__pycache__"];
 
 fn main() -> io::Result<()> {
     for path in PATHS {
@@ -58,7 +59,8 @@ fn files() -> io::Result<Vec<PathBuf>> {
         for entry in fs::read_dir(source)? {
             let name = entry?.file_name();
             let text = name.to_string_lossy();
-            if !text.starts_with('.') && !BUILD_OUTPUT.contains(&&*text) {
+            let is_hidden = text.starts_with('.') && text != ".gitignore";
+            if !is_hidden && !BUILD_OUTPUT.contains(&&*text) {
                 pending.push(path.join(name));
             }
         }

@@ -22,8 +22,12 @@ const TEST_TOOLS: &str = "tests/guests";
 /// The npm package of the browser page and its tests.
 const WEB: &str = "ui/web";
 
-/// The template whose types are checked here, because building it takes too long for every run.
-const PYTHON_TEMPLATE: &str = "ui/templates/python";
+/// The Python code that uses the interface. Its types are checked here, because building it takes
+/// too long for every run.
+const PYTHON_SDK: &str = "plugins/sdks/python";
+const PYTHON_TEMPLATE: &str = "plugins/templates/python";
+/// The generated bindings of the Go SDK.
+const GO_BINDINGS: &str = "plugins/sdks/go/api";
 
 /// Runs every checker that has a file to check.
 pub(crate) fn run() -> Result<(), ChoreError> {
@@ -99,19 +103,21 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
     let interpreter = words.find(|word| ["sh", "bash", "dash", "python3"].contains(word));
     let extension = path.extension().and_then(|extension| extension.to_str());
     // A template cannot be compiled until its placeholders are filled in.
-    let is_template = path.starts_with("ui/templates");
+    let is_template = path.starts_with("plugins/templates");
     let is_source = !is_template && !is_test(path) && !path.starts_with("xtask/lint");
+    let uses_python_sdk = path.starts_with(PYTHON_SDK) || path.starts_with(PYTHON_TEMPLATE);
     match extension.or(interpreter).unwrap_or_default() {
         _ if is_exempt(path) => &[],
+        "rs" if is_template => &[],
         "rs" if path.starts_with("plugins") || path.starts_with(TEST_TOOLS) => &["clippy"],
         "ts" | "mjs" if path.starts_with(WEB) => &["web-eslint", "web-tsc"],
-        "py" if path.starts_with(PYTHON_TEMPLATE) && !is_test(path) => &["ruff", "mypy-sdk"],
+        "py" if uses_python_sdk && !is_test(path) => &["ruff", "mypy-sdk"],
         "py" | "python3" if is_source => &["ruff", "mypy"],
         "py" | "python3" => &["ruff"],
         "js" | "mjs" | "cjs" if is_source => &["eslint", "tsc"],
         "js" | "mjs" | "cjs" => &["eslint"],
         "yml" | "yaml" if path.starts_with(".github/workflows") => &["actionlint"],
-        "go" if !is_template => &["vet"],
+        "go" if !is_template && !path.starts_with(GO_BINDINGS) => &["vet"],
         "sh" | "bash" | "dash" => &["shellcheck"],
         _ => &[],
     }
@@ -132,7 +138,7 @@ fn working_directory(checker: &str, path: &Path) -> PathBuf {
     match checker {
         "clippy" if path.starts_with(TEST_TOOLS) => TEST_TOOLS.into(),
         "clippy" => "plugins".into(),
-        "mypy-sdk" => PYTHON_TEMPLATE.into(),
+        "mypy-sdk" => PYTHON_SDK.into(),
         "web-eslint" | "web-tsc" => WEB.into(),
         "mypy" | "tsc" | "vet" => path.parent().unwrap_or(path).to_owned(),
         _ => PathBuf::new(),
@@ -173,7 +179,7 @@ mod tests {
             ("plugins/json/src/new.py", "", "ruff mypy"),
             ("plugins/json/src/tool.py", "", ""),
             ("plugins/json/tests/new.py", "", "ruff"),
-            ("ui/templates/python/sdk/new.py", "", "ruff mypy-sdk"),
+            ("plugins/sdks/python/new.py", "", "ruff mypy-sdk"),
             ("plugins/markdown/src/new.js", "", "eslint tsc"),
             ("plugins/markdown/src/new.test.js", "", "eslint"),
             ("ui/web/page/new.ts", "", "web-eslint web-tsc"),
@@ -181,7 +187,7 @@ mod tests {
             ("docs/new.sh", "", "shellcheck"),
             (".ci/new", "#!/usr/bin/env bash", "shellcheck"),
             (".github/workflows/new.yml", "", "actionlint"),
-            ("ui/templates/new.yml", "", ""),
+            ("plugins/templates/new.yml", "", ""),
             ("Makefile", "# sh", ""),
         ] {
             let found = checkers(Path::new(path), first_line).join(" ");

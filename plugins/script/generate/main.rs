@@ -10,7 +10,7 @@ use std::{env, fs};
 
 use wit_parser::{InterfaceId, Resolve, Result_, Type, TypeDefKind, WorldItem};
 
-const WIT: &str = "../sdk/wit";
+const WIT: &str = "../sdks/rust/wit";
 
 /// The interfaces of the world `full-tool`.
 struct World {

@@ -155,7 +155,7 @@ fn the_go_and_python_sdks_cover_the_whole_world() {
     let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
     let worlds = read("wit/1.4/worlds.wit");
     let (_, world) = worlds.split_once("world full-tool").unwrap();
-    let python = read("ui/templates/python/sdk/apex/__init__.py");
+    let python = read("plugins/sdks/python/apex/__init__.py");
     let names = |keyword| {
         let lines = world.lines().map(str::trim);
         lines.filter_map(move |line| line.strip_prefix(keyword)?.strip_suffix(';'))
@@ -165,8 +165,8 @@ fn the_go_and_python_sdks_cover_the_whole_world() {
         assert!(python.contains(&module), "Python lacks {import}");
     }
     let letters = |text: &str| text.to_lowercase().replace(['-', '_', '.'], "");
-    let go = letters(&read("ui/templates/go/sdk/exports.go"));
-    let python = letters(&read("ui/templates/python/sdk/apex_exports.py"));
+    let go = letters(&read("plugins/sdks/go/exports.go"));
+    let python = letters(&read("plugins/sdks/python/apex_exports.py"));
     let files = fs::read_dir(root.join("wit/1.4")).unwrap();
     let wit = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
     let wit: String = wit.collect();

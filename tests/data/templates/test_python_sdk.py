@@ -16,7 +16,7 @@ from typing import Any, Generic, TypeVar
 from unittest.mock import Mock
 
 ROOT = Path(__file__).resolve().parents[3]
-SDK = ROOT / "ui/templates/python/sdk"
+SDK = ROOT / "plugins/sdks/python"
 T = TypeVar("T")
 
 TOOL = """\

@@ -16,13 +16,13 @@ pub(super) const DAEMON: Places = &["host/daemon", "host/src"];
 pub(super) const TOOL_HOST: Places = &["host/oci", "host/tools", "host/wasi"];
 pub(super) const MODEL: Places = &["ui/model"];
 pub(super) const CLIENT: Places = &["ui/client", "ui/src"];
-pub(super) const COMMAND_LINE: Places = &["ui/cli", "ui/sources", "ui/templates", "ui/tutor"];
+pub(super) const COMMAND_LINE: Places = &["ui/cli", "ui/sources", "plugins/templates", "ui/tutor"];
 pub(super) const GATEWAY: Places = &["ui/gateway", "ui/web"];
 /// What every bundled tool is built from.
 pub(super) const SDK: Places = &[
     "plugins/Cargo.lock",
     "plugins/Cargo.toml",
-    "plugins/sdk",
+    "plugins/sdks",
     "wit",
 ];
 pub(super) const TOOLS: Places = &["plugins"];

@@ -10,7 +10,7 @@ use crate::say::say;
 use crate::toolchain::{self, TARGET};
 
 /// The library that Rust tools are built on. It is not a tool itself.
-const SDK: &str = "plugins/sdk";
+const SDK: &str = "plugins/sdks/rust";
 /// The library of the tools that rewrite files.
 const FORMATTING: &str = "plugins/formatting";
 /// The library of the tools that run tests.
@@ -84,7 +84,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         let is_cargo = path.join("Cargo.toml").is_file();
         if is_cargo && (has_manifest || name == ENGINE) {
             tools.push((name.to_owned(), path));
-        } else if is_cargo && !LIBRARIES.iter().any(|it| path.ends_with(it)) {
+        } else if is_cargo && !path.is_symlink() && !LIBRARIES.iter().any(|it| path.ends_with(it)) {
             let path = path.display();
             say(&format!(
                 "skipping {path}: its manifest {name}.toml is missing"

@@ -1,6 +1,6 @@
 //! `apex tool new`: creates a tool's project from a template.
 //!
-//! `ui/templates` has a directory for each language. Names in double braces are filled in, both in
+//! `plugins/templates` has a directory for each language. Names in double braces are filled in, in
 //! files and in their names. A final `.in` is dropped from a name; it hides a template from
 //! `cargo install --git`.
 
@@ -27,150 +27,51 @@ pub(super) enum Language {
     Script,
 }
 
-/// A file of a template: its path in the project, and its text.
-type File = (&'static str, &'static str);
-
-/// Embeds files of a folder, by their paths there.
-macro_rules! files {
-    ($folder:literal: $($path:literal)*) => {
-        &[$(($path, include_str!(concat!("../../../", $folder, "/", $path)))),*]
-    };
-}
-
-const RUST: &[File] = files!["templates/rust":
-    ".gitignore"
-    "Cargo.toml.in"
-    "Makefile"
-    "README.md"
-    "src/lib.rs"
-    "src/words.rs"
-    "tests/{{name}}.test"
-    "{{name}}.toml"
-];
-
-const C: &[File] = files!["templates/c":
-    ".gitignore"
-    "Makefile"
-    "README.md"
-    "sdk/apex_sdk.h"
-    "sdk/exports.c"
-    "sdk/helpers.c"
-    "src/test.c"
-    "src/tool.c"
-    "src/words.c"
-    "src/words.h"
-    "tests/{{name}}.test"
-    "{{name}}.toml"
-];
-
-const GO: &[File] = files!["templates/go":
-    ".gitignore"
-    "Makefile"
-    "README.md"
-    "go.mod"
-    "go.sum"
-    "main.go"
-    "sdk/buffer.go"
-    "sdk/component/go.mod"
-    "sdk/component/wit/runtime/runtime.go"
-    "sdk/component/wit/runtime/runtime.s"
-    "sdk/component/wit/types/types.go"
-    "sdk/errors.go"
-    "sdk/events.go"
-    "sdk/exports.go"
-    "sdk/faults.go"
-    "sdk/go.mod"
-    "sdk/jobs.go"
-    "sdk/layer.go"
-    "sdk/tool.go"
-    "tests/{{name}}.test"
-    "words/words.go"
-    "words/words_test.go"
-    "{{name}}.toml"
-];
-
-const PYTHON: &[File] = files!["templates/python":
-    ".gitignore"
-    "Makefile"
-    "README.md"
-    "pyrightconfig.json"
-    "requirements-dev.txt"
-    "requirements.txt"
-    "sdk/apex/__init__.py"
-    "sdk/apex/_faults.py"
-    "sdk/apex/_library.py"
-    "sdk/apex/_values.py"
-    "sdk/apex/buffer.py"
-    "sdk/apex/errors.py"
-    "sdk/apex/events.py"
-    "sdk/apex/jobs.py"
-    "sdk/apex/layer.py"
-    "sdk/apex/tool.py"
-    "sdk/apex_exports.py"
-    "src/tool.py"
-    "src/words.py"
-    "tests/test_words.py"
-    "tests/{{name}}.test"
-    "{{name}}.toml"
-];
-
-const JS: &[File] = files!["templates/js":
-    ".gitignore"
-    "Makefile"
-    "README.md"
-    "package.json"
-    "runtime/append-places.mjs"
-    "runtime/main.js"
-    "runtime/modules.d.ts"
-    "runtime/places.js"
-    "src/tool.ts"
-    "src/words.test.ts"
-    "src/words.ts"
-    "tests/{{name}}.test"
-    "tsconfig.json"
-    "{{name}}.toml"
-];
-
-const SCRIPT: &[File] = files!["templates/script":
-    "README.md"
-    "tests/{{name}}.test"
-    "{{name}}.js"
-];
-
 impl Language {
-    const fn files(self) -> &'static [File] {
+    /// Returns the name of its directory among the templates and the SDKs.
+    const fn name(self) -> &'static str {
         match self {
-            Self::Rust => RUST,
-            Self::C => C,
-            Self::Go => GO,
-            Self::Python => PYTHON,
-            Self::Js => JS,
-            Self::Script => SCRIPT,
+            Self::Rust => "rust",
+            Self::C => "c",
+            Self::Go => "go",
+            Self::Python => "python",
+            Self::Js => "js",
+            Self::Script => "script",
         }
     }
 
-    /// Returns the files that a project gets from outside its template.
-    fn shared_files(self) -> Vec<(String, String)> {
-        let into = |directory: &'static str| {
-            move |(path, text): (String, String)| (format!("{directory}/{path}"), text)
-        };
-        let wit = wit::files().map(into("wit"));
-        match self {
-            Self::Rust => sources::files_in("plugins/sdk").map(into("sdk")).collect(),
-            Self::C | Self::Go | Self::Python => wit.collect(),
-            Self::Js => {
-                let sdk = sources::files_in("plugins/script/sdk");
-                let sdk = sdk.filter(|(path, _)| path != "jsconfig.json" && path != "web.d.ts");
-                sdk.map(into("sdk")).chain(wit).collect()
-            }
-            Self::Script => {
-                let sdk = sources::files_in("plugins/script/sdk");
-                let declarations = sdk.filter(|(path, _)| path.ends_with(".d.ts"));
-                let package = sources::files_in("plugins/script");
-                let options = package.filter(|(path, _)| path == "jsconfig.json");
-                declarations.chain(options).collect()
-            }
+    /// Returns the path in a project and the text of each file of the SDK and the interface.
+    pub(super) fn sdk_files(self) -> Vec<(String, String)> {
+        if self == Self::Script {
+            let sdk = sources::files_in("plugins/sdks/js");
+            return sdk.filter(|(path, _)| path.ends_with(".d.ts")).collect();
         }
+
+        let is_only_for_scripts = |path: &str| ["jsconfig.json", "web.d.ts"].contains(&path);
+        let mut files: Vec<_> = sources::files_in(&format!("plugins/sdks/{}", self.name()))
+            .filter(|(path, _)| !is_only_for_scripts(path))
+            .map(|(path, text)| (format!("sdk/{path}"), text))
+            .collect();
+        // The crate has the interface inside it.
+        if self != Self::Rust {
+            files.extend(wit::files().map(|(path, text)| (format!("wit/{path}"), text)));
+        }
+        files
+    }
+
+    /// Returns the files that belong to the author of a new tool.
+    fn own_files(self, tool: &str) -> Vec<(String, String)> {
+        let mut files: Vec<_> = sources::files_in(&format!("plugins/templates/{}", self.name()))
+            .map(|(path, text)| (fill(path.trim_end_matches(".in"), tool), fill(&text, tool)))
+            .collect();
+        if self == Self::Script {
+            files.extend(
+                sources::files_in("plugins/script").filter(|(path, _)| path == "jsconfig.json"),
+            );
+        } else {
+            files.extend(local_makefile());
+        }
+        files
     }
 }
 
@@ -202,10 +103,11 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         CliError::Usage(format!("{}: {source}", path.display()))
     };
     fs::create_dir(&folder).map_err(|source| failed(&folder, source))?;
-    let own = language.files().iter();
-    let own = own.map(|(path, text)| (fill(path.trim_end_matches(".in"), name), fill(text, name)));
-    let makefile = local_makefile().filter(|_| language != Language::Script);
-    for (path, text) in own.chain(language.shared_files()).chain(makefile) {
+    for (path, text) in language
+        .own_files(name)
+        .into_iter()
+        .chain(language.sdk_files())
+    {
         let path = folder.join(path);
         let written = (|| {
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
@@ -270,17 +172,6 @@ mod tests {
     }
 
     #[test]
-    fn every_file_of_a_template_is_in_the_program() {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let listed = |files: &[File]| files.iter().map(|(path, _)| (*path).to_owned()).collect();
-        for language in Language::value_variants() {
-            let name = language.to_possible_value().unwrap();
-            let folder = root.join("../templates").join(name.get_name());
-            assert_eq!(files_in(&folder), listed(language.files()), "{language:?}");
-        }
-    }
-
-    #[test]
     fn names_are_filled_in_and_bad_ones_refused() {
         let place = env::temp_dir().join(format!("apex-new-{}", std::process::id()));
         fs::create_dir(&place).unwrap();
@@ -290,6 +181,7 @@ mod tests {
             let paths = files_in(&made);
             let is_script = *language == Language::Script;
             assert_eq!(paths.contains(&format!("{name}.toml")), !is_script);
+            assert_eq!(paths.contains(".gitignore"), !is_script);
             let interface = if is_script {
                 "wit.d.ts"
             } else {

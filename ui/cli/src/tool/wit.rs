@@ -10,7 +10,7 @@ use crate::sources;
 
 /// Returns the name and text of each WIT file.
 pub(super) fn files() -> impl Iterator<Item = (String, String)> {
-    sources::files_in("plugins/sdk/wit")
+    sources::files_in("plugins/sdks/rust/wit")
 }
 
 /// Writes the files that a directory lacks.

@@ -15,7 +15,7 @@ const TESTS: [[&str; 3]; 14] = [
     ["ui/model/src/lib.rs", "app::help::a", RULES.name],
     ["ui/cli/src/lib.rs", "install::a", "front ends"],
     ["plugins/git/src/lib.rs", "a", "git"],
-    ["plugins/sdk/src/lib.rs", "a", "tools' libraries"],
+    ["plugins/sdks/rust/src/lib.rs", "a", "tools' libraries"],
     [ALL, "e2e::put::a", ESSENTIALS.name],
     [ALL, "e2e::vim::a", "editing"],
     [ALL, "e2e::damage::a", "storage and scripting"],
@@ -130,7 +130,7 @@ fn a_change_of_code_reruns_the_areas_that_are_about_it() {
             "git, tools' libraries",
         ),
         ("plugins/formatting/a.rs", "lsp, tools' libraries"),
-        ("plugins/sdk/a.rs", &format!("{TOOLS}, tools' libraries")),
+        ("plugins/sdks/rust/a.rs", &format!("{TOOLS}, tools' libraries")),
         ("wit/1.4/a.wit host/tools/a.rs host/wasi/a.rs", TOOLS),
         ("tests/guests/a.rs", "tool interface, tools on the screen"),
         (
