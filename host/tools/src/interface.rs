@@ -63,6 +63,24 @@ const ADDITIONS: &[(Version, &[&str])] = &[
         ],
     ),
     ((1, 4), &["resources", "timeline"]),
+    (
+        (1, 5),
+        &[
+            "answers",
+            "buffer-events",
+            "completion-events",
+            "console-events",
+            "diagnostic-events",
+            "input-events",
+            "question-events",
+            "repository-events",
+            "resource-events",
+            "service-events",
+            "session-events",
+            "trust-events",
+            "viewport-events",
+        ],
+    ),
 ];
 
 /// Returns the additions that a component can use. Imports are static, so newer ones are left out.
@@ -95,6 +113,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
         assert_eq!(count("apex:tool/desk@1.3.0"), Some(36));
         assert_eq!(count("apex:tool/desk@1.4.0"), Some(38));
+        assert_eq!(count("apex:tool/desk@1.5.0"), Some(51));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

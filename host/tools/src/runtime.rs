@@ -12,6 +12,8 @@ mod postmortem;
 
 pub mod filter;
 
+mod side_event;
+
 pub mod events;
 
 #[cfg(test)]
@@ -29,6 +31,8 @@ mod children;
 mod files;
 
 mod exports;
+
+mod listeners;
 
 mod transcript;
 
@@ -80,6 +84,8 @@ mod code;
 pub mod precompile;
 
 mod call_timer;
+
+mod delivery;
 
 mod instance;
 

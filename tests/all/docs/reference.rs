@@ -16,7 +16,7 @@ use apex_ui_model::{default_keymap, menu_of};
 
 use super::{check_current, read, root};
 
-const WIT: &str = "wit/1.4";
+const WIT: &str = "wit/1.5";
 
 /// Checks the generated sections of a page, given as names and contents.
 fn check_sections(path: &str, sections: &[(&str, String)]) {
@@ -225,16 +225,19 @@ fn permissions_and_private_patterns_are_current() {
 fn the_interfaces_are_current() {
     let files = fs::read_dir(root().join(WIT)).unwrap();
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
-    let rows = BTreeSet::from_iter(names).into_iter().filter_map(|file| {
+    let mut rows = BTreeSet::new();
+    for file in names {
         let source = read(format!("{WIT}/{file}"));
-        let (before, rest) = source.split_once("\ninterface ")?;
-        let comment = before.rsplit("\n\n").next()?.lines();
-        let comment = comment.map_while(|line| line.strip_prefix("/// "));
-        let comment = Vec::from_iter(comment).join(" ");
-        let sentence = comment.split_inclusive(". ").next()?.trim();
-        let name = rest.split(' ').next()?;
-        Some([format!("[{name}](../{WIT}/{file})"), sentence.into()])
-    });
+        for (index, _) in source.match_indices("\ninterface ") {
+            let (before, rest) = source.split_at(index);
+            let comment = before.rsplit("\n\n").next().unwrap().lines();
+            let comment = comment.map_while(|line| line.strip_prefix("/// "));
+            let comment = Vec::from_iter(comment).join(" ");
+            let sentence = comment.split_inclusive(". ").next().unwrap().trim();
+            let name = rest.split(' ').nth(1).unwrap();
+            rows.insert([format!("[{name}](../{WIT}/{file})"), sentence.into()]);
+        }
+    }
     let interfaces = table(["Interface", "Purpose"], rows);
     check_sections("docs/tool-interface.md", &[("interfaces", interfaces)]);
 }

@@ -14,6 +14,7 @@ const RELEASED: [(&str, &str); 5] = [
     ("1.3.0", "wit/1.3"),
     ("1.4.0", "wit/1.4"),
 ];
+const CURRENT: (&str, &str) = ("1.5.0", "wit/1.5");
 
 /// An item of WIT: the interface or world that it stands in, and what it says, on one line.
 type Item = (String, String);
@@ -36,6 +37,7 @@ fn broken(frozen: &str, now: &str) -> Vec<String> {
 /// Returns the items of WIT files. Names that an interface takes from another are an item each.
 fn items(text: &str) -> BTreeSet<Item> {
     let lines = text.lines().filter_map(|line| line.split("//").next());
+    let lines = lines.filter(|line| !line.trim_start().starts_with('@'));
     let mut found = BTreeSet::new();
     let (mut place, mut item, mut depth) = (String::new(), String::new(), 0);
     for c in lines.flat_map(|line| line.chars().chain(['\n'])) {
@@ -111,6 +113,37 @@ fn the_interface_for_tools_only_grows() {
     for (older, newer) in directories.iter().zip(directories.iter().skip(1)) {
         let broken = broken(&wit_text(older), &wit_text(newer));
         assert!(broken.is_empty(), "{newer}:\n{}", broken.join("\n"));
+    }
+}
+
+#[test]
+fn each_function_and_type_is_gated_by_the_version_that_added_it() {
+    let versions = RELEASED.map(|(version, directory)| (version, items(&wit_text(directory))));
+    let added_in = |interface: &str, start: &str| {
+        let is_it = |(place, item): &Item| place == interface && item.starts_with(start);
+        let found = versions.iter().find(|(_, items)| items.iter().any(is_it));
+        found.map_or(CURRENT.0, |(version, _)| version)
+    };
+
+    let text = wit_text(CURRENT.1);
+    let mut gate = None;
+    let mut interface = ("", "");
+    for line in text.lines().map(str::trim) {
+        let keyword = line.split(' ').next().unwrap();
+        if let Some(version) = line.strip_prefix("@since(version = ") {
+            gate = version.strip_suffix(')');
+        } else if ["interface", "world"].contains(&keyword) {
+            interface = (line.split(' ').nth(1).unwrap(), gate.take().expect(line));
+        } else if ["record", "variant", "enum", "flags", "type"].contains(&keyword)
+            || line.contains(": func(")
+        {
+            let start = line.split(['(', '=']).next().unwrap();
+            assert_eq!(
+                gate.take().unwrap_or(interface.1),
+                added_in(interface.0, start),
+                "{line}"
+            );
+        }
     }
 }
 

@@ -13,7 +13,7 @@ use wasmtime::component::{ComponentType, Lower};
 mod generated {
     wasmtime::component::bindgen!({
         // wasmtime matches compatible versions, so these bindings also serve older components.
-        path: "../../wit/1.4",
+        path: "../../wit/1.5",
         world: "full-tool",
         // Generated code would copy a block instead of naming its place.
         with: { "apex:tool/resources": crate::runtime::bindings::resources },
@@ -123,14 +123,6 @@ impl Entry {
     /// Returns an entry for an event that is not in any log.
     pub(super) fn unlogged(shard: Shard, event: Event) -> Arc<Self> {
         Self::new(shard.to_string().into(), Seq::default(), SERVER, event)
-    }
-}
-
-impl Event {
-    /// Returns an event that has no variant of its own in the interface.
-    pub(super) fn other(kind: &str, body: &serde_json::Value) -> Self {
-        let (kind, schema, body) = (kind.into(), 1, body.to_string());
-        Self::Other(wit::types::Other { kind, schema, body })
     }
 }
 

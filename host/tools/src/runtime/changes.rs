@@ -13,8 +13,9 @@ use apex_core::text::edit::{self, EditError, Splice};
 use apex_daemon::storage::files::path_of;
 
 use super::bindings::exports::outcomes::Landed;
+use super::bindings::wit::proposals::JumpOptions;
 use super::bindings::wit::{proposals, types};
-use super::bindings::{Code, Error, Result, missing};
+use super::bindings::{Code, Error, Result, check_limit, missing};
 use crate::limits;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
@@ -50,6 +51,22 @@ pub(super) fn convert(
         builder.changes.push(change);
     }
     Ok(builder.changes)
+}
+
+/// Returns the change of `proposals.jump`.
+pub(super) fn jump(
+    place: &str,
+    options: JumpOptions,
+    state: &State,
+    permissions: &Permissions,
+) -> Result<Change> {
+    check_limit(place.len(), limits::PROPOSAL_LEN_MAX, "bytes in a place")?;
+    let builder = Builder {
+        state,
+        permissions,
+        changes: Vec::new(),
+    };
+    builder.jump(place, options)
 }
 
 struct Builder<'a> {
@@ -105,7 +122,7 @@ impl Builder<'_> {
                 let window = self.window(window)?;
                 Change::Look { window, text }
             }
-            Wit::Other((kind, body)) if kind == "jump" => self.jump(&body)?,
+            Wit::Other((kind, body)) if kind == "jump" => self.jump_from_json(&body)?,
             Wit::Other((kind, _)) => {
                 let message = format!("this apex knows no change of the kind {kind:?}");
                 return Err(Code::Unsupported.error(message));
@@ -216,15 +233,28 @@ impl Builder<'_> {
     }
 
     /// Opens a file with a cursor at the start of its address, instead of a selection.
-    fn jump(&self, body: &str) -> Result<Change> {
+    fn jump_from_json(&self, body: &str) -> Result<Change> {
         let body: serde_json::Value = serde_json::from_str(body).unwrap_or_default();
         let invalid = || Code::OutOfRange.error("a jump needs a `place` such as \"/path:12\"");
-        let (path, address) = self.place(body["place"].as_str().ok_or_else(invalid)?)?;
-        let address = address::start_of(&address);
-        if body["existing"] == true && !path_of(&path).is_file() {
-            return Err(Code::NotFound.error(format!("there is no file {path}")));
+        let place = body["place"].as_str().ok_or_else(invalid)?;
+
+        let mut options = JumpOptions::empty();
+        if body["existing"] == true {
+            options |= JumpOptions::EXISTING;
         }
         if body["focus"] == false {
+            options |= JumpOptions::KEEP_FOCUS;
+        }
+        self.jump(place, options)
+    }
+
+    fn jump(&self, place: &str, options: JumpOptions) -> Result<Change> {
+        let (path, address) = self.place(place)?;
+        let address = address::start_of(&address);
+        if options.contains(JumpOptions::EXISTING) && !path_of(&path).is_file() {
+            return Err(Code::NotFound.error(format!("there is no file {path}")));
+        }
+        if options.contains(JumpOptions::KEEP_FOCUS) {
             return Ok(Change::open_beside(path, &address));
         }
         Ok(Change::Open { path, address })

@@ -3,17 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, Shard};
+use apex_core::ids::AttachmentId;
 use apex_core::model::decoration::{Layer, LayerId, is_literal};
 use apex_core::model::state::State;
 use apex_daemon::channels::decorations::{
     Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports,
 };
-use serde_json::json;
 use tokio::sync::{Semaphore, watch};
 
-use super::bindings::{Code, Entry, Event, Result};
+use super::bindings::{Code, Result};
 use super::effects::Action;
+use super::side_event::{BatchItem, SideEvent};
 
 const LAYER_COUNT_MAX: usize = 8;
 const STYLE_COUNT_MAX: usize = 256;
@@ -105,12 +105,12 @@ impl Decorator {
     }
 
     /// Waits for a change to which the tool has subscribed, and returns its event.
-    pub(super) async fn event(&mut self) -> Arc<Entry> {
-        let kind = tokio::select! {
-            () = changed(self.viewports.as_mut()) => "viewports",
-            () = changed(self.diagnostics.as_mut()) => "diagnostics",
+    pub(super) async fn event(&mut self) -> BatchItem {
+        let event = tokio::select! {
+            () = changed(self.viewports.as_mut()) => SideEvent::ViewportsChanged,
+            () = changed(self.diagnostics.as_mut()) => SideEvent::DiagnosticsChanged,
         };
-        Entry::unlogged(Shard::Meta, Event::other(kind, &json!({})))
+        event.unlogged()
     }
 }
 

@@ -19,9 +19,9 @@ use apex_core::model::state::State;
 use apex_core::model::tool::ToolRole;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
-use serde_json::json;
 
 use super::bindings::{Entry, Event, wit::types as wit};
+use super::side_event::{BatchItem, SideEvent};
 use crate::packages::start::FileEvent;
 
 /// The buffer settings, by prefix, whose changes are reported.
@@ -53,7 +53,7 @@ enum Body {
 struct Converted {
     record: SharedRecord,
     /// An Undo has one for each step.
-    entries: Vec<Arc<Entry>>,
+    items: Vec<BatchItem>,
     name: Option<String>,
 }
 
@@ -76,10 +76,17 @@ impl ToolEvent {
             _ => {
                 let shard: Arc<str> = shard.to_string().into();
                 let wrap = |event| Entry::new(Arc::clone(&shard), entry.seq, author, event);
-                let events = convert(record, effect, state);
+                let items = match side_event(record) {
+                    Some(event) => vec![event.logged(entry.seq, author)],
+                    None => convert(record, effect, state)
+                        .into_iter()
+                        .map(wrap)
+                        .map(BatchItem::Entry)
+                        .collect(),
+                };
                 Body::Converted(Box::new(Converted {
                     record: record.clone(),
-                    entries: events.into_iter().map(wrap).collect(),
+                    items,
                     name: new_name(record, state),
                 }))
             }
@@ -135,12 +142,10 @@ impl ToolEvent {
         }
     }
 
-    /// Returns the entry that tells a buffer's follower about [`Self::changes_languages`].
-    pub(super) fn language_changed(buffer: BufferId) -> Arc<Entry> {
-        Entry::unlogged(
-            Shard::Buffer(buffer),
-            buffer_setting(buffer, language::SETTING),
-        )
+    /// Returns the item that tells a buffer's follower about [`Self::changes_languages`].
+    pub(super) fn language_changed(buffer: BufferId) -> BatchItem {
+        let key = language::SETTING.into();
+        SideEvent::SettingChanged { buffer, key }.unlogged()
     }
 
     /// Returns the shard that the entry deleted.
@@ -200,8 +205,8 @@ impl ToolEvent {
         }
     }
 
-    /// Returns the entries for a tool. `shard` is the tool's copy of the shard's name.
-    pub(super) fn entries(&self, shard: &Arc<str>) -> impl Iterator<Item = Arc<Entry>> {
+    /// Returns the items for a tool. `shard` is the tool's copy of the shard's name.
+    pub(super) fn items(&self, shard: &Arc<str>) -> impl Iterator<Item = BatchItem> {
         let edit = match &self.body {
             Body::Keystroke(edit, at, text) => {
                 let (at, text) = ((*at).into(), String::from_utf8_lossy(text).into_owned());
@@ -214,8 +219,10 @@ impl ToolEvent {
             Body::Converted(_) => None,
         };
         let edit = edit.map(|event| Entry::new(Arc::clone(shard), self.seq, self.author, event));
-        let converted = self.converted().into_iter().flat_map(|it| &it.entries);
-        edit.into_iter().chain(converted.cloned())
+        let converted = self.converted().into_iter().flat_map(|it| &it.items);
+        edit.map(BatchItem::Entry)
+            .into_iter()
+            .chain(converted.cloned())
     }
 
     /// Returns the last entry for a buffer that this entry deleted.
@@ -237,11 +244,6 @@ impl ToolEvent {
             Body::Keystroke(..) | Body::Edit(..) => None,
         }
     }
-}
-
-pub(super) fn release_memory() -> Arc<Entry> {
-    let event = Event::other("release-memory", &serde_json::json!({}));
-    Entry::unlogged(Shard::Meta, event)
 }
 
 /// An `edited` event without its splices.
@@ -358,29 +360,31 @@ fn buffer_event(op: &BufferOp, id: BufferId) -> Option<Event> {
         }),
         BufferOp::ViewAdd(ViewId::Body(window)) => opened(id, *window, true),
         BufferOp::ViewDel(ViewId::Body(window)) => opened(id, *window, false),
-        BufferOp::Setting { key, .. } if REPORTED_SETTINGS.iter().any(|it| key.starts_with(it)) => {
-            buffer_setting(id, key)
-        }
         _ => return None,
     })
 }
 
-/// Returns the entry that tells a tool that the user has inserted one of its completions.
-pub(super) fn completion_accepted(request: u64, index: u32) -> Arc<Entry> {
-    let body = json!({ "request": request, "index": index });
-    Entry::unlogged(Shard::Meta, Event::other("completion-accepted", &body))
-}
-
-/// Returns the entry with which a tool starts to work on a call that it has deferred.
-pub(super) fn call_deferred(id: u64) -> Arc<Entry> {
-    Entry::unlogged(Shard::Meta, Event::other("deferred", &json!({ "id": id })))
-}
-
-fn buffer_setting(buffer: BufferId, key: &str) -> Event {
-    Event::other(
-        "buffer-setting",
-        &json!({ "buffer": buffer.raw(), "key": key }),
-    )
+fn side_event(record: &Record) -> Option<SideEvent> {
+    let is_reported = |key: &str| {
+        REPORTED_SETTINGS
+            .iter()
+            .any(|prefix| key.starts_with(prefix))
+    };
+    Some(match (&record.entry.op, record.shard) {
+        (Op::Meta(MetaOp::Attach { id, name, .. }), _) => SideEvent::Attached {
+            client: *id,
+            name: name.clone(),
+        },
+        (Op::Meta(MetaOp::Detach(id)), _) => SideEvent::Detached(*id),
+        (Op::Meta(MetaOp::Label(label)), _) => SideEvent::SessionRenamed(label.clone()),
+        (Op::Buffer(BufferOp::Setting { key, .. }), Shard::Buffer(buffer)) if is_reported(key) => {
+            SideEvent::SettingChanged {
+                buffer,
+                key: key.clone(),
+            }
+        }
+        _ => return None,
+    })
 }
 
 fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
@@ -409,11 +413,6 @@ fn meta_event(op: &MetaOp, state: &State) -> Option<Event> {
             Event::Setting((key.clone(), value.clone().unwrap_or_default()))
         }
         MetaOp::Exec(exec) => Event::Executed(executed(exec, state)),
-        MetaOp::Attach { id, name, .. } => {
-            Event::other("attach", &json!({ "id": id.raw(), "name": name }))
-        }
-        MetaOp::Detach(id) => Event::other("detach", &json!({ "id": id.raw() })),
-        MetaOp::Label(label) => Event::other("label", &json!({ "label": label })),
         _ => return None,
     })
 }
@@ -475,8 +474,10 @@ mod tests {
     /// Returns the events for the records since the last call.
     fn events(script: &mut Script) -> Vec<Event> {
         let (events, shard) = (script.take_events(), "buffer/7".into());
-        let entries = events.iter().flat_map(|event| event.entries(&shard));
-        entries.map(|entry| entry.event.clone()).collect()
+        let entries = events.iter().flat_map(|event| event.items(&shard));
+        entries
+            .map(|item| item.as_entry().unwrap().event.clone())
+            .collect()
     }
 
     fn only_edit(script: &mut Script) -> wit::Edited {

@@ -1,12 +1,11 @@
 //! The interfaces that a component exports, and the callbacks that the host makes through them.
 
-use std::sync::Arc;
-
 use apex_core::protocol::v2::extension::overlay::Event;
 use apex_wasi::data::Data;
 use wasmtime::Store;
-use wasmtime::component::{ComponentExportIndex, Instance, InstancePre, TypedFunc};
+use wasmtime::component::{ComponentExportIndex, Instance, InstancePre};
 
+use super::bindings::Result;
 use super::bindings::exports::http_responses::{self, HttpResponse};
 use super::bindings::exports::overlay_events::{self, Choice, CompletionRequest};
 use super::bindings::exports::responses::{self, FileChange, LineMatch, Response};
@@ -14,7 +13,6 @@ use super::bindings::exports::{
     alarms, children, commands, highlighter, lifecycle, outcomes, plumber, save_hook,
     service_provider, transfer,
 };
-use super::bindings::{Entry, Result};
 use super::stream::ChildEvent;
 use crate::interface;
 
@@ -42,12 +40,8 @@ pub(super) struct HeldPut {
     pub(super) version: u64,
 }
 
-/// `follower.apply`, typed so that it reads entries that all tools of a session share.
-type Apply = TypedFunc<(Vec<Arc<Entry>>,), (Result,)>;
-
 pub(super) struct Exports {
     pub(super) lifecycle: lifecycle::Guest,
-    pub(super) apply: Option<Apply>,
     pub(super) commands: Option<commands::Guest>,
     pub(super) plumber: Option<plumber::Guest>,
     pub(super) transfer: Option<transfer::Guest>,
@@ -68,37 +62,36 @@ pub(super) fn find(pre: &InstancePre<Data>, name: &str) -> Option<ComponentExpor
     pre.component().get_export_index(None, name.as_str())
 }
 
+/// Loads the interface that has the name of a module of bindings, if the component exports it.
+macro_rules! optional_export {
+    ($module:ident, $pre:expr, $store:expr, $instance:expr) => {
+        $crate::runtime::exports::find($pre, &stringify!($module).replace('_', "-"))
+            .map(|_| $module::GuestIndices::new($pre)?.load(&mut *$store, $instance))
+            .transpose()
+    };
+}
+pub(super) use optional_export;
+
 impl Exports {
     pub(super) fn load(
         pre: &InstancePre<Data>,
         store: &mut Store<Data>,
         instance: &Instance,
     ) -> wasmtime::Result<Self> {
-        macro_rules! optional {
-            ($module:ident) => {
-                find(pre, &stringify!($module).replace('_', "-"))
-                    .map(|_| $module::GuestIndices::new(pre)?.load(&mut *store, instance))
-                    .transpose()
-            };
-        }
-        let apply = find(pre, "follower")
-            .and_then(|follower| pre.component().get_export_index(Some(&follower), "apply"))
-            .map(|apply| instance.get_typed_func(&mut *store, apply));
         Ok(Self {
             lifecycle: lifecycle::GuestIndices::new(pre)?.load(&mut *store, instance)?,
-            apply: apply.transpose()?,
-            commands: optional!(commands)?,
-            plumber: optional!(plumber)?,
-            transfer: optional!(transfer)?,
-            service_provider: optional!(service_provider)?,
-            highlighter: optional!(highlighter)?,
-            http_responses: optional!(http_responses)?,
-            outcomes: optional!(outcomes)?,
-            alarms: optional!(alarms)?,
-            children: optional!(children)?,
-            responses: optional!(responses)?,
-            save_hook: optional!(save_hook)?,
-            overlay_events: optional!(overlay_events)?,
+            commands: optional_export!(commands, pre, store, instance)?,
+            plumber: optional_export!(plumber, pre, store, instance)?,
+            transfer: optional_export!(transfer, pre, store, instance)?,
+            service_provider: optional_export!(service_provider, pre, store, instance)?,
+            highlighter: optional_export!(highlighter, pre, store, instance)?,
+            http_responses: optional_export!(http_responses, pre, store, instance)?,
+            outcomes: optional_export!(outcomes, pre, store, instance)?,
+            alarms: optional_export!(alarms, pre, store, instance)?,
+            children: optional_export!(children, pre, store, instance)?,
+            responses: optional_export!(responses, pre, store, instance)?,
+            save_hook: optional_export!(save_hook, pre, store, instance)?,
+            overlay_events: optional_export!(overlay_events, pre, store, instance)?,
         })
     }
 

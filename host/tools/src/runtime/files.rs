@@ -11,7 +11,6 @@ mod probe;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::{BufferId, Shard, Version};
@@ -28,6 +27,7 @@ use tokio::time::{Instant, sleep_until};
 
 use self::probe::{OnDisk, listing_digest};
 use super::bindings::{Entry, Event, wit};
+use super::side_event::{BatchItem, SideEvent};
 use crate::limits;
 
 /// Delay between an event and the check, which lets the writer finish.
@@ -62,16 +62,16 @@ pub(super) struct Changed {
 }
 
 impl Changed {
-    pub(super) fn into_entry(self) -> Arc<Entry> {
+    pub(super) fn into_item(self) -> BatchItem {
         let event = match self.status {
-            Status::Restored => Event::other("file-restored", &serde_json::json!({})),
+            Status::Restored => return SideEvent::FileRestored(self.buffer).unlogged(),
             Status::Differs | Status::Missing => Event::File(wit::types::FileChanged {
                 buffer: self.buffer.raw(),
                 path: self.path,
                 exists: self.status == Status::Differs,
             }),
         };
-        Entry::unlogged(Shard::Buffer(self.buffer), event)
+        BatchItem::Entry(Entry::unlogged(Shard::Buffer(self.buffer), event))
     }
 }
 

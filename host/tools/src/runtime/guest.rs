@@ -139,6 +139,8 @@ pub struct Guest {
     pub(super) identity: Arc<Identity>,
     /// The version of the interface that the component was built for.
     pub(super) interface: interface::Version,
+    /// Whether another part of the batch follows the current call.
+    pub(super) batch_continues: bool,
     pub(super) meter: Meter,
     /// The state that the current call sees.
     pub(super) state: Arc<State>,
@@ -186,6 +188,7 @@ impl Guest {
     pub(super) fn new(identity: Arc<Identity>, state: Arc<State>, meter: Meter) -> Self {
         Self {
             interface: interface::FIRST,
+            batch_continues: false,
             meter,
             state,
             effects: Vec::new(),

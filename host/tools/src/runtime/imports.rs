@@ -3,6 +3,7 @@
 //! An import checks the tool's current permissions and limits, and then either answers from the
 //! state that the call sees or queues an effect.
 
+mod answers;
 mod comparisons;
 mod config;
 mod consoles;

@@ -17,8 +17,9 @@ use super::bindings::exports::highlighter::StyledSpan;
 use super::bindings::exports::lifecycle::Interest;
 use super::bindings::exports::service_provider::ServiceCall;
 use super::bindings::wit::types::Executed;
-use super::bindings::{self, Code, Entry};
+use super::bindings::{self, Code};
 use super::call_timer::{Overrun, within};
+use super::delivery::Receivers;
 use super::descriptors::Findings;
 use super::exports::{Callback, Exports};
 use super::guest::Guest;
@@ -26,6 +27,7 @@ use super::imports::{self, HighlightJob};
 use super::loader::Loaded;
 use super::postmortem;
 use super::scratch::Allowance;
+use super::side_event::BatchItem;
 use crate::log::visible;
 use crate::{interface, limits};
 
@@ -65,6 +67,7 @@ macro_rules! call {
 pub(super) struct Instance {
     sandbox: Sandbox,
     exports: Exports,
+    receivers: Receivers,
 }
 
 impl Instance {
@@ -79,17 +82,22 @@ impl Instance {
         if let Some(script) = &loaded.script {
             call!(sandbox, script, load(&instance))?.map_err(Crash::Trap)?;
         }
-        let exports = Exports::load(&loaded.pre, &mut sandbox.store, &instance);
-        let exports = exports.map_err(|error| Crash::Trap(format!("{error:#}")))?;
-        Ok(Self { sandbox, exports })
+
+        let mismatch = |error| Crash::Trap(format!("{error:#}"));
+        let store = &mut sandbox.store;
+        Ok(Self {
+            exports: Exports::load(&loaded.pre, store, &instance).map_err(mismatch)?,
+            receivers: Receivers::load(&loaded.pre, store, &instance).map_err(mismatch)?,
+            sandbox,
+        })
     }
 
     pub(super) fn guest(&mut self) -> &mut Guest {
         self.sandbox.store.data_mut().own_mut()
     }
 
-    pub(super) const fn is_follower(&self) -> bool {
-        self.exports.apply.is_some()
+    pub(super) const fn receivers(&self) -> &Receivers {
+        &self.receivers
     }
 
     pub(super) async fn start(&mut self, settings: &[(String, String)]) -> Answer<Interest> {
@@ -106,7 +114,9 @@ impl Instance {
     /// Returns the state that the tool saves, if any. Tools cannot rely on being suspended or
     /// stopped, so both calls get little time and their failures are ignored.
     pub(super) async fn stop(&mut self) -> Option<Vec<u8>> {
-        let Self { sandbox, exports } = self;
+        let Self {
+            sandbox, exports, ..
+        } = self;
         let saved = match &exports.transfer {
             Some(transfer) => call!(sandbox, transfer, call_suspend(), limits::STOP_MS).ok(),
             None => None,
@@ -120,11 +130,8 @@ impl Instance {
         saved
     }
 
-    pub(super) async fn apply(&mut self, batch: Vec<Arc<Entry>>) -> Answer<()> {
-        match &self.exports.apply {
-            Some(apply) => Ok(call!(self.sandbox, apply, call_async((batch,)))?.0),
-            None => Ok(Ok(())),
-        }
+    pub(super) async fn apply(&mut self, batch: Vec<BatchItem>) -> Answer<()> {
+        call!(self.sandbox, self.receivers, deliver(batch))
     }
 
     pub(super) async fn list_commands(&mut self) -> Result<Vec<Command>, Crash> {
@@ -228,6 +235,7 @@ impl Sandbox {
     fn end_call(&mut self) {
         let data = self.store.data_mut();
         data.own_mut::<Guest>().descriptors.findings = Findings::default();
+        data.own_mut::<Guest>().requests.answered = None;
         if let Some(target) = data.take_refused_host() {
             let kind = AccessKind::Connect;
             // The guest has had its error from `wasi:http`.

@@ -1,13 +1,11 @@
 //! An instance's open questions.
 
-use std::sync::Arc;
-
-use apex_core::ids::{AttachmentId, Shard};
+use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::channel::{ToUi, ToolQuestion};
 use apex_daemon::channels::tool_channel::Channel;
-use serde_json::json;
 
-use super::bindings::{Entry, Event, Result, check_limit};
+use super::bindings::{Result, check_limit};
+use super::side_event::{BatchItem, SideEvent};
 
 const QUESTION_COUNT_MAX: usize = 16;
 
@@ -34,15 +32,21 @@ impl Questions {
     }
 
     /// Returns the event for an answer, if it is the first valid one.
-    pub(super) fn answer(&mut self, id: u64, choice: usize) -> Option<Arc<Entry>> {
+    pub(super) fn answer(&mut self, id: u64, choice: usize) -> Option<BatchItem> {
         self.open
             .iter()
             .find(|it| it.id == id)?
             .choices
             .get(choice)?;
         self.withdraw(id);
-        let event = Event::other("question-answered", &json!({ "id": id, "choice": choice }));
-        Some(Entry::unlogged(Shard::Meta, event))
+        let choice = choice.try_into().ok()?;
+        Some(
+            SideEvent::Answered {
+                question: id,
+                choice,
+            }
+            .unlogged(),
+        )
     }
 
     pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {

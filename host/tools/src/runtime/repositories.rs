@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
 
-use apex_core::ids::{BufferId, Shard};
+use apex_core::ids::BufferId;
 use apex_sys::watch::{Depth, Watch, Watcher};
 
-use super::bindings::{Code, Entry, Event, Result};
+use super::bindings::{Code, Result};
+use super::side_event::{BatchItem, SideEvent};
 
 const WATCH_COUNT_MAX: usize = 1024;
 
@@ -40,7 +40,7 @@ impl RepositoryWatches {
     }
 
     /// Waits for a change, ends the affected watches and returns their events. Cancel safe.
-    pub(super) async fn events(&mut self) -> Vec<Arc<Entry>> {
+    pub(super) async fn events(&mut self) -> Vec<BatchItem> {
         loop {
             let mut buffers = self.watcher.changed().await;
             buffers.retain(|buffer| self.watches.remove(buffer).is_some());
@@ -55,9 +55,8 @@ impl RepositoryWatches {
     }
 }
 
-fn event(buffer: BufferId) -> Arc<Entry> {
-    let event = Event::other("repository", &serde_json::json!({}));
-    Entry::unlogged(Shard::Buffer(buffer), event)
+fn event(buffer: BufferId) -> BatchItem {
+    SideEvent::RepositoryChanged(buffer).unlogged()
 }
 
 #[cfg(test)]
@@ -85,7 +84,11 @@ mod tests {
         watches.insert(id(1025), &quiet).unwrap();
         assert!(watches.insert(id(1026), &quiet).is_err());
         std::fs::write(&changing[0], "").unwrap();
-        assert_eq!(&*watches.events().await[0].shard, "buffer/1");
+        let events = watches.events().await;
+        let BatchItem::Side(side) = &events[0] else {
+            panic!("{events:?}")
+        };
+        assert!(matches!(side.event, SideEvent::RepositoryChanged(id) if id.raw() == 1));
         watches.insert(id(1026), &quiet).unwrap();
     }
 }

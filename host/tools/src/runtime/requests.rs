@@ -94,7 +94,7 @@ pub(super) struct ComparisonChange {
 }
 
 /// What the history answers a request with.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum HistoryAnswer {
     Done,
     List,
@@ -108,6 +108,20 @@ pub(super) enum HistoryAnswer {
     Operations,
     Note,
     TakenBack,
+}
+
+/// A reply that the tool can read through `answers`, while it is told that the request has finished.
+#[derive(Debug)]
+pub(super) struct Answered {
+    pub(super) request: u64,
+    pub(super) kind: AnswerKind,
+    pub(super) answer: Answer,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AnswerKind {
+    Diagnostics,
+    History(HistoryAnswer),
 }
 
 #[derive(Debug, Default)]
@@ -160,6 +174,7 @@ pub(super) struct Requests {
     sender: mpsc::Sender<Callback>,
     receiver: mpsc::Receiver<Callback>,
     pub(super) pending: BTreeMap<u64, Pending>,
+    pub(super) answered: Option<Answered>,
     pub(super) walks: Arc<Semaphore>,
     pub(super) loaded: BTreeSet<u64>,
     /// The terminals that the instance has opened. They may have been closed since.
@@ -179,6 +194,7 @@ impl Requests {
             sender,
             receiver,
             pending: BTreeMap::new(),
+            answered: None,
             walks: Arc::new(Semaphore::new(WALK_COUNT_MAX)),
             loaded: BTreeSet::new(),
             terminals: BTreeSet::new(),
@@ -247,7 +263,7 @@ impl Requests {
     pub(super) fn replied(&mut self, id: RequestId, answer: reply::Response) -> Option<Callback> {
         let id = ToolPort::number(id);
         match self.pending.get_mut(&id)? {
-            Pending::Diagnostics => return Some(Callback::Finished(id, diagnostics(answer))),
+            Pending::Diagnostics => return Some(self.finish(id, AnswerKind::Diagnostics, answer)),
             Pending::Terminal(task) => {
                 if let Ok(Ok(ToolTerminalReply::Started(term, _))) =
                     answer.as_ref().map(payload::decode)
@@ -265,7 +281,7 @@ impl Requests {
                 {
                     self.operations.insert(id, (directory, Some(begun)));
                 }
-                return Some(Callback::Finished(id, history_response(kind, answer)));
+                return Some(self.finish(id, AnswerKind::History(kind), answer));
             }
             Pending::Setting | Pending::Comparison(_) => {
                 self.pending.remove(&id);
@@ -283,6 +299,33 @@ impl Requests {
         }
         let result = answer.map_err(convert).and_then(|it| response(&it));
         Some(Callback::Finished(id, result))
+    }
+
+    fn finish(&mut self, request: u64, kind: AnswerKind, reply: reply::Response) -> Callback {
+        let reply = reply.map_err(|failure| match (kind, failure.code) {
+            (AnswerKind::History(_), ErrorCode::BadOp) => Code::Unsupported.error(failure.message),
+            (AnswerKind::History(_), ErrorCode::ChangedOnDisk) => {
+                Code::Conflict.error(failure.message)
+            }
+            _ => convert(failure),
+        });
+        let response = reply.and_then(|answer| {
+            let output = match kind {
+                AnswerKind::Diagnostics => diagnostics_output(&answer),
+                AnswerKind::History(kind) => history_output(kind, &answer)?,
+            };
+            self.answered = Some(Answered {
+                request,
+                kind,
+                answer,
+            });
+            Ok(Response {
+                buffer: 0,
+                output,
+                truncated: false,
+            })
+        });
+        Callback::Finished(request, response)
     }
 
     /// Records a callback that is about to be made. Returns false if its request was cancelled.
@@ -334,11 +377,13 @@ fn response(answer: &Answer) -> Result<Response> {
     Ok(response)
 }
 
-fn diagnostics(answer: reply::Response) -> Result<Response> {
+pub(super) fn diagnostics(answer: &Answer) -> Vec<(Diagnostic, Version)> {
     // A replay has none, and answers without a list.
-    let found: Vec<(Diagnostic, Version)> =
-        payload::decode(&answer.map_err(convert)?).unwrap_or_default();
-    let items = found.into_iter().map(|(it, version)| {
+    payload::decode(answer).unwrap_or_default()
+}
+
+fn diagnostics_output(answer: &Answer) -> String {
+    let items = diagnostics(answer).into_iter().map(|(it, version)| {
         let severity = if it.severity == Severity::Information {
             "information"
         } else {
@@ -350,52 +395,37 @@ fn diagnostics(answer: reply::Response) -> Result<Response> {
             "severity": severity, "message": it.message, "tool": it.tool,
         })
     });
-    Ok(Response {
-        buffer: 0,
-        output: items.collect::<serde_json::Value>().to_string(),
-        truncated: false,
-    })
+    items.collect::<serde_json::Value>().to_string()
 }
 
-fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Response> {
-    let answer = answer.map_err(|failure| match failure.code {
-        ErrorCode::BadOp => Code::Unsupported.error(failure.message),
-        ErrorCode::ChangedOnDisk => Code::Conflict.error(failure.message),
-        _ => convert(failure),
-    })?;
+fn history_output(kind: HistoryAnswer, answer: &Answer) -> Result<String> {
     let output = match kind {
         HistoryAnswer::Done => Some(String::new()),
-        HistoryAnswer::List => json::<Vec<FileVersion>>(&answer),
-        HistoryAnswer::Summary => json::<SnapshotSummary>(&answer),
-        HistoryAnswer::Names => json::<Vec<String>>(&answer),
-        HistoryAnswer::Changes => json::<Vec<ChangedFile>>(&answer),
-        HistoryAnswer::Texts => json::<ChangedTexts>(&answer),
+        HistoryAnswer::List => json::<Vec<FileVersion>>(answer),
+        HistoryAnswer::Summary => json::<SnapshotSummary>(answer),
+        HistoryAnswer::Names => json::<Vec<String>>(answer),
+        HistoryAnswer::Changes => json::<Vec<ChangedFile>>(answer),
+        HistoryAnswer::Texts => json::<ChangedTexts>(answer),
         HistoryAnswer::Operations => {
-            let found = payload::decode::<Timeline>(&answer).ok();
+            let found = payload::decode::<Timeline>(answer).ok();
             found.and_then(|it| serde_json::to_string(&it.operations).ok())
         }
-        HistoryAnswer::Note => payload::decode(&answer).ok(),
-        HistoryAnswer::TakenBack => serde_json::to_string(&taken_back(&answer)?).ok(),
+        HistoryAnswer::Note => payload::decode(answer).ok(),
+        HistoryAnswer::TakenBack => serde_json::to_string(&taken_back(answer)?).ok(),
         HistoryAnswer::Reverted => {
-            let done = taken_back(&answer)?.unwrap_or_default();
+            let done = taken_back(answer)?.unwrap_or_default();
             match done.problems.into_iter().chain(done.kept).next() {
                 Some(it) if it.conflict => return Err(Code::Conflict.error(it.reason)),
                 Some(it) => return Err(Code::Refused.error(it.reason)),
                 None => Some(String::new()),
             }
         }
-        HistoryAnswer::Text => payload::decode::<Contents>(&answer)
-            .ok()
-            .map(|it| it.text()),
+        HistoryAnswer::Text => payload::decode::<Contents>(answer).ok().map(|it| it.text()),
     };
-    Ok(Response {
-        buffer: 0,
-        output: output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))?,
-        truncated: false,
-    })
+    output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))
 }
 
-fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
+pub(super) fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
     match payload::decode(answer).map_err(convert)? {
         TakenBack::Done(operation) => Ok(Some(*operation)),
         TakenBack::Nothing => Ok(None),

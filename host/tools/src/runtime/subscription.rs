@@ -8,6 +8,7 @@ use apex_core::model::state::State;
 
 use super::bindings::{Entry, Event};
 use super::events::ToolEvent;
+use super::side_event::BatchItem;
 use crate::permissions::capability::Cap;
 use crate::permissions::follow::{Patterns, followed_name};
 use crate::permissions::live::Permissions;
@@ -42,7 +43,7 @@ impl Subscription {
     }
 
     /// Replaces the patterns. Returns a `reset` of the shards that this adds, if any.
-    pub(super) fn change(&mut self, patterns: Patterns, state: &State) -> Option<Arc<Entry>> {
+    pub(super) fn change(&mut self, patterns: Patterns, state: &State) -> Option<BatchItem> {
         self.patterns = patterns;
         let before = std::mem::take(&mut self.shards);
         self.rematch(state);
@@ -51,7 +52,7 @@ impl Subscription {
     }
 
     /// Returns the entry that makes the tool read all its shards again, if it has any.
-    pub(super) fn reset(&self, state: &State) -> Option<Arc<Entry>> {
+    pub(super) fn reset(&self, state: &State) -> Option<BatchItem> {
         reset(self.shards.keys().collect(), state)
     }
 
@@ -65,7 +66,7 @@ impl Subscription {
         &mut self,
         event: &ToolEvent,
         skipped: &BTreeSet<BufferId>,
-        batch: &mut Vec<Arc<Entry>>,
+        batch: &mut Vec<BatchItem>,
     ) {
         let shard = event.shard();
         let followed = self.shards.get(&shard).cloned();
@@ -77,15 +78,17 @@ impl Subscription {
                 self.shards.remove(&shard);
             } else if followed.is_none() {
                 self.shards.insert(shard, shard.to_string().into());
-                return batch.push(event.reset());
+                return batch.push(BatchItem::Entry(event.reset()));
             }
         }
         if let Some(name) = followed {
             let is_skipped = matches!(shard, Shard::Buffer(id) if skipped.contains(&id));
-            let entries = event.entries(&name).filter(|entry| {
-                !(is_skipped && matches!(entry.event, Event::Edited(_) | Event::Selected(_)))
-            });
-            batch.extend(entries.map(|entry| if is_granted { entry } else { unnamed(entry) }));
+            let is_edit =
+                |entry: &Entry| matches!(entry.event, Event::Edited(_) | Event::Selected(_));
+            let items = event
+                .items(&name)
+                .filter(|item| !(is_skipped && item.as_entry().is_some_and(is_edit)));
+            batch.extend(items.map(|item| if is_granted { item } else { unnamed(item) }));
         }
         if event.changes_languages() {
             batch.extend(self.shards.keys().filter_map(|shard| match shard {
@@ -97,7 +100,7 @@ impl Subscription {
             && let Some(name) = self.shards.remove(&gone)
             && let Shard::Buffer(buffer) = gone
         {
-            batch.push(event.closed(buffer, name));
+            batch.push(BatchItem::Entry(event.closed(buffer, name)));
         }
     }
 
@@ -112,18 +115,21 @@ impl Subscription {
 }
 
 /// Removes the new name from a rename.
-fn unnamed(mut entry: Arc<Entry>) -> Arc<Entry> {
-    if let Event::Named(named) = &mut Arc::make_mut(&mut entry).event {
+fn unnamed(mut item: BatchItem) -> BatchItem {
+    if let BatchItem::Entry(entry) = &mut item
+        && let Event::Named(named) = &mut Arc::make_mut(entry).event
+    {
         named.name.clear();
     }
-    entry
+    item
 }
 
-fn reset(shards: Vec<&Shard>, state: &State) -> Option<Arc<Entry>> {
+fn reset(shards: Vec<&Shard>, state: &State) -> Option<BatchItem> {
     let first = **shards.first()?;
     let (name, seq) = (first.to_string(), state.applied(first).unwrap_or_default());
     let event = Event::Reset(shards.into_iter().map(Shard::to_string).collect());
-    Some(Entry::new(name.into(), seq, AttachmentId::new(0), event))
+    let entry = Entry::new(name.into(), seq, AttachmentId::new(0), event);
+    Some(BatchItem::Entry(entry))
 }
 
 #[cfg(test)]
@@ -147,6 +153,7 @@ mod tests {
         for event in script.take_events() {
             subscription.filter(&event, &BTreeSet::new(), &mut batch);
         }
+        let batch = Vec::from_iter(batch.iter().map(|item| item.as_entry().unwrap()));
         assert!(batch.iter().all(|entry| &*entry.shard == "buffer/7"));
         let kinds = batch.iter().map(|entry| match &entry.event {
             Event::Reset(_) => "reset",
@@ -206,7 +213,8 @@ mod tests {
         script.buffer(7, "/a/x", "");
         script.buffer(8, "/a/y", "");
         let reset = |pattern| subscribe(pattern, "buffer:*", &script.state).reset(&script.state);
-        let event = &reset("buffer:*").unwrap().event;
+        let item = reset("buffer:*").unwrap();
+        let event = &item.as_entry().unwrap().event;
         assert!(matches!(event, Event::Reset(shards) if *shards == ["buffer/7", "buffer/8"]));
         assert!(reset("buffer:/b/*").is_none());
     }

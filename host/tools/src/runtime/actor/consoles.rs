@@ -1,24 +1,16 @@
 //! Connects a tool's consoles to its instance and to the session.
 
-use std::sync::Arc;
-
-use apex_core::ids::{ProposalId, Shard};
+use apex_core::ids::ProposalId;
 use apex_core::model::decoration::LayerId;
 use apex_core::model::state::State;
 use apex_daemon::channels::decorations;
 
 use super::pending::PendingRequests;
 use crate::runtime::bindings::wit::panels::Segment;
-use crate::runtime::bindings::{Entry, Event};
 use crate::runtime::consoles::Request;
 use crate::runtime::guest::Guest;
 
 const LAYER: &str = "console";
-
-pub(super) fn event(name: &str, text: &str) -> Arc<Entry> {
-    let body = serde_json::json!({ "name": name, "text": text });
-    Entry::unlogged(Shard::Meta, Event::other("console-input", &body))
-}
 
 /// Copies a message on which the tool has crashed to the transcript. It would crash again.
 pub(super) fn keep_unhandled(pending: &mut PendingRequests, name: String, message: &str) {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use apex_core::editing::roles::is_bundled;
 use apex_core::exec::is_reserved;
-use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
+use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::access::Access;
 use apex_core::model::entry::MetaOp;
@@ -23,7 +23,6 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::text::name::quote;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::storage::files::name_of;
-use serde_json::json;
 
 use super::config::End;
 use super::registrations::Registrations;
@@ -32,11 +31,12 @@ use crate::log::visible;
 use crate::packages::manifest::Manifest;
 use crate::permissions::trust_gate::{Need, Topic, TrustGate};
 use crate::runtime::bindings::exports::commands::Command;
-use crate::runtime::bindings::{Entry, Event};
+use crate::runtime::bindings::exports::trust_events::TrustScope;
 use crate::runtime::changes;
 use crate::runtime::consoles::Consoles;
 use crate::runtime::effects::Action;
 use crate::runtime::guest::Identity;
+use crate::runtime::side_event::{BatchItem, SideEvent};
 
 /// The level of a notice that is listed, but not shown in the top row.
 const LISTED: u8 = 0;
@@ -526,7 +526,7 @@ impl PendingRequests {
 
     /// Withdraws the questions that the user has answered. Returns an event for each, and for each
     /// refusal that the user has taken back.
-    pub(super) fn take_trust_answers(&mut self) -> Vec<Arc<Entry>> {
+    pub(super) fn take_trust_answers(&mut self) -> Vec<BatchItem> {
         let reconsidered = self.trust.take_reconsidered().into_iter();
         let mut answers: BTreeMap<_, _> = reconsidered.map(|topic| (topic, true)).collect();
         for (topic, is_trusted, question) in self.trust.take_answered() {
@@ -534,21 +534,20 @@ impl PendingRequests {
             answers.insert(topic, is_trusted);
         }
         let events = answers.into_iter().map(|(topic, is_yes)| {
-            let (kind, body) = match topic {
-                Topic::Code(root) => (
-                    "trust",
-                    json!({ "root": name_of(&root), "trusted": is_yes }),
-                ),
-                Topic::Files(root) => (
-                    "trust",
-                    json!({ "root": name_of(&root), "trusted": is_yes, "files": true }),
-                ),
-                Topic::Access(Access { kind, target }) => (
-                    "access",
-                    json!({ "kind": kind.name(), "target": target, "allowed": is_yes }),
-                ),
+            let trust = |root: &Path, scope| SideEvent::TrustDecided {
+                root: name_of(root),
+                scope,
+                is_trusted: is_yes,
             };
-            Entry::unlogged(Shard::Meta, Event::other(kind, &body))
+            let event = match topic {
+                Topic::Code(root) => trust(&root, TrustScope::Code),
+                Topic::Files(root) => trust(&root, TrustScope::Files),
+                Topic::Access(access) => SideEvent::AccessDecided {
+                    access,
+                    is_allowed: is_yes,
+                },
+            };
+            event.unlogged()
         });
         events.collect()
     }

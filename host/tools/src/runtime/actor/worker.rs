@@ -34,8 +34,8 @@ use super::sleep::{Sleeper, check_triggers, holds_nothing};
 use crate::log::visible;
 use crate::packages::keys;
 use crate::permissions::capability::Cap;
+use crate::runtime::bindings::Error;
 use crate::runtime::bindings::wit::editor::Host as _;
-use crate::runtime::bindings::{Entry, Error};
 use crate::runtime::effects::{Action, CommandResult, Effect};
 use crate::runtime::engine::Meter;
 use crate::runtime::events::{self, ToolEvent};
@@ -46,6 +46,7 @@ use crate::runtime::imports::HighlightJob;
 use crate::runtime::instance::Instance;
 use crate::runtime::replica::Batch;
 use crate::runtime::requests::Pending;
+use crate::runtime::side_event::{BatchItem, SideEvent};
 use crate::runtime::stream::ChildEvent;
 use crate::runtime::subscription::Subscription;
 use crate::runtime::{changes, imports, services};
@@ -62,7 +63,7 @@ enum Event {
     Files,
     Trust,
     /// Events for the tool that are not log entries.
-    Unlogged(Vec<Arc<Entry>>),
+    Unlogged(Vec<BatchItem>),
     Callback(Callback),
     Ui(AttachmentId, ToTool),
     Call(services::Call),
@@ -197,7 +198,8 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Quiet if self.may_sleep() => return Ok(End::Idle),
                 Event::Quiet => self.quiet_at = quiet_deadline(self.config),
                 Event::Swollen => {
-                    self.apply(vec![events::release_memory()]).await?;
+                    self.apply(vec![SideEvent::MemoryRequested.unlogged()])
+                        .await?;
                     self.release_at = None;
                 }
                 Event::Mail => self.read_mail().await?,
@@ -221,8 +223,8 @@ impl<'w, 'a> Worker<'w, 'a> {
                     let opener = guest.overlays.dialogs.get(&ui).map(|it| it.call);
                     match imports::overlay_event(guest, ui, &message) {
                         Some(overlay::Event::Accepted { request, index, .. }) => {
-                            let event = events::completion_accepted(request, index);
-                            self.apply(vec![event]).await?;
+                            let event = SideEvent::CompletionAccepted { request, index };
+                            self.apply(vec![event.unlogged()]).await?;
                         }
                         Some(event) => {
                             self.pending.command = opener;
@@ -397,11 +399,15 @@ impl<'w, 'a> Worker<'w, 'a> {
             if !imports::may_use_console(self.instance.guest(), &name) {
                 continue;
             }
-            while self.instance.is_follower()
+            while self.instance.receivers().receives_messages()
                 && let Some(input) = self.pending.consoles.take_input(&self.feed.state, &name)
             {
                 self.pending.set_lasting(input.receipt);
-                let applied = self.apply(vec![consoles::event(&name, &input.text)]).await;
+                let message = SideEvent::MessageSent {
+                    console: name.clone(),
+                    text: input.text.clone(),
+                };
+                let applied = self.apply(vec![message.unlogged()]).await;
                 applied.inspect_err(|_| {
                     consoles::keep_unhandled(self.pending, name.clone(), &input.text);
                 })?;
@@ -497,9 +503,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.apply(Vec::from_iter(reset)).await
     }
 
-    /// Calls `follower.apply` unless there are no entries.
-    async fn apply(&mut self, entries: Vec<Arc<Entry>>) -> Result<(), End> {
-        if entries.is_empty() || !self.instance.is_follower() {
+    /// Delivers a batch, unless the tool has no export for any of it.
+    async fn apply(&mut self, entries: Vec<BatchItem>) -> Result<(), End> {
+        let receivers = self.instance.receivers();
+        if !entries.iter().any(|item| receivers.receives(item)) {
             return Ok(());
         }
         self.enter();
@@ -542,7 +549,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.pending.warn(format!("{name}: {warning}"));
         }
         changed.retain(|it| self.subscription.contains(Shard::Buffer(it.buffer)));
-        let entries = changed.into_iter().map(Changed::into_entry).collect();
+        let entries = changed.into_iter().map(Changed::into_item).collect();
         self.apply(entries).await
     }
 
@@ -666,7 +673,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             return Ok(());
         };
         self.instance.guest().deferred.insert(id, call);
-        self.apply(vec![events::call_deferred(id)]).await
+        self.apply(vec![SideEvent::Deferred(id).unlogged()]).await
     }
 
     async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {

@@ -1,5 +1,7 @@
 //! The `config` interface, and the programs that a tool's configuration file allows.
 
+use std::collections::VecDeque;
+
 use apex_config::servers;
 use apex_core::model::records::{PROJECT_SETTING, PathDigest};
 use apex_core::model::tool::ToolRole;
@@ -8,7 +10,7 @@ use apex_daemon::storage::files::name_of;
 use toml::Value;
 
 use crate::permissions::programs::Program;
-use crate::runtime::bindings::wit::config::{Host, UserFile};
+use crate::runtime::bindings::wit::config::{Host, Member, TomlValue, UserFile};
 use crate::runtime::bindings::{Code, Result};
 use crate::runtime::guest::{Guest, Identity};
 
@@ -21,15 +23,53 @@ impl Host for Guest {
     }
 
     fn read_json(&mut self) -> Result<String> {
-        let UserFile { path, text } = read(&self.identity)?;
-        // The error's own text would quote the line, which may hold a token.
-        let table = text.parse::<toml::Table>().map_err(|error| {
-            let before = text.bytes().take(error.span().map_or(0, |it| it.start));
-            let line = before.filter(|it| *it == b'\n').count() + 1;
-            Code::Failed.error(format!("{path}:{line}: {}", error.message()))
-        })?;
-        Ok(to_json(Value::Table(table)).to_string())
+        Ok(to_json(parse(&self.identity)?).to_string())
     }
+
+    fn read_values(&mut self) -> Result<Vec<TomlValue>> {
+        parse(&self.identity).map(flatten)
+    }
+}
+
+fn parse(identity: &Identity) -> Result<Value> {
+    let UserFile { path, text } = read(identity)?;
+    // The error's own text would quote the line, which may hold a token.
+    let table = text.parse::<toml::Table>().map_err(|error| {
+        let before = text.bytes().take(error.span().map_or(0, |it| it.start));
+        let line = before.filter(|it| *it == b'\n').count() + 1;
+        Code::Failed.error(format!("{path}:{line}: {}", error.message()))
+    })?;
+    Ok(Value::Table(table))
+}
+
+/// Lists a value and all those inside it, level by level.
+fn flatten(root: Value) -> Vec<TomlValue> {
+    let mut values = Vec::new();
+    let mut waiting = VecDeque::from([root]);
+    let mut last_index = 0;
+    while let Some(value) = waiting.pop_front() {
+        let mut enqueue = |inner| {
+            waiting.push_back(inner);
+            last_index += 1;
+            last_index
+        };
+        values.push(match value {
+            Value::String(text) => TomlValue::Text(text),
+            Value::Integer(number) => TomlValue::Integer(number),
+            Value::Float(number) => TomlValue::Real(number),
+            Value::Boolean(flag) => TomlValue::Boolean(flag),
+            Value::Datetime(time) => TomlValue::DateTime(time.to_string()),
+            Value::Array(items) => TomlValue::Array(items.into_iter().map(enqueue).collect()),
+            Value::Table(table) => {
+                let member = |(key, inner)| Member {
+                    key,
+                    value: enqueue(inner),
+                };
+                TomlValue::Table(table.into_iter().map(member).collect())
+            }
+        });
+    }
+    values
 }
 
 fn to_json(value: Value) -> serde_json::Value {

@@ -120,6 +120,12 @@ impl wit::proposals::Host for Guest {
         let changes = changes::convert(changes, &self.state, &self.identity.permissions)?;
         Ok(self.queue_proposal(changes).raw())
     }
+
+    fn jump(&mut self, place: String, options: wit::proposals::JumpOptions) -> Result<u64> {
+        self.check_proposal()?;
+        let change = changes::jump(&place, options, &self.state, &self.identity.permissions)?;
+        Ok(self.queue_proposal(vec![change]).raw())
+    }
 }
 
 impl wit::timers::Host for Guest {

@@ -1,22 +1,20 @@
 //! The `input` interface.
 
-use std::sync::Arc;
-
-use apex_core::ids::{AttachmentId, BufferId, ExecId, Shard, Version};
+use apex_core::ids::{AttachmentId, BufferId, ExecId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::keymap::{Scope, VimMode};
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::call::{Destination, Reach, Reader, Step};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::text::Span;
-use serde_json::{Value, json};
 
 use super::{keymaps, selections};
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::input as wit;
-use crate::runtime::bindings::{Code, Entry, Event, Result};
+use crate::runtime::bindings::{Code, Result};
 use crate::runtime::guest::Guest;
 use crate::runtime::keymaps::check_mode;
+use crate::runtime::side_event::{BatchItem, SideEvent};
 
 impl wit::Host for Guest {
     fn bind(&mut self, context: u32, bindings: Vec<wit::Binding>) -> Result {
@@ -86,8 +84,7 @@ pub(in crate::runtime) fn events(
     guest: &mut Guest,
     ui: AttachmentId,
     message: &ToTool,
-) -> Vec<(Option<u64>, Arc<Entry>)> {
-    let entry = |kind: &str, body: Value| Entry::unlogged(Shard::Meta, Event::other(kind, &body));
+) -> Vec<(Option<u64>, BatchItem)> {
     let mut events = Vec::new();
     for (call, _) in guest
         .input
@@ -103,11 +100,8 @@ pub(in crate::runtime) fn events(
         };
         guest.input.readers.remove(&call);
         // The permission may have been revoked, or the buffer renamed.
-        let key = key.filter(|_| bindable_body(guest, call).is_ok());
-        events.push((
-            Some(call),
-            entry("key", json!({ "call": call, "key": key })),
-        ));
+        let key = key.filter(|_| bindable_body(guest, call).is_ok()).cloned();
+        events.push((Some(call), SideEvent::KeyRead { call, key }.unlogged()));
     }
     let ended = match message {
         ToTool::Mode(_, Some(mode)) => guest.input.modes.insert(ui, mode.clone()),
@@ -115,10 +109,7 @@ pub(in crate::runtime) fn events(
         _ => None,
     };
     if let Some(mode) = ended {
-        events.push((
-            None,
-            entry("mode-ended", json!({ "mode": mode, "ui": ui.raw() })),
-        ));
+        events.push((None, SideEvent::ModeEnded { mode, ui }.unlogged()));
     }
     events
 }

@@ -136,6 +136,10 @@ impl wit::session::Host for Guest {
         Ok(())
     }
 
+    fn batch_continues(&mut self) -> bool {
+        self.batch_continues
+    }
+
     fn features(&mut self) -> Vec<String> {
         let features = interface::features(self.interface);
         features.map(String::from).collect()

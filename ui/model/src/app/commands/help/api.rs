@@ -129,6 +129,14 @@ fn block(lines: &mut std::str::Lines<'_>) -> Vec<Item> {
         if let Some(text) = line.strip_prefix("///") {
             comment += text.strip_prefix(' ').unwrap_or(text);
             comment.push('\n');
+        } else if let Some((gate, version)) = line.split_once("(version = ") {
+            let version = version.trim_end_matches(".0)");
+            let label = if gate == "@deprecated" {
+                "Deprecated since"
+            } else {
+                "Since"
+            };
+            comment += &format!("\n{label} {version}.\n");
         } else if !line.is_empty() && !line.starts_with("//") {
             code = format!("{code} {line}");
             let is_open = |open, close| code.matches(open).count() > code.matches(close).count();
@@ -180,8 +188,18 @@ mod tests {
         let (imports, exports) = index.split_once("A tool exports").unwrap();
         assert!(imports.contains("\ntimers ") && exports.contains("\nalarms "));
         assert!(exports.contains("Ids are plain numbers."));
-        assert_eq!(topic_of("../wit/1.4/worlds.wit").unwrap(), INDEX);
+        assert_eq!(topic_of("../wit/1.5/worlds.wit").unwrap(), INDEX);
         assert_eq!(topic_of("../wit/1.1/files.wit").unwrap(), "api/files");
+    }
+
+    #[test]
+    fn a_gate_becomes_a_sentence() {
+        let text = definitions(|interface, name| (interface, name) == ("config", "read-json"));
+        assert!(text.contains("\n`read-json: func()"), "{text}");
+        assert!(
+            text.contains("Since 1.3.\n\nDeprecated since 1.5."),
+            "{text}"
+        );
     }
 
     #[test]
