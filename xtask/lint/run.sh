@@ -44,6 +44,8 @@ if [ $# -eq 0 ]; then
   mypy) sh "$scripts/pip.sh" "$folder" mypy 2.5.0 ;;
   mypy-sdk) sh "$0" "$folder" mypy && sh "$scripts/python.sh" "$folder" ;;
   vet) sh "$scripts/go.sh" "$folder" ;;
+  vet-sdk) sh "$scripts/go.sh" "$folder" --compiler-only ;;
+  bindings) sh "$0" "$folder" vet-sdk && sh "$scripts/wit-tools.sh" "$folder" c ;;
   eslint | tsc) install_npm_packages ;;
   web-eslint | web-tsc) sh "$scripts/web.sh" "$folder" packages ;;
   shellcheck) sh "$scripts/packages.sh" shellcheck ;;
@@ -68,13 +70,20 @@ mypy)
 mypy-sdk)
   bindings=$folder/python-bindings
   rm -rf "$bindings"
-  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.4" --world full-tool \
+  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.5" --world full-tool \
     bindings "$bindings"
   # A cache would remember that a module is missing after the interface has gained it.
   MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir /dev/null --strict \
     --ignore-missing-imports --follow-imports silent "$@"
   ;;
-vet) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
+bindings)
+  PATH=$folder/bin:$PATH sh plugins/sdks/generate.sh "$folder/sdks"
+  for language in c go; do
+    diff -r "$folder/sdks/$language/api" "plugins/sdks/$language/api" >/dev/null ||
+      echo "plugins/sdks/generate.sh:1: $language/api is outdated; run this script"
+  done
+  ;;
+vet | vet-sdk) PATH=$folder/bin:$PATH GOOS=wasip1 GOARCH=wasm go vet . ;;
 eslint) "$npm/node_modules/.bin/eslint" --config "$npm/eslint.config.mjs" --max-warnings 0 "$@" ;;
 tsc)
   [ ! -f jsconfig.json ] || exec "$npm/node_modules/.bin/tsc" -p jsconfig.json --pretty false

@@ -26,8 +26,8 @@ const WEB: &str = "ui/web";
 /// too long for every run.
 const PYTHON_SDK: &str = "plugins/sdks/python";
 const PYTHON_TEMPLATE: &str = "plugins/templates/python";
-/// The generated bindings of the Go SDK.
-const GO_BINDINGS: &str = "plugins/sdks/go/api";
+/// Unlike a tool in Go, it has its bindings without a build.
+const GO_SDK: &str = "plugins/sdks/go";
 
 /// Runs every checker that has a file to check.
 pub(crate) fn run() -> Result<(), ChoreError> {
@@ -117,7 +117,8 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
         "js" | "mjs" | "cjs" if is_source => &["eslint", "tsc"],
         "js" | "mjs" | "cjs" => &["eslint"],
         "yml" | "yaml" if path.starts_with(".github/workflows") => &["actionlint"],
-        "go" if !is_template && !path.starts_with(GO_BINDINGS) => &["vet"],
+        "go" if path.starts_with(GO_SDK) => &["vet-sdk", "bindings"],
+        "go" if !is_template => &["vet"],
         "sh" | "bash" | "dash" => &["shellcheck"],
         _ => &[],
     }
@@ -139,6 +140,7 @@ fn working_directory(checker: &str, path: &Path) -> PathBuf {
         "clippy" if path.starts_with(TEST_TOOLS) => TEST_TOOLS.into(),
         "clippy" => "plugins".into(),
         "mypy-sdk" => PYTHON_SDK.into(),
+        "vet-sdk" => GO_SDK.into(),
         "web-eslint" | "web-tsc" => WEB.into(),
         "mypy" | "tsc" | "vet" => path.parent().unwrap_or(path).to_owned(),
         _ => PathBuf::new(),

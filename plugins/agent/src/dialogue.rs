@@ -18,7 +18,7 @@ use crate::login::{self, Login};
 use crate::review;
 use crate::session::{self, AGENT, ID, Session};
 use crate::transcript::{Transcript, Voice, file_count};
-use crate::turns::{Skipped, Turn};
+use crate::turns::{self, Skipped, Turn};
 
 /// The most changed files that the transcript names. The review has all.
 const NAMED_COUNT_MAX: usize = 20;
@@ -324,8 +324,11 @@ impl Dialogue {
         let known = self.skipped.take();
         let note = |text: String| self.transcript.line(Voice::Note, &text);
         let mut by_reason = BTreeMap::<&str, Vec<String>>::new();
-        for (path, why) in skipped.files.iter().filter(|it| !known.files.contains(it)) {
-            by_reason.entry(why).or_default().push(one_line(path));
+        for file in skipped.files.iter().filter(|it| !known.files.contains(it)) {
+            by_reason
+                .entry(&file.reason)
+                .or_default()
+                .push(one_line(&file.path));
         }
         for (why, paths) in by_reason {
             note(format!("Not stored ({why}): {}", paths.join(", ")));
@@ -392,7 +395,7 @@ impl Dialogue {
             turn.number,
             file_count(files.len())
         );
-        note.extend(files.iter().take(NAMED_COUNT_MAX).map(|it| it.line()));
+        note.extend(files.iter().take(NAMED_COUNT_MAX).map(turns::line));
         if files.len() > NAMED_COUNT_MAX {
             note += "…";
         }

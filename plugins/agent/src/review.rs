@@ -2,6 +2,7 @@
 //!
 //! The list's first line names its turn, which is all the state that a review has.
 
+use apex_sdk::answers::{ChangedFile, Remark, Texts};
 use apex_sdk::comparisons::{self, Comparison, Content, Side};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
@@ -13,7 +14,7 @@ use crate::json::one_line;
 use crate::merge;
 use crate::session::{REVIEWED, TAKEN_BACK};
 use crate::transcript::{Transcript, Voice, file_count};
-use crate::turns::{ChangedFile, Remark, Texts, Turn, UNDO_MARK};
+use crate::turns::{self, Turn, UNDO_MARK};
 
 pub const LIST_SUFFIX: &str = "/+Turn";
 pub const DIFF_SUFFIX: &str = "/+TurnDiff";
@@ -68,7 +69,7 @@ pub async fn open(root: &str, number: Option<u64>, call: &Call) -> Result {
     let turn = Turn::find(root, number).await?;
     let files = turn.changes().await?;
     if !call.is_interactive() {
-        return call.print(&String::from_iter(files.iter().map(ChangedFile::line)));
+        return call.print(&String::from_iter(files.iter().map(turns::line)));
     }
     let number = turn.number;
     let Some(first) = files.first() else {
@@ -288,11 +289,11 @@ fn rows(turn: &Turn, files: &[ChangedFile]) -> Vec<Row> {
             "ui.virtual",
         );
     let row = |file: &ChangedFile| {
-        let (mark, style) = file.mark();
+        let (mark, style) = turns::mark(file);
         Row::new(format!("{} {}", turn.number, file.path), 1)
             .text(format!("{mark} "), style)
             .text(&file.path, "")
-            .text(file.remark(), "ui.virtual")
+            .text(turns::remark(file), "ui.virtual")
     };
     [title].into_iter().chain(files.iter().map(row)).collect()
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use apex_sdk::tasks::Task;
 use apex_sdk::{
-    Call, CompletionRequest, Error, Event, Progress, Result, Span, Tool, comparisons, formats,
-    overlays, positions, proposals, session,
+    Call, CompletionRequest, Error, Event, Progress, Result, Span, Tool, comparisons, overlays,
+    positions, proposals, session,
 };
 
 use crate::context::Attachment;
@@ -154,7 +154,7 @@ impl Agent {
         match self.conversation(root).transcript().activate(line) {
             Some(location) => {
                 let place = runners::disk::join(root, &location);
-                proposals::propose(&[formats::jump(&place, true)]).map(drop)
+                proposals::jump(&place, proposals::JumpOptions::EXISTING).map(drop)
             }
             None => Ok(()),
         }

@@ -2,11 +2,10 @@
 //!
 //! The tool keeps nothing else about a turn, so a restart loses none.
 
+use apex_sdk::answers::{self, ChangedFile, FileStatus, Remark, SkippedFile, Texts};
 use apex_sdk::history::{self, Interval};
 use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result, tasks};
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
 
 use crate::json::one_line;
 
@@ -20,47 +19,25 @@ pub struct Turn {
 }
 
 /// The result of taking a turn back.
-#[derive(Default, Deserialize)]
+#[derive(Default)]
 pub struct TakenBack {
     pub file_count: usize,
     pub problems: Vec<Remark>,
     pub kept: Vec<Remark>,
 }
 
-#[derive(Deserialize)]
-pub struct Remark {
-    pub path: String,
-    pub reason: String,
-    pub conflict: bool,
-}
-
-#[derive(Default, Deserialize, PartialEq)]
+/// The files that a turn's first snapshot lacks.
+#[derive(Default, PartialEq)]
 pub struct Skipped {
-    #[serde(rename = "skipped_count")]
     pub count: usize,
-    /// Paths and reasons.
-    #[serde(rename = "skipped")]
-    pub files: Vec<(String, String)>,
-}
-
-#[derive(Deserialize)]
-pub struct ChangedFile {
-    pub path: String,
-    pub status: String,
-    pub reverted: bool,
-    pub problem: Option<String>,
-}
-
-#[derive(Deserialize)]
-pub struct Texts {
-    pub before: String,
-    pub after: String,
+    /// The first of them.
+    pub files: Vec<SkippedFile>,
 }
 
 impl Turn {
     /// Returns a project's turns, newest first, each with whether it has ended.
     pub async fn all(root: &str) -> Result<Vec<(Self, bool)>> {
-        let names: Vec<String> = json(history::snapshots(root)?).await?;
+        let names = tasks::answer(history::snapshots(root)?, answers::snapshots).await?;
         let turn = |name: &String| {
             let number: u32 = name.strip_prefix(PREFIX)?.parse().ok()?;
             let turn = Self {
@@ -99,7 +76,13 @@ impl Turn {
             started: message.is_none(),
             ..Plan::new(root, &format!("turn {}: {title:.150}", turn.number))
         })?;
-        Ok((turn, begun, json(begun).await?))
+
+        let snapshot = tasks::answer(begun, answers::snapshot).await?;
+        let skipped = Skipped {
+            count: snapshot.skipped_count as usize,
+            files: snapshot.skipped,
+        };
+        Ok((turn, begun, skipped))
     }
 
     /// Only its mark is set if an earlier instance has begun it.
@@ -112,11 +95,12 @@ impl Turn {
     }
 
     pub async fn changes(&self) -> Result<Vec<ChangedFile>> {
-        json(history::changes(&self.interval())?).await
+        tasks::answer(history::changes(&self.interval())?, answers::changes).await
     }
 
     pub async fn texts(&self, path: &str) -> Result<Texts> {
-        json(history::changed_texts(&self.interval(), path)?).await
+        let request = history::changed_texts(&self.interval(), path)?;
+        tasks::answer(request, answers::changed_texts).await
     }
 
     /// Takes it back in one file, or else in all.
@@ -136,7 +120,15 @@ impl Turn {
                 ..Plan::new(&self.root, "")
             },
         })?;
-        Ok(json::<Option<_>>(request).await?.unwrap_or_default())
+
+        let Some(done) = tasks::answer(request, answers::taken_back).await? else {
+            return Ok(TakenBack::default());
+        };
+        Ok(TakenBack {
+            file_count: done.file_count as usize,
+            problems: done.problems,
+            kept: done.kept,
+        })
     }
 
     fn interval(&self) -> Interval {
@@ -148,37 +140,30 @@ impl Turn {
     }
 }
 
-impl ChangedFile {
-    /// Returns its letter and that letter's style.
-    pub fn mark(&self) -> (&str, &str) {
-        match self.status.as_str() {
-            _ if self.problem.is_some() => ("!", "diff.minus"),
-            _ if self.reverted => ("-", "ui.virtual"),
-            "new" => ("A", "diff.plus"),
-            "deleted" => ("D", "diff.minus"),
-            _ => ("M", "diff.delta"),
-        }
+/// Returns a file's letter and that letter's style.
+pub fn mark(file: &ChangedFile) -> (&'static str, &'static str) {
+    if file.problem.is_some() {
+        return ("!", "diff.minus");
     }
-
-    pub fn remark(&self) -> String {
-        match &self.problem {
-            Some(why) => format!(" (cannot be taken back: {why})"),
-            None if self.reverted => " (taken back)".into(),
-            None => String::new(),
-        }
+    if file.reverted {
+        return ("-", "ui.virtual");
     }
-
-    pub fn line(&self) -> String {
-        format!(
-            "{} {}{}\n",
-            self.mark().0,
-            one_line(&self.path),
-            self.remark()
-        )
+    match file.status {
+        FileStatus::New => ("A", "diff.plus"),
+        FileStatus::Deleted => ("D", "diff.minus"),
+        FileStatus::Changed => ("M", "diff.delta"),
     }
 }
 
-async fn json<T: DeserializeOwned>(request: u64) -> Result<T> {
-    let output = tasks::finished(request).await?.output;
-    serde_json::from_str(&output).map_err(|why| Error::failed(why.to_string()))
+pub fn remark(file: &ChangedFile) -> String {
+    match &file.problem {
+        Some(why) => format!(" (cannot be taken back: {why})"),
+        None if file.reverted => " (taken back)".into(),
+        None => String::new(),
+    }
+}
+
+pub fn line(file: &ChangedFile) -> String {
+    let (letter, _) = mark(file);
+    format!("{letter} {}{}\n", one_line(&file.path), remark(file))
 }

@@ -1,7 +1,7 @@
 //! The frames of the stopped thread that the user is looking at.
 
-use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Result, formats, session};
+use apex_sdk::proposals::{self, Change, JumpOptions};
+use apex_sdk::{Result, session};
 use runners::{Debugging, disk};
 use serde_json::{Value, json};
 
@@ -127,7 +127,9 @@ pub fn show(place: &Place, takes_focus: bool) -> Result {
         return proposals::propose(&[Change::Show((source.id, line))]).map(drop);
     }
     let place = format!("{}:{}", place.path, place.line + 1);
-    proposals::propose(&[formats::jump(&place, takes_focus)]).map(drop)
+    let mut options = JumpOptions::EXISTING;
+    options.set(JumpOptions::KEEP_FOCUS, !takes_focus);
+    proposals::jump(&place, options).map(drop)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //! note has the rest of the repository.
 
 use apex_sdk::timeline::{self, Plan};
-use apex_sdk::{Error, Result, files};
+use apex_sdk::{Error, Result, answers, files};
 use serde::{Deserialize, Serialize};
 
 use crate::path::Path;
@@ -68,11 +68,6 @@ pub struct Recording {
     pub unkept: Vec<(Path, String)>,
 }
 
-#[derive(Deserialize)]
-struct Begun {
-    skipped: Vec<(String, String)>,
-}
-
 impl Recording {
     pub async fn begin(root: &str, summary: &str, risk: &Risk) -> Self {
         let before = State::read(root).await;
@@ -94,13 +89,14 @@ impl Recording {
         let begun = async {
             before.as_ref().map_err(Clone::clone)?;
             let request = timeline::begin(&plan)?;
-            Ok::<(u64, Begun), Error>((request, json(request).await?))
+            let snapshot = tasks::answer(request, answers::snapshot).await?;
+            Ok::<_, Error>((request, snapshot.skipped))
         };
         let (begun, mut unkept) = match begun.await {
-            Ok((request, Begun { skipped })) => {
+            Ok((request, skipped)) => {
                 let unkept = skipped
                     .into_iter()
-                    .map(|(path, why)| (path.as_str().into(), why));
+                    .map(|file| (file.path.as_str().into(), file.reason));
                 (Some(request), Vec::from_iter(unkept))
             }
             Err(error) => {
@@ -195,12 +191,6 @@ pub fn encode(records: &[Record]) -> String {
         [] => String::new(),
         _ => serde_json::to_string(records).expect("a record always encodes"),
     }
-}
-
-/// Waits for a request whose output is JSON.
-pub async fn json<T: serde::de::DeserializeOwned>(request: u64) -> Result<T> {
-    let output = tasks::finished(request).await?.output;
-    serde_json::from_str(&output).map_err(|why| Error::failed(why.to_string()))
 }
 
 #[cfg(test)]

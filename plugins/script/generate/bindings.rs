@@ -1,7 +1,9 @@
 //! Writes the Rust code that connects wit-bindgen's types and functions to JavaScript. The macros
 //! and traits that it uses are in `src/convert.rs`.
 
-use heck::{ToLowerCamelCase as _, ToSnakeCase as _, ToUpperCamelCase as _};
+use heck::{
+    ToLowerCamelCase as _, ToShoutySnakeCase as _, ToSnakeCase as _, ToUpperCamelCase as _,
+};
 use wit_parser::{Function, InterfaceId, LiveTypes, Type, TypeDefKind, TypeId, TypeOwner};
 
 use crate::World;
@@ -52,6 +54,18 @@ fn conversion(world: &World, id: TypeId) -> Option<String> {
                 format!("{rust}{payload} {js:?},")
             });
             ("variant", cases.collect())
+        }
+        TypeDefKind::Enum(choices) => {
+            let names = choices.cases.iter().map(|case| &case.name);
+            let case = |name: &String| format!("{} {name:?},", name.to_upper_camel_case());
+            ("enumeration", names.map(case).collect())
+        }
+        TypeDefKind::Flags(set) => {
+            let flags = set.flags.iter().map(|flag| {
+                let rust = flag.name.to_shouty_snake_case();
+                format!("{rust} {:?},", flag.name.to_lower_camel_case())
+            });
+            ("flags", flags.collect())
         }
         _ => return None,
     };

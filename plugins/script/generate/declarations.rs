@@ -10,7 +10,7 @@ const HEAD: &str = "\
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 ";
 /// The released versions since the first that had scripts.
-const EARLIER_VERSIONS: [&str; 2] = ["1.2.0", "1.3.0"];
+const EARLIER_VERSIONS: [&str; 3] = ["1.2.0", "1.3.0", "1.4.0"];
 
 pub fn generate(world: &World) -> String {
     let interfaces = world.imports.iter().chain(&world.exports);
@@ -94,6 +94,20 @@ fn named(world: &World, name: &str, id: TypeId) -> String {
                 format!("{docs}    | {}\n", tagged(world, &case.name, case.ty))
             });
             format!("type {name} =\n{};", String::from_iter(cases).trim_end())
+        }
+        TypeDefKind::Enum(choices) => {
+            let cases = choices.cases.iter().map(|case| {
+                let docs = comment(&case.docs, "    ");
+                format!("{docs}    | {:?}\n", case.name)
+            });
+            format!("type {name} =\n{};", String::from_iter(cases).trim_end())
+        }
+        TypeDefKind::Flags(set) => {
+            let flags = set.flags.iter().map(|flag| {
+                let docs = comment(&flag.docs, "    ");
+                format!("{docs}    {}?: boolean;\n", flag.name.to_lower_camel_case())
+            });
+            format!("interface {name} {{\n{}  }}", String::from_iter(flags))
         }
         TypeDefKind::Type(aliased) => {
             let imported = match aliased {

@@ -1,7 +1,8 @@
 //! Converts between WIT values and JavaScript values.
 //!
 //! A 64-bit integer is a BigInt, `list<u8>` a Uint8Array, a tuple an array, and none is null. A
-//! record is an object with camel-case keys, and a variant or nested result is `{tag, val}`.
+//! record is an object with camel-case keys, and a variant or nested result is `{tag, val}`. An
+//! enum is the name of its case, and flags are an object of booleans.
 
 use rquickjs::{Array, BigInt, Ctx, Exception, IntoJs as _, Object, TypedArray, Value};
 
@@ -193,6 +194,46 @@ macro_rules! variant {
     };
 }
 
+macro_rules! enumeration {
+    ($type:ty, $($case:ident $name:literal,)*) => {
+        impl Convert for $type {
+            fn to_js<'js>(&self, ctx: &Ctx<'js>) -> rquickjs::Result<Value<'js>> {
+                rquickjs::IntoJs::into_js(match self { $(Self::$case => $name,)* }, ctx)
+            }
+
+            fn from_js(value: Value<'_>) -> Converted<Self> {
+                match String::from_js(value)?.as_str() {
+                    $($name => Ok(Self::$case),)*
+                    _ => Err(Fault::expected(concat!("one of:" $(, " ", $name)*))),
+                }
+            }
+        }
+
+        lend!($type);
+    };
+}
+
+macro_rules! flags {
+    ($type:ty, $($flag:ident $key:literal,)*) => {
+        impl Convert for $type {
+            fn to_js<'js>(&self, ctx: &Ctx<'js>) -> rquickjs::Result<Value<'js>> {
+                let object = Object::new(ctx.clone())?;
+                $(object.set($key, self.contains(Self::$flag))?;)*
+                Ok(object.into_value())
+            }
+
+            fn from_js(value: Value<'_>) -> Converted<Self> {
+                let object = object(value)?;
+                let mut flags = Self::empty();
+                $(flags.set(Self::$flag, field::<Option<bool>>(&object, $key)? == Some(true));)*
+                Ok(flags)
+            }
+        }
+
+        lend!($type);
+    };
+}
+
 macro_rules! integers {
     ($($type:ty: $expected:literal),*) => {$(
         impl Convert for $type {
@@ -270,6 +311,29 @@ impl Convert for u8 {
         let bytes = array.and_then(|array| unsafe { array.as_bytes() });
         let bytes = bytes.ok_or_else(|| Fault::expected("a Uint8Array"))?;
         Ok(bytes.to_vec())
+    }
+}
+
+impl Convert for f64 {
+    fn to_js<'js>(&self, ctx: &Ctx<'js>) -> rquickjs::Result<Value<'js>> {
+        self.into_js(ctx)
+    }
+
+    fn from_js(value: Value<'_>) -> Converted<Self> {
+        value.as_number().ok_or_else(|| Fault::expected("a number"))
+    }
+}
+
+impl Convert for i64 {
+    fn to_js<'js>(&self, ctx: &Ctx<'js>) -> rquickjs::Result<Value<'js>> {
+        Ok(BigInt::from_i64(ctx.clone(), *self)?.into_value())
+    }
+
+    fn from_js(value: Value<'_>) -> Converted<Self> {
+        let mismatch = || Fault::expected("a BigInt of 64 bits");
+        let number = value.as_big_int().ok_or_else(mismatch)?.clone().to_i64()?;
+        let is_exact = number.to_js(value.ctx())?.strict_eq(&value);
+        is_exact.then_some(number).ok_or_else(mismatch)
     }
 }
 

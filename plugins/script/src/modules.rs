@@ -38,7 +38,7 @@ impl Resolver for Modules {
                 ctx,
                 &format!(
                     "cannot import {name:?}: a one-file tool can import only \"apex\" and \
-                     interfaces such as \"apex:tool/session@1.4.0\"; bundle other modules into it"
+                     interfaces such as \"apex:tool/session@1.5.0\"; bundle other modules into it"
                 ),
             )),
         }

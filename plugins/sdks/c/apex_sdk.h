@@ -1,6 +1,6 @@
 /// Write tools for the apex editor in C.
 ///
-/// Define `apex_tool`. `make` generates build/apex.h, which declares every function of the
+/// Define `apex_tool`. The generated file api/apex.h declares every function of the
 /// interface: `session.read` is `session_read`. A function that can fail returns false and sets
 /// its last argument.
 ///
@@ -112,6 +112,27 @@ typedef struct {
   void (*cancelled)(uint64_t overlay);
   void (*completion_requested)(const exports_overlay_events_completion_request_t *request);
   void (*completion_selected)(uint64_t request, uint32_t index);
+
+  // The events of wit/events.wit. An option that is none is NULL.
+  void (*attached)(uint64_t client, apex_string_t name);
+  void (*detached)(uint64_t client);
+  void (*session_renamed)(apex_string_t label);
+  void (*setting_changed)(uint64_t buffer, apex_string_t key);
+  void (*file_restored)(uint64_t buffer);
+  void (*repository_changed)(uint64_t buffer);
+  void (*viewports_changed)(void);
+  void (*diagnostics_changed)(void);
+  void (*trust_decided)(
+      apex_string_t root, exports_trust_events_trust_scope_t scope, bool trusted);
+  void (*access_decided)(
+      exports_trust_events_access_kind_t kind, apex_string_t target, bool allowed);
+  void (*key_read)(uint64_t call, const apex_string_t *key);
+  void (*mode_ended)(apex_string_t mode, uint64_t ui);
+  void (*message_sent)(apex_string_t name, apex_string_t text);
+  void (*answered)(uint64_t question, uint32_t choice);
+  void (*completion_accepted)(uint64_t request, uint32_t index);
+  void (*deferred)(uint64_t id);
+  void (*memory_requested)(void);
 } apex_tool_t;
 
 /// The tool of this component.

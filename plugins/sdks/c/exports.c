@@ -65,6 +65,9 @@ __attribute__((constructor)) static void keep_adapter_state(void) {
   newest = NULL;
 }
 
+/// The bindings refer to an object file with the world's types. The linker reads wit/ instead.
+__attribute__((weak)) void __component_type_object_force_link_apex(void) {}
+
 void apex_defer(void) {
   is_deferred = true;
 }
@@ -75,7 +78,7 @@ static void end(void) {
 
 static void flush_and_end(void) {
   apex_error_t error = {0};
-  if (apex_tool.flush != NULL && !apex_tool.flush(&error)) {
+  if (apex_tool.flush != NULL && !session_batch_continues() && !apex_tool.flush(&error)) {
     desk_log(APEX_WARNING, &error.message);
   }
   end();
@@ -285,4 +288,74 @@ void exports_overlay_events_completion_requested(
 
 void exports_overlay_events_completion_selected(uint64_t request, uint32_t index) {
   SEND(completion_selected, request, index);
+}
+
+void exports_session_events_attached(uint64_t client, apex_string_t *name) {
+  SEND(attached, client, *name);
+}
+
+void exports_session_events_detached(uint64_t client) {
+  SEND(detached, client);
+}
+
+void exports_session_events_session_renamed(apex_string_t *label) {
+  SEND(session_renamed, *label);
+}
+
+void exports_buffer_events_setting_changed(uint64_t buffer, apex_string_t *key) {
+  SEND(setting_changed, buffer, *key);
+}
+
+void exports_buffer_events_file_restored(uint64_t buffer) {
+  SEND(file_restored, buffer);
+}
+
+void exports_repository_events_repository_changed(uint64_t buffer) {
+  SEND(repository_changed, buffer);
+}
+
+void exports_viewport_events_viewports_changed(void) {
+  SEND(viewports_changed);
+}
+
+void exports_diagnostic_events_diagnostics_changed(void) {
+  SEND(diagnostics_changed);
+}
+
+void exports_trust_events_trust_decided(
+    apex_string_t *root, exports_trust_events_trust_scope_t scope, bool trusted) {
+  SEND(trust_decided, *root, scope, trusted);
+}
+
+void exports_trust_events_access_decided(
+    exports_trust_events_access_kind_t kind, apex_string_t *target, bool allowed) {
+  SEND(access_decided, kind, *target, allowed);
+}
+
+void exports_input_events_key_read(uint64_t call, apex_string_t *key) {
+  SEND(key_read, call, key);
+}
+
+void exports_input_events_mode_ended(apex_string_t *mode, uint64_t ui) {
+  SEND(mode_ended, *mode, ui);
+}
+
+void exports_console_events_message_sent(apex_string_t *name, apex_string_t *text) {
+  SEND(message_sent, *name, *text);
+}
+
+void exports_question_events_answered(uint64_t question, uint32_t choice) {
+  SEND(answered, question, choice);
+}
+
+void exports_completion_events_completion_accepted(uint64_t request, uint32_t index) {
+  SEND(completion_accepted, request, index);
+}
+
+void exports_service_events_deferred(uint64_t id) {
+  SEND(deferred, id);
+}
+
+void exports_resource_events_memory_requested(void) {
+  SEND(memory_requested);
 }

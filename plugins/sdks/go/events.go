@@ -11,8 +11,8 @@ import (
 	"apex/api/types"
 )
 
-// Event is one of the types in this file, or a [Call] for text that was executed or looked up. Use
-// a type switch.
+// Event is one of the types in this file or in listeners.go, or a [Call] for text that was executed
+// or looked up. Use a type switch. [Other] only repeats some events as JSON, for older code.
 type Event any
 
 // The events that are records of the interface. wit/types.wit explains them.

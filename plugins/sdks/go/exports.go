@@ -29,6 +29,7 @@ import (
 	"apex/api/overlay_events"
 	"apex/api/responses"
 	"apex/api/service_provider"
+	"apex/api/session"
 	"apex/api/types"
 
 	wit "go.bytecodealliance.org/pkg/wit/types"
@@ -116,7 +117,7 @@ func apply(batch []types.Entry) result[wit.Unit] {
 	for _, entry := range batch {
 		translate(entry.Event, func(event Event) { collect(deliver(event)) })
 	}
-	if tool.Flush != nil {
+	if tool.Flush != nil && !session.BatchContinues() {
 		collect(attempt(tool.Flush))
 	}
 

@@ -1,7 +1,7 @@
 // Package apex is for writing tools for the apex editor in Go.
 //
-// Call [Export] in an init function. Each interface that a tool can call is a package that make
-// generates, such as apex/api/session. [Value] converts the results of their functions.
+// Call [Export] in an init function. Each interface that a tool can call is a generated
+// package, such as apex/api/session. [Value] converts the results of their functions.
 package apex
 
 import (

@@ -149,13 +149,16 @@ declare module "apex" {
     decode(bytes: Uint8Array): string;
     /** Proposes changes in the form of wit.d.ts, as one Undo step. */
     propose(
-      ...changes: Array<import("apex:tool/proposals@1.4.0").Change>
-    ): Promise<Array<import("apex:tool/outcomes@1.4.0").Landed>>;
-    /** Waits for a request that a function in wit.d.ts has started. */
+      ...changes: Array<import("apex:tool/proposals@1.5.0").Change>
+    ): Promise<Array<import("apex:tool/outcomes@1.5.0").Landed>>;
+    /**
+     * Waits for a request that a function in wit.d.ts has started. If the interface `answers` has
+     * its result, read that before you await anything else.
+     */
     finished(
       request: bigint,
       onItems?: (items: any[]) => unknown,
-    ): Promise<import("apex:tool/responses@1.4.0").Response>;
+    ): Promise<import("apex:tool/responses@1.5.0").Response>;
   }
 
   /** The events of `apex.on`. Those about buffers need `shard.follow`. */
@@ -193,11 +196,27 @@ declare module "apex" {
     input(name: string, text: string): unknown;
     /** A UI has left a mode that `bind` defines, or has lost its connection in it. */
     leave(mode: string, ui: bigint): unknown;
+    /** A file that another program had changed has its old contents again. Needs `file.get`. */
+    restore(buffer: Buffer): unknown;
+    /** The user inserted the completion with this index, from the request with this `id`. */
+    accept(request: bigint, index: number): unknown;
+    /** The user decided about a project for which a call had to ask. */
+    trust(root: string, scope: "code" | "files", isTrusted: boolean): unknown;
+    /** The user decided about a host or folder for which a call had to ask. */
+    access(kind: "connect" | "read" | "change", target: string, isAllowed: boolean): unknown;
+    /** A client attached to the session. This and the next two need `shard.follow` for "meta". */
+    attach(client: bigint, name: string): unknown;
+    /** A client left the session. */
+    detach(client: bigint): unknown;
+    /** The session has a new name. */
+    label(label: string): unknown;
+    /** The tool has grown much and is idle, so it should drop caches. */
+    memory(): unknown;
     /**
      * Any event in the form of wit.d.ts, before the event above that it causes. This follows
      * nothing by itself, so name the sources with `apex.follow`.
      */
-    entry(entry: import("apex:tool/types@1.4.0").Entry): unknown;
+    entry(entry: import("apex:tool/types@1.5.0").Entry): unknown;
   }
 
   /** One run of a command. */
@@ -453,6 +472,8 @@ declare module "apex" {
   }
 
   export interface CompletionRequest {
+    /** Identifies it in the `accept` event. */
+    id?: bigint;
     window: Window;
     buffer: Buffer;
     position: number;
@@ -799,20 +820,20 @@ declare module "apex" {
   export type Awaitable<T> = T | Promise<T>;
 
   // The exports of the component, which a compiled tool passes on with `export * from "apex"`.
-  export const alarms: import("apex:tool/alarms@1.4.0").Exports;
-  export const children: import("apex:tool/children@1.4.0").Exports;
-  export const commands: import("apex:tool/commands@1.4.0").Exports;
-  export const follower: import("apex:tool/follower@1.4.0").Exports;
-  export const highlighter: import("apex:tool/highlighter@1.4.0").Exports;
-  export const httpResponses: import("apex:tool/http-responses@1.4.0").Exports;
-  export const lifecycle: import("apex:tool/lifecycle@1.4.0").Exports;
-  export const outcomes: import("apex:tool/outcomes@1.4.0").Exports;
-  export const overlayEvents: import("apex:tool/overlay-events@1.4.0").Exports;
-  export const plumber: import("apex:tool/plumber@1.4.0").Exports;
-  export const responses: import("apex:tool/responses@1.4.0").Exports;
-  export const saveHook: import("apex:tool/save-hook@1.4.0").Exports;
-  export const serviceProvider: import("apex:tool/service-provider@1.4.0").Exports;
-  export const transfer: import("apex:tool/transfer@1.4.0").Exports;
+  export const alarms: import("apex:tool/alarms@1.5.0").Exports;
+  export const children: import("apex:tool/children@1.5.0").Exports;
+  export const commands: import("apex:tool/commands@1.5.0").Exports;
+  export const follower: import("apex:tool/follower@1.5.0").Exports;
+  export const highlighter: import("apex:tool/highlighter@1.5.0").Exports;
+  export const httpResponses: import("apex:tool/http-responses@1.5.0").Exports;
+  export const lifecycle: import("apex:tool/lifecycle@1.5.0").Exports;
+  export const outcomes: import("apex:tool/outcomes@1.5.0").Exports;
+  export const overlayEvents: import("apex:tool/overlay-events@1.5.0").Exports;
+  export const plumber: import("apex:tool/plumber@1.5.0").Exports;
+  export const responses: import("apex:tool/responses@1.5.0").Exports;
+  export const saveHook: import("apex:tool/save-hook@1.5.0").Exports;
+  export const serviceProvider: import("apex:tool/service-provider@1.5.0").Exports;
+  export const transfer: import("apex:tool/transfer@1.5.0").Exports;
 }
 
 /** Writes to the tool's log, which `apex tool log NAME` prints. */

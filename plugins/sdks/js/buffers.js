@@ -1,13 +1,13 @@
 // Buffers and windows as objects, with positions as plain numbers.
-import * as decorations from "apex:tool/decorations@1.4.0";
-import * as drawing from "apex:tool/drawing@1.4.0";
-import * as editor from "apex:tool/editor@1.4.0";
-import * as overlays from "apex:tool/overlays@1.4.0";
-import * as positions from "apex:tool/positions@1.4.0";
-import * as project from "apex:tool/project@1.4.0";
-import * as repository from "apex:tool/repository@1.4.0";
-import * as session from "apex:tool/session@1.4.0";
-import * as viewports from "apex:tool/viewports@1.4.0";
+import * as decorations from "apex:tool/decorations@1.5.0";
+import * as drawing from "apex:tool/drawing@1.5.0";
+import * as editor from "apex:tool/editor@1.5.0";
+import * as overlays from "apex:tool/overlays@1.5.0";
+import * as positions from "apex:tool/positions@1.5.0";
+import * as project from "apex:tool/project@1.5.0";
+import * as repository from "apex:tool/repository@1.5.0";
+import * as session from "apex:tool/session@1.5.0";
+import * as viewports from "apex:tool/viewports@1.5.0";
 
 import { Code, fail, refusal } from "./errors.js";
 import { checkFields, explainMissing } from "./names.js";
@@ -17,7 +17,7 @@ import { Snapshot, difference } from "./text.js";
 import { track } from "./tracking.js";
 
 /** @import * as apex from "apex" */
-/** @import { Span } from "apex:tool/types@1.4.0" */
+/** @import { Span } from "apex:tool/types@1.5.0" */
 
 /** This many code points never exceed the 1 MiB that one read returns. */
 const READ_LENGTH = 1n << 18n;
@@ -219,7 +219,7 @@ export class Buffer {
 
   /**
    * Makes one edit. The task then works from its result, unless another edit came between.
-   * @param {import("apex:tool/proposals@1.4.0").Change} change
+   * @param {import("apex:tool/proposals@1.5.0").Change} change
    */
   async #change(change) {
     const task = currentTask();

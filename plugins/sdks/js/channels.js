@@ -1,6 +1,6 @@
 // The bytes to and from a program, a connection or an HTTP response.
-import * as process from "apex:tool/process@1.4.0";
-import * as streams from "apex:tool/streams@1.4.0";
+import * as process from "apex:tool/process@1.5.0";
+import * as streams from "apex:tool/streams@1.5.0";
 
 import { Code, guarded, refusal } from "./errors.js";
 import { encode, streamDecoder } from "./text.js";
@@ -154,7 +154,7 @@ export class Channel {
   }
 }
 
-/** @type {import("apex:tool/children@1.4.0").Exports} */
+/** @type {import("apex:tool/children@1.5.0").Exports} */
 export const children = {
   output: (id, channel, bytes) => running.get(id)?.onOutput(channel, bytes),
   writable: (id) => running.get(id)?.onWritable(),

@@ -1,6 +1,6 @@
 // Consoles and questions.
-import * as consoles from "apex:tool/consoles@1.4.0";
-import * as questions from "apex:tool/questions@1.4.0";
+import * as consoles from "apex:tool/consoles@1.5.0";
+import * as questions from "apex:tool/questions@1.5.0";
 
 import { guarded } from "./errors.js";
 import { checkFields, explainMissing } from "./names.js";
@@ -52,22 +52,16 @@ export function question(title, choices, options = {}) {
     answer: new Promise((resolve) => openQuestions.set(id, resolve)),
     withdraw() {
       questions.withdraw(id);
-      settle(id);
+      settleQuestion(id);
     },
   };
-}
-
-/** @param {string} body */
-export function receiveAnswer(body) {
-  const { id, choice } = JSON.parse(body);
-  settle(BigInt(id), choice);
 }
 
 /**
  * @param {bigint} id
  * @param {number} [choice]
  */
-function settle(id, choice) {
+export function settleQuestion(id, choice) {
   openQuestions.get(id)?.(choice);
   openQuestions.delete(id);
 }

@@ -1,9 +1,9 @@
 // Describes errors by the tool's own file and line.
-import * as desk from "apex:tool/desk@1.4.0";
+import * as desk from "apex:tool/desk@1.5.0";
 
 import { runTask } from "./tasks.js";
 
-/** @typedef {import("apex:tool/types@1.4.0").Error} ErrorRecord */
+/** @typedef {import("apex:tool/types@1.5.0").Error} ErrorRecord */
 
 export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
 export const Code = {

@@ -1,22 +1,19 @@
 // The tool's start and stop, the events of the buffers that it follows, and its save hook.
-import * as diagnostics from "apex:tool/diagnostics@1.4.0";
-import * as editor from "apex:tool/editor@1.4.0";
-import * as session from "apex:tool/session@1.4.0";
-import * as viewports from "apex:tool/viewports@1.4.0";
+import * as diagnostics from "apex:tool/diagnostics@1.5.0";
+import * as editor from "apex:tool/editor@1.5.0";
+import * as session from "apex:tool/session@1.5.0";
+import * as viewports from "apex:tool/viewports@1.5.0";
 
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
-import { receiveAnswer, receiveInput } from "./consoles.js";
 import { guarded, report, throwingRecord } from "./errors.js";
-import { giveKey } from "./input.js";
 import { runDeferred, whenStarted } from "./requests.js";
-import { answerDeferred } from "./services.js";
 import { BUFFERS, followed, needSource } from "./sources.js";
 import { runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
-/** @import { Edited, Entry } from "apex:tool/types@1.4.0" */
+/** @import { Edited, Entry } from "apex:tool/types@1.5.0" */
 
 /** Each event, and the shards that it comes from unless the tool names others. */
 const SOURCES = new Map([
@@ -26,7 +23,15 @@ const SOURCES = new Map([
   ["diagnostics", ""],
   ["input", ""],
   ["leave", ""],
+  ["trust", ""],
+  ["access", ""],
+  ["accept", ""],
+  ["memory", ""],
   ["entry", ""],
+  ["attach", "meta"],
+  ["detach", "meta"],
+  ["label", "meta"],
+  ["restore", BUFFERS],
   ["focus", "layout"],
   ...["open", "edit", "select", "save", "rename", "close", "settings", "repository"].map(
     (name) => /** @type {const} */ ([name, BUFFERS]),
@@ -39,6 +44,12 @@ const USER_SAVES = [0, 2];
 const handlers = new Map();
 /** @type {((buffer: apex.Buffer) => unknown) | undefined} */
 let saveHandler;
+
+/** @typedef {(name: keyof apex.Events, buffer: bigint) => unknown} EmitFor Skips closed buffers. */
+/** @typedef {Entry[] | ((emitFor: EmitFor) => unknown)} Part Entries, or a typed event's effect. */
+
+/** @type {Part[]} The batch so far. */
+const parts = [];
 
 /** @type {apex.Apex["on"]} */
 export function on(name, handler) {
@@ -57,7 +68,7 @@ export function on(name, handler) {
  * @param {keyof apex.Events} name
  * @param {unknown[]} values
  */
-function emit(name, ...values) {
+export function emit(name, ...values) {
   for (const handler of handlers.get(name) ?? []) guarded(() => handler(...values));
 }
 
@@ -67,7 +78,7 @@ export function beforeSave(handler, { order = 150, timeout = 1000 } = {}) {
   whenStarted(() => editor.hookPut(order, timeout));
 }
 
-/** @type {import("apex:tool/lifecycle@1.4.0").Exports} */
+/** @type {import("apex:tool/lifecycle@1.5.0").Exports} */
 export const lifecycle = {
   start() {
     throwingRecord(runDeferred);
@@ -78,58 +89,51 @@ export const lifecycle = {
   stop: () => emit("stop"),
 };
 
-/** @type {import("apex:tool/follower@1.4.0").Exports} */
-export const follower = {
-  apply(batch) {
-    // Handlers see the state after the whole batch, in which these buffers no longer exist.
-    const closed = new Set(batch.flatMap(({ event }) => closedBy(event) ?? []));
-    const edited = trackEdits(batch, closed);
-    /** @type {(name: keyof apex.Events, id: bigint) => unknown} */
-    const emitFor = (name, id) => closed.has(id) || emit(name, bufferOf(id));
-    for (const entry of batch) {
-      emit("entry", entry);
-      const { tag, val } = entry.event;
-      if (tag === "reset") val.flatMap(bufferIn).forEach((id) => emitFor("open", id));
-      else if (tag === "named") emitFor("rename", val.buffer);
-      else if (tag === "saved" && USER_SAVES.includes(val.cause)) emitFor("save", val.buffer);
-      else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
-      else if (tag === "focused") emitIfOpen("focus", val);
-      else if (tag === "other" && val.kind === "viewports") emit("scroll");
-      else if (tag === "other" && val.kind === "diagnostics") emit("diagnostics");
-      else if (tag === "other" && val.kind === "deferred") answerDeferred();
-      else if (tag === "other" && val.kind === "console-input") emitInput(JSON.parse(val.body));
-      else if (tag === "other" && val.kind === "question-answered") receiveAnswer(val.body);
-      else if (tag === "other" && val.kind === "key") onKey(JSON.parse(val.body));
-      else if (tag === "other" && val.kind === "mode-ended") onLeave(JSON.parse(val.body));
-      else if (tag === "other" && val.kind === "buffer-setting") {
-        emitFor("settings", BigInt(JSON.parse(val.body).buffer));
-      } else if (tag === "other" && val.kind === "repository") {
-        bufferIn(entry.shard).forEach((id) => emitFor("repository", id));
-      }
-    }
-    for (const [buffer, edits] of edited) emitEdit(buffer, edits);
-    for (const id of closed) {
-      emit("close", bufferOf(id));
-      releaseAll(bufferOf(id));
-      forgetBuffer(id);
-    }
-  },
-};
+/** @type {import("apex:tool/follower@1.5.0").Exports} */
+export const follower = { apply: receive };
 
-/** @param {{call: number, key: string | null}} event */
-function onKey({ call, key }) {
-  giveKey(BigInt(call), key ?? undefined);
+/**
+ * Takes a part of a batch. Handlers see the state after the whole batch, so none runs until then.
+ * @param {Part} part
+ */
+export function receive(part) {
+  parts.push(part);
+  if (!session.batchContinues()) emitBatch(parts.splice(0));
 }
 
-/** @param {{mode: string, ui: number}} event */
-function onLeave({ mode, ui }) {
-  emit("leave", mode, BigInt(ui));
+/** @param {Part[]} batch */
+function emitBatch(batch) {
+  const entries = batch.filter((part) => Array.isArray(part)).flat();
+  const closed = new Set(entries.flatMap(({ event }) => closedBy(event) ?? []));
+  const edited = trackEdits(entries, closed);
+
+  /** @type {EmitFor} */
+  const emitFor = (name, id) => closed.has(id) || emit(name, bufferOf(id));
+  for (const part of batch) {
+    if (Array.isArray(part)) part.forEach((entry) => emitEntry(entry, emitFor));
+    else part(emitFor);
+  }
+
+  for (const [buffer, edits] of edited) emitEdit(buffer, edits);
+  for (const id of closed) {
+    emit("close", bufferOf(id));
+    releaseAll(bufferOf(id));
+    forgetBuffer(id);
+  }
 }
 
-/** @param {{name: string, text: string}} input */
-function emitInput({ name, text }) {
-  emit("input", name, text);
-  receiveInput(name, text);
+/**
+ * @param {Entry} entry
+ * @param {EmitFor} emitFor
+ */
+function emitEntry(entry, emitFor) {
+  emit("entry", entry);
+  const { tag, val } = entry.event;
+  if (tag === "reset") val.flatMap(bufferIn).forEach((id) => emitFor("open", id));
+  else if (tag === "named") emitFor("rename", val.buffer);
+  else if (tag === "saved" && USER_SAVES.includes(val.cause)) emitFor("save", val.buffer);
+  else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
+  else if (tag === "focused") emitIfOpen("focus", val);
 }
 
 /**
@@ -173,7 +177,7 @@ function emitIfOpen(name, window) {
   if (session.window(window)) emit(name, new Window(window));
 }
 
-/** @param {import("apex:tool/types@1.4.0").Event} event */
+/** @param {import("apex:tool/types@1.5.0").Event} event */
 function closedBy({ tag, val }) {
   return tag === "opened" && val.window === 0n ? val.buffer : undefined;
 }
@@ -184,7 +188,7 @@ function bufferIn(shard) {
   return kind === "buffer" ? [BigInt(id)] : [];
 }
 
-/** @type {import("apex:tool/save-hook@1.4.0").Exports} */
+/** @type {import("apex:tool/save-hook@1.5.0").Exports} */
 export const saveHook = {
   beforePut(put, buffer) {
     const run = async () => saveHandler?.(bufferOf(buffer));
@@ -195,7 +199,7 @@ export const saveHook = {
   },
 };
 
-/** @type {import("apex:tool/transfer@1.4.0").Exports} */
+/** @type {import("apex:tool/transfer@1.5.0").Exports} */
 export const transfer = {
   suspend: () => new Uint8Array(),
   resume() {},

@@ -1,18 +1,19 @@
 // The module "apex". `apex.d.ts` documents its default export. The other exports are those of the
 // component, which a compiled tool passes on with `export * from "apex"`.
-import * as config from "apex:tool/config@1.4.0";
-import * as desk from "apex:tool/desk@1.4.0";
-import * as diagnostics from "apex:tool/diagnostics@1.4.0";
-import * as machine from "apex:tool/machine@1.4.0";
-import * as permissions from "apex:tool/permissions@1.4.0";
-import * as session from "apex:tool/session@1.4.0";
-import * as status from "apex:tool/status@1.4.0";
+import * as config from "apex:tool/config@1.5.0";
+import * as desk from "apex:tool/desk@1.5.0";
+import * as diagnostics from "apex:tool/diagnostics@1.5.0";
+import * as machine from "apex:tool/machine@1.5.0";
+import * as permissions from "apex:tool/permissions@1.5.0";
+import * as proposals from "apex:tool/proposals@1.5.0";
+import * as session from "apex:tool/session@1.5.0";
+import * as status from "apex:tool/status@1.5.0";
 
 import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";
 import { changedLines, comparison } from "./comparisons.js";
 import { consoleOf, question } from "./consoles.js";
-import { Code, Level, decline, fail, payloadOf } from "./errors.js";
+import { Level, decline, fail } from "./errors.js";
 import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
 import { history } from "./history.js";
@@ -20,7 +21,7 @@ import { explainMissing } from "./names.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
 import { client, isInstalled, run, spawn, terminal } from "./programs.js";
-import { finished, propose, whenStarted } from "./requests.js";
+import { decided, finished, propose, whenStarted } from "./requests.js";
 import { ask, fetch, onHighlight, provide, secrets, storageOf } from "./services.js";
 import { follow } from "./sources.js";
 import { decode, encode } from "./text.js";
@@ -30,6 +31,7 @@ export { children } from "./channels.js";
 export { commands, plumber } from "./commands.js";
 export { follower, lifecycle, saveHook, transfer } from "./events.js";
 export { alarms } from "./globals.js";
+export * from "./listeners.js";
 export { overlayEvents } from "./overlays.js";
 export { outcomes, responses } from "./requests.js";
 export { highlighter, httpResponses, serviceProvider } from "./services.js";
@@ -47,15 +49,9 @@ const apex = {
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),
   windows: () => session.windows().map(({ id }) => new Window(id)),
   focused: () => (session.focus() ? new Window(session.focus()) : undefined),
-  async open(address, options = {}) {
-    try {
-      const body = JSON.stringify({ ...options, place: address });
-      await propose({ tag: "other", val: ["jump", body] });
-    } catch (error) {
-      // A compiled tool may run on an older daemon.
-      if (payloadOf(error)?.code !== Code.unsupported) throw error;
-      await propose({ tag: "open", val: address });
-    }
+  async open(address, options) {
+    const flags = { existing: options?.existing === true, keepFocus: options?.focus === false };
+    await decided(proposals.jump(address, flags));
   },
   async output(name, text, column = 0) {
     const board = { name, text, column: BigInt(column) };

@@ -1,6 +1,6 @@
 // Prompts and pickers as promises, and completions as a function.
-import * as overlays from "apex:tool/overlays@1.4.0";
-import * as prompts from "apex:tool/prompts@1.4.0";
+import * as overlays from "apex:tool/overlays@1.5.0";
+import * as prompts from "apex:tool/prompts@1.5.0";
 
 import { Window, bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, toRecord } from "./errors.js";
@@ -122,13 +122,13 @@ function completionOf(completion) {
   return { label, kind, detail, documentation, filter: "", replace, text, snippet, extra: [] };
 }
 
-/** @param {import("apex:tool/overlay-events@1.4.0").CompletionRequest} request */
+/** @param {import("apex:tool/overlay-events@1.5.0").CompletionRequest} request */
 async function complete({ id, window, buffer, position, trigger }) {
   /** @type {overlays.Completion[]} */
   let items = [];
   try {
     const place = { window: new Window(window), buffer: bufferOf(buffer) };
-    const found = await completer?.({ ...place, position: Number(position), trigger });
+    const found = await completer?.({ ...place, id, position: Number(position), trigger });
     items = (found ?? []).slice(0, COMPLETION_COUNT_MAX).map(completionOf);
   } finally {
     // The menu waits for an answer even if the handler has failed.
@@ -148,7 +148,7 @@ function answer(request, items) {
   }
 }
 
-/** @type {import("apex:tool/overlay-events@1.4.0").Exports} */
+/** @type {import("apex:tool/overlay-events@1.5.0").Exports} */
 export const overlayEvents = {
   queryChanged(id, generation, query) {
     fill(id, generation, query).catch((error) => overlays.setStatus(id, toRecord(error).message));

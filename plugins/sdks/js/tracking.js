@@ -3,7 +3,7 @@ import { BUFFERS, needSource } from "./sources.js";
 import { Snapshot } from "./text.js";
 
 /** @import * as apex from "apex" */
-/** @import { Edited } from "apex:tool/types@1.4.0" */
+/** @import { Edited } from "apex:tool/types@1.5.0" */
 
 /** The longest range whose text is remembered. */
 const REMEMBERED_LENGTH_MAX = 4096;

@@ -2,7 +2,7 @@
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 
 /** Records and ids shared by the other interfaces. */
-declare module "apex:tool/types@1.4.0" {
+declare module "apex:tool/types@1.5.0" {
   /**
    * A client of a session: a UI, a command or a tool. Ids start at 1 and are never reused. 0 is
    * the daemon.
@@ -221,7 +221,7 @@ declare module "apex:tool/types@1.4.0" {
     /** Complete lines, each ending with a line feed, with colours and cursor movements removed. */
     text: string;
   }
-  /** A kind of event that has no record in this version of the interface. */
+  /** An event as JSON, for tools from before 1.5. Use the interfaces in `events.wit` instead. */
   export interface Other {
     /** The name of the event kind. */
     kind: string;
@@ -261,7 +261,7 @@ declare module "apex:tool/types@1.4.0" {
     | { tag: "term"; val: TermOutput }
     /** A setting was added or changed: (key, value). The value is empty if the setting was removed. */
     | { tag: "setting"; val: [string, string] }
-    /** Any other event. Ignore unknown kinds. */
+    /** Ignore this case; see the record. */
     | { tag: "other"; val: Other };
   /** One entry in the session's log. */
   export interface Entry {
@@ -286,15 +286,15 @@ declare module "apex:tool/types@1.4.0" {
  * several pieces. Reading a buffer requires the `shard.follow` permission with a scope that
  * matches its name, such as `buffer:*` or `buffer:*.rs`.
  */
-declare module "apex:tool/session@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type BufferInfo = import("apex:tool/types@1.4.0").BufferInfo;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type WindowInfo = import("apex:tool/types@1.4.0").WindowInfo;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Selection = import("apex:tool/types@1.4.0").Selection;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
+declare module "apex:tool/session@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type BufferInfo = import("apex:tool/types@1.5.0").BufferInfo;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type WindowInfo = import("apex:tool/types@1.5.0").WindowInfo;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Selection = import("apex:tool/types@1.5.0").Selection;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
   /**
    * Returns this tool's id in the session. Edits made for its proposals have this id as their
    * author.
@@ -306,9 +306,9 @@ declare module "apex:tool/session@1.4.0" {
   export function buffers(): Array<BufferInfo>;
   /** Returns all windows, sorted by id. */
   export function windows(): Array<WindowInfo>;
-  /** Returns one of `windows`, if it is open. Since 1.3. */
+  /** Returns one of `windows`, if it is open. */
   export function window(id: WindowId): WindowInfo | null;
-  /** Returns the windows whose body is a buffer, sorted by id. Since 1.3. */
+  /** Returns the windows whose body is a buffer, sorted by id. */
   export function windowsOf(buffer: BufferId): Array<WindowId>;
   /** Returns the focused window, or 0 if there is none. */
   export function focus(): WindowId;
@@ -352,15 +352,20 @@ declare module "apex:tool/session@1.4.0" {
    * interface. Check this list before using a later addition.
    */
   export function features(): Array<string>;
+  /**
+   * Returns whether this call delivers a part of a batch, and another part follows. Put off work
+   * that needs all of a batch's events until this is false.
+   */
+  export function batchContinues(): boolean;
 }
 
 /**
  * Converts between positions and line/column pairs, for working with programs that use lines and
  * columns.
  */
-declare module "apex:tool/positions@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/positions@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A line and column, both zero-based. */
   export interface LineColumn {
     /** The line. */
@@ -390,14 +395,14 @@ declare module "apex:tool/positions@1.4.0" {
  * tags; a tag uses the name of its window's body. `put` requires `file.put`, `get-if-clean`
  * requires `file.get`, and `open` and `look` require `file.open`.
  */
-declare module "apex:tool/proposals@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type ProposalId = import("apex:tool/types@1.4.0").ProposalId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type Splice = import("apex:tool/types@1.4.0").Splice;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/proposals@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type ProposalId = import("apex:tool/types@1.5.0").ProposalId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type Splice = import("apex:tool/types@1.5.0").Splice;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** An edit to a buffer, given as splices. */
   export interface Edit {
     /** The buffer. */
@@ -506,8 +511,18 @@ declare module "apex:tool/proposals@1.4.0" {
     | { tag: "close"; val: WindowId }
     /** Looks up text as B3 would in this window, but ignores plumbing rules. */
     | { tag: "look"; val: [WindowId, string] }
-    /** A kind of change that has no case in this interface: (kind, JSON object). */
+    /**
+     * A kind of change that has no case in this interface: (kind, JSON object). The only kind is
+     * "jump", for which there is a function.
+     */
     | { tag: "other"; val: [string, string] };
+  /** The options of `jump`. */
+  export interface JumpOptions {
+    /** Fail with not found (3) if there is no such file. */
+    existing?: boolean;
+    /** Leave the keyboard in a panel, console or terminal. While it is in a file, nothing happens. */
+    keepFocus?: boolean;
+  }
   /**
    * Submits a proposal and returns immediately. The result is passed to `outcomes.decided`. Edits
    * and layers are applied atomically, as one Undo step. `put`, `open` and the other actions start
@@ -518,13 +533,18 @@ declare module "apex:tool/proposals@1.4.0" {
    * stale (5), limit (6) or unsupported (7).
    */
   export function propose(changes: Array<Change>): ProposalId;
+  /**
+   * Proposes to open `/path` or `/path:address`, with the cursor at the start of the address. An
+   * `open` change would select it. Requires `file.open`.
+   */
+  export function jump(place: string, options: JumpOptions): ProposalId;
 }
 
 /** Host services: logging, notices, settings and plumbing rules. */
-declare module "apex:tool/desk@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+declare module "apex:tool/desk@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
   /**
    * Writes a line to the tool's log, which `apex tool log NAME` prints. `level` is 0 trace, 1
    * debug, 2 info, 3 warning or 4 error. Long lines are truncated, and some lines are dropped if
@@ -569,7 +589,7 @@ declare module "apex:tool/desk@1.4.0" {
 }
 
 /**
- * A buffer's settings and the project that its file belongs to. Since 1.1.
+ * A buffer's settings and the project that its file belongs to.
  *
  * The project root is the nearest version control root, else the nearest directory with a build
  * manifest, else the file's directory. The home directory and `/` are not project roots.
@@ -577,9 +597,9 @@ declare module "apex:tool/desk@1.4.0" {
  * Every function requires `shard.follow` for the buffer. Results reflect the disk at the time of
  * the call, so call these functions when a file is opened or saved, not for every edit.
  */
-declare module "apex:tool/project@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/project@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A configuration file of a project. */
   export interface ConfigFile {
     /** The absolute path of the directory that contains it. */
@@ -619,9 +639,9 @@ declare module "apex:tool/project@1.4.0" {
    * makes `process.start` perform this check.
    *
    * Fails with not granted (1) if the user refused. If the user has not decided, asks once, naming
-   * `program`, and fails with pending grant (2). When the user answers, the tool receives an
-   * `other` event of kind "trust" with the body `{"root": PATH, "trusted": BOOLEAN}`. A tool can
-   * have 16 open questions in a session; another one replaces the oldest.
+   * `program`, and fails with pending grant (2). When the user answers, the tool receives
+   * `trust-events.trust-decided`. A tool can have 16 open questions in a session; another one
+   * replaces the oldest.
    */
   export function requireTrust(buffer: BufferId, program: string): void;
   /**
@@ -633,14 +653,14 @@ declare module "apex:tool/project@1.4.0" {
 
 /**
  * The tool's own configuration file, `tools/NAME.toml` in the user's configuration directory on
- * the daemon's machine. The tool defines its keys. Since 1.1.
+ * the daemon's machine. The tool defines its keys.
  *
  * A `process.run` permission with the scope "@configured" allows exactly the command lines that
  * this file lists as `command = ["program", "argument"]`, in any table. Users can thus choose a
  * tool's programs without changing its manifest. A last word "..." allows further arguments.
  */
-declare module "apex:tool/config@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/config@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A configuration file. */
   export interface UserFile {
     /** Its absolute path. */
@@ -648,20 +668,47 @@ declare module "apex:tool/config@1.4.0" {
     /** Its contents without a byte order mark. Empty if it does not exist, and in a replay. */
     text: string;
   }
+  /** A place in the result of `read-values`. It stands for a value, since types cannot be recursive. */
+  export type ValueIndex = number;
+  /** A key of a table. */
+  export interface Member {
+    /** The key, without those of the enclosing tables. */
+    key: string;
+    /** Its value. */
+    value: ValueIndex;
+  }
+  /** A TOML value. */
+  export type TomlValue =
+    /** A string. */
+    | { tag: "text"; val: string }
+    /** A whole number. */
+    | { tag: "integer"; val: bigint }
+    /** Any other number. */
+    | { tag: "real"; val: number }
+    /** True or false. */
+    | { tag: "boolean"; val: boolean }
+    /** A date, a time or both, as in RFC 3339. */
+    | { tag: "date-time"; val: string }
+    /** An array. */
+    | { tag: "array"; val: Array<ValueIndex> }
+    /** A table. */
+    | { tag: "table"; val: Array<Member> };
   /**
    * Reads the file. Needs no permission. Fails with failed (11) if the file is unreadable or
    * larger than 1 MiB.
    */
   export function read(): UserFile;
-  /**
-   * Returns the file's values as a JSON object, with dates as strings. Fails with failed (11), and
-   * names the line, if it is not valid TOML. Since 1.3.
-   */
+  /** Like `read-values`, but returns a JSON object, with dates as strings. */
   export function readJson(): string;
+  /**
+   * Returns all values in the file. The first is the table of the whole file. Fails with failed
+   * (11), and names the line, if it is not valid TOML.
+   */
+  export function readValues(): Array<TomlValue>;
 }
 
 /**
- * Lists, searches, loads, changes and watches the files of a project. Since 1.1.
+ * Lists, searches, loads, changes and watches the files of a project.
  *
  * Reading requires a `dir.read` or `dir.write` permission, and changing requires `dir.write`. Its
  * scope selects the roots:
@@ -680,9 +727,9 @@ declare module "apex:tool/config@1.4.0" {
  * At most 16 of those can be lists, searches or watches, and 64 can create, rename or delete.
  * More fail with limit (6).
  */
-declare module "apex:tool/files@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/files@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** Identifies a request in `responses`. `editor` uses the same sequence. */
   export type RequestId = bigint;
   /** A search for lines. */
@@ -760,18 +807,18 @@ declare module "apex:tool/files@1.4.0" {
 }
 
 /**
- * Command output, built-in commands, buffer settings, leases and the save hook. Since 1.1.
+ * Command output, built-in commands, buffer settings, leases and the save hook.
  *
  * Requests have the limits described in `files`, and start after the tool's earlier proposals are
  * decided. At most 16 built-in commands and 64 setting changes can be unfinished.
  */
-declare module "apex:tool/editor@1.4.0" {
-  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+declare module "apex:tool/editor@1.5.0" {
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /** Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool. */
   export function isUi(client: AttachmentId): boolean;
   /**
@@ -796,8 +843,8 @@ declare module "apex:tool/editor@1.4.0" {
   /**
    * Sets or removes the buffer setting `language` or one of up to 32 that start with `tool.NAME.`.
    * The key and the value have at most 256 bytes each. Requires `shard.propose`. When such a
-   * setting or the indentation changes, followers of the buffer receive an `other` event of kind
-   * "buffer-setting" with the body `{"buffer": ID, "key": KEY}`.
+   * setting or the indentation changes, followers of the buffer receive
+   * `buffer-events.setting-changed`.
    */
   export function setBufferSetting(buffer: BufferId, key: string, value: string | null): void;
   /**
@@ -823,7 +870,7 @@ declare module "apex:tool/editor@1.4.0" {
 }
 
 /**
- * Colours, gutter signs, virtual text, folds and diagnostics. Since 1.1.
+ * Colours, gutter signs, virtual text, folds and diagnostics.
  *
  * Decorations are derived data: they are not journaled or hashed, and nothing waits for them. apex
  * moves them through later edits and shows them in every UI, including one that attaches later.
@@ -838,11 +885,11 @@ declare module "apex:tool/editor@1.4.0" {
  *   taken after the call into the tool returns.
  * - A layer or style name: 64 bytes. The text of one item: 4,096 bytes.
  */
-declare module "apex:tool/decorations@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/decorations@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** One decoration. */
   export interface Decoration {
     /**
@@ -907,7 +954,7 @@ declare module "apex:tool/decorations@1.4.0" {
 
 /**
  * Decorations that cover, conceal, wrap or stay at the top; priorities for signs; and layers for
- * one UI. Since 1.3. The permission and the limits are those of `decorations`.
+ * one UI. The permission and the limits are those of `decorations`.
  *
  * Both `set` functions accept these further kinds. A line is active in a window while a cursor,
  * a selection or a mouse sweep touches it.
@@ -929,13 +976,13 @@ declare module "apex:tool/decorations@1.4.0" {
  *
  * If several tools have called `panels.on-gutter-click`, the user chooses among their commands.
  */
-declare module "apex:tool/drawing@1.4.0" {
-  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Decoration = import("apex:tool/decorations@1.4.0").Decoration;
+declare module "apex:tool/drawing@1.5.0" {
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Decoration = import("apex:tool/decorations@1.5.0").Decoration;
   /** How a layer is set. */
   export interface Options {
     /** The range to replace, or none for the whole layer. */
@@ -955,12 +1002,12 @@ declare module "apex:tool/drawing@1.4.0" {
   export function set(buffer: BufferId, base: Version, layer: string, options: Options, styles: Array<string>, items: Array<Decoration>): void;
 }
 
-/** The text that each attached UI shows. Since 1.1. */
-declare module "apex:tool/viewports@1.4.0" {
-  export type AttachmentId = import("apex:tool/types@1.4.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type Span = import("apex:tool/types@1.4.0").Span;
+/** The text that each attached UI shows. */
+declare module "apex:tool/viewports@1.5.0" {
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type Span = import("apex:tool/types@1.5.0").Span;
   /** The visible part of a window's body in one UI. */
   export interface Viewport {
     /** The UI. */
@@ -978,10 +1025,10 @@ declare module "apex:tool/viewports@1.4.0" {
   /**
    * Returns the viewports on buffers that the tool may follow, at most 256 for each UI.
    *
-   * The first call also subscribes the instance: from then on `follower.apply` receives an `other`
-   * event of kind "viewports", with the body `{}`, when a UI scrolls, resizes, shows or hides a
-   * window, attaches or detaches. Events are merged while the tool is busy. An edit that only
-   * moves the ends of a viewport along with the text causes no event.
+   * The first call also subscribes the instance: from then on `viewport-events.viewports-changed`
+   * is called when a UI scrolls, resizes, shows or hides a window, attaches or detaches. Events
+   * are merged while the tool is busy. An edit that only moves the ends of a viewport along with
+   * the text causes no event.
    */
   export function visible(): Array<Viewport>;
 }
@@ -993,15 +1040,15 @@ declare module "apex:tool/viewports@1.4.0" {
  * Control characters are displayed, never interpreted. Titles, labels and details are truncated to
  * 1,024 bytes, and popup text and documentation to 16 KiB. One exported call may make 1,024 calls
  * to this interface and pass 24 MiB, at most 3 MiB at once; more fail with limit (6). A tool's
- * overlays end with its instance. Since 1.1.
+ * overlays end with its instance.
  */
-declare module "apex:tool/overlays@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Splice = import("apex:tool/types@1.4.0").Splice;
+declare module "apex:tool/overlays@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Splice = import("apex:tool/types@1.5.0").Splice;
   /** A prompt, picker or popup of this tool. */
   export type OverlayId = bigint;
   /** Text shown next to the cursor. */
@@ -1127,7 +1174,7 @@ declare module "apex:tool/overlays@1.4.0" {
 }
 
 /**
- * Binds keys in a window or a mode. Since 1.2.
+ * Binds keys in a window or a mode.
  *
  * The UI evaluates keymaps, so the tool sees only the commands that they run. Keys typed after
  * such a command wait until it has finished, for up to 5 s. A keymap never applies in tags,
@@ -1137,10 +1184,10 @@ declare module "apex:tool/overlays@1.4.0" {
  * Esc, Ctrl-Q, F1, F8, F9, Alt-P, Alt-X, Alt-Shift-Y and Alt-Shift-N cannot be bound. A binding is
  * ignored if the user has given its keys one of their actions or, except in `output`, any other.
  */
-declare module "apex:tool/keymaps@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+declare module "apex:tool/keymaps@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
   /** Where a keymap applies. */
   export type Scope =
     /**
@@ -1192,7 +1239,7 @@ declare module "apex:tool/keymaps@1.4.0" {
 }
 
 /**
- * Read-only lists and trees at a side or the bottom of the screen, and gutter clicks. Since 1.2.
+ * Read-only lists and trees at a side or the bottom of the screen, and gutter clicks.
  *
  * A panel is an output window, so it requires `shard.propose` and `shard.follow` for its name. The
  * UI moves the current row by itself. Everything else that the user does runs one of the tool's
@@ -1209,10 +1256,10 @@ declare module "apex:tool/keymaps@1.4.0" {
  *   20,000 segments that have a style are shown in it.
  * - A name or a command line: one line of 4,096 bytes.
  */
-declare module "apex:tool/panels@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
+declare module "apex:tool/panels@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
   /** The options of a panel. */
   export interface Panel {
     /**
@@ -1284,7 +1331,7 @@ declare module "apex:tool/panels@1.4.0" {
 }
 
 /**
- * Values that a tool keeps across sessions and restarts. Since 1.2.
+ * Values that a tool keeps across sessions and restarts.
  *
  * No other tool can read them, so no permission is required. Each function takes the absolute path
  * of a project's root, or none for the values that the tool shares between all projects.
@@ -1296,8 +1343,8 @@ declare module "apex:tool/panels@1.4.0" {
  * A key has up to 1 KiB and a value up to 1 MiB. The quota is 8 MiB for all projects together,
  * counting each value with its key, its project's path and 64 bytes.
  */
-declare module "apex:tool/storage@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/storage@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** Returns a key's value, or none if it has none. */
   export function load(project: string | null, key: string): Uint8Array | null;
   /** Sets a key's value, or removes it. Fails with limit (6) beyond the tool's quota. */
@@ -1306,20 +1353,19 @@ declare module "apex:tool/storage@1.4.0" {
   export function keys(project: string | null, prefix: string): Array<string>;
 }
 
-/** Tells a tool that runs git when to run it again. Since 1.2. */
-declare module "apex:tool/repository@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Tells a tool that runs git when to run it again. */
+declare module "apex:tool/repository@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /**
    * Requests one event for the next change to what git knows about a buffer's file: the index,
    * the current commit or branch, the attributes or the configuration, or which repository the file
    * is in. Linked work trees and submodules are covered. Changes to the file itself are not. A
    * panel or output window with a name such as "/src/app/+Status" counts as a file there.
    *
-   * `follower.apply` then receives an `other` event of kind "repository" on the buffer's shard,
-   * with the body `{}`, and the watch ends. Call `watch` before each run of git, so that no change
-   * is missed. A second call replaces the first. An event can arrive although nothing relevant
-   * has changed.
+   * `repository-events.repository-changed` is then called, and the watch ends. Call `watch` before
+   * each run of git, so that no change is missed. A second call replaces the first. An event can
+   * arrive although nothing relevant has changed.
    *
    * Requires `shard.follow` for the buffer, and a `process.run` permission for `git` in the
    * file's directory. If that permission requires trust, a trust decision also causes the event,
@@ -1334,8 +1380,8 @@ declare module "apex:tool/repository@1.4.0" {
 }
 
 /** One-shot timers. They are cancelled when the tool restarts. */
-declare module "apex:tool/timers@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/timers@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /**
    * Calls `alarms.fired` with this tag once, after at least `after-ms` milliseconds. A pending
    * timer with the same tag is replaced.
@@ -1358,8 +1404,8 @@ declare module "apex:tool/timers@1.4.0" {
  * `start` fails with pending grant (2). A copy in the project's `node_modules/.bin` or `.venv/bin`
  * takes precedence over PATH.
  */
-declare module "apex:tool/process@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/process@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /**
    * Starts a program without a shell, and returns the process id used by the other functions and
    * by `children`. The program starts after the current call into the tool returns, so a call that
@@ -1384,9 +1430,9 @@ declare module "apex:tool/process@1.4.0" {
   export function kill(id: bigint): void;
 }
 
-/** Looks for programs on the user's machine. Since 1.2. */
-declare module "apex:tool/programs@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Looks for programs on the user's machine. */
+declare module "apex:tool/programs@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** How another program runs the `apex` command for this session. */
   export interface Client {
     /** Its absolute path, or "apex" if it is not installed beside the daemon. */
@@ -1402,20 +1448,20 @@ declare module "apex:tool/programs@1.4.0" {
   /**
    * Makes a program's descendants end with it, even those that have detached themselves, and even
    * if the daemon is killed. A signal is then reported as the exit code 128 plus its number. Fails
-   * with not found (3) unless `process.start` returned the id in this call. Since 1.3.
+   * with not found (3) unless `process.start` returned the id in this call.
    *
    * If the tool or the daemon stops, the program's input is closed and it has two seconds to exit.
    */
   export function contain(process: bigint): void;
   /**
    * Returns that, for example to offer `apex mcp` to an agent. Requires a `process.run`
-   * permission, and does not itself allow running anything. Since 1.3.
+   * permission, and does not itself allow running anything.
    */
   export function apexCommand(): Client;
 }
 
-/** Tells a tool which of its optional permissions the user has granted. Since 1.2. */
-declare module "apex:tool/permissions@1.4.0" {
+/** Tells a tool which of its optional permissions the user has granted. */
+declare module "apex:tool/permissions@1.5.0" {
   /**
    * Returns whether a capability, such as "file.put", is granted for a subject now. The subject is
    * matched against the scopes in the manifest: "buffer:NAME" for a buffer, a path for "file.open",
@@ -1430,11 +1476,11 @@ declare module "apex:tool/permissions@1.4.0" {
  * Access to the session's terminals. A terminal's name is the command that it runs, such as
  * "bash".
  */
-declare module "apex:tool/terminal@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type TermId = import("apex:tool/types@1.4.0").TermId;
-  /** A terminal that the tool has opened. Since 1.3. */
+declare module "apex:tool/terminal@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type TermId = import("apex:tool/types@1.5.0").TermId;
+  /** A terminal that the tool has opened. */
   export interface OpenedTerminal {
     /** The terminal. */
     term: TermId;
@@ -1456,7 +1502,7 @@ declare module "apex:tool/terminal@1.4.0" {
   /**
    * Like `process.start`, but runs the program in a new terminal window. Requires `terminal.open`
    * besides `process.run`. With `focus`, an unfinished command, the window takes the keyboard. Keys
-   * that were typed ahead reach it if the command lasts until it is open. Since 1.3.
+   * that were typed ahead reach it if the command lasts until it is open.
    *
    * `children.writable` reports that the window is open, and `output` on channel 2 why it cannot
    * be. `exited` has the exit code, or 128 plus the signal. The program and all its descendants are
@@ -1465,18 +1511,18 @@ declare module "apex:tool/terminal@1.4.0" {
    * The window stays after the exit. Fails with limit (6) if 16 of the instance's are left.
    */
   export function open(argv: Array<string>, directory: string, environment: Array<[string, string]>, focus: CallId | null): bigint;
-  /** Describes a process from `open`, between `children.writable` and its exit. Since 1.3. */
+  /** Describes a process from `open`, between `children.writable` and its exit. */
   export function started(process: bigint): OpenedTerminal | null;
   /**
    * Proposes to close the windows of a terminal that this instance has opened, and returns the id
    * for `outcomes.decided`. Fails with not found (3) for any other. The proposal is refused (10)
-   * while the user is in the terminal. Since 1.3.
+   * while the user is in the terminal.
    */
   export function close(id: TermId): bigint;
 }
 
 /**
- * Reads and sets all selections of a window, and runs editing actions. Since 1.2.
+ * Reads and sets all selections of a window, and runs editing actions.
  *
  * Only a UI knows the selections other than the primary one, so each function takes an unfinished
  * command of this tool, and applies to the body of the window where it was run. Changes take
@@ -1486,11 +1532,11 @@ declare module "apex:tool/terminal@1.4.0" {
  *
  * The limits are 4096 selections, and 1024 changes in one command.
  */
-declare module "apex:tool/selections@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Version = import("apex:tool/types@1.4.0").Version;
+declare module "apex:tool/selections@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Version = import("apex:tool/types@1.5.0").Version;
   /** A selection with a direction. It is a cursor if both ends are equal. */
   export interface Range {
     /** The end that stays in place when the selection is extended. */
@@ -1530,15 +1576,15 @@ declare module "apex:tool/selections@1.4.0" {
 }
 
 /**
- * Calls between tools in a session. Since 1.2.
+ * Calls between tools in a session.
  *
  * A service's full name is the providing tool's name, a dot and its own name, such as
  * "syntax.node". Requests and answers are text, by convention JSON.
  */
-declare module "apex:tool/services@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+declare module "apex:tool/services@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /**
    * Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
    * up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
@@ -1561,9 +1607,9 @@ declare module "apex:tool/services@1.4.0" {
   export function call(service: string, buffer: BufferId | null, request: string, deadlineMs: number): RequestId;
   /**
    * Keeps open the call that `service-provider.answer` is handling, and returns an id for `reply`.
-   * If `answer` succeeds, its text is ignored, and `follower.apply` receives an `other` event of
-   * kind "deferred" with the body `{"id": ID}`. From then on the tool has its own permissions, so
-   * it must itself refuse what the caller should not get. Fails with not found (3) elsewhere.
+   * If `answer` succeeds, its text is ignored, and `service-events.deferred` is called. From then
+   * on the tool has its own permissions, so it must itself refuse what the caller should not get.
+   * Fails with not found (3) elsewhere.
    */
   export function defer(): bigint;
   /** Answers a deferred call. Fails with not found (3) if the caller no longer waits. */
@@ -1571,14 +1617,14 @@ declare module "apex:tool/services@1.4.0" {
 }
 
 /**
- * Reads, watches, creates and removes single directories. Since 1.2.
+ * Reads, watches, creates and removes single directories.
  *
  * The permissions, paths and requests are those of `files`. No function here visits subdirectories
  * to read or watch, so its cost does not depend on the size of the project.
  */
-declare module "apex:tool/directories@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+declare module "apex:tool/directories@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /** A name in a directory. */
   export interface DirectoryEntry {
     /** The name, without the directory. */
@@ -1620,10 +1666,10 @@ declare module "apex:tool/directories@1.4.0" {
   export function trash(path: string): RequestId;
 }
 
-/** HTTP requests that do not block the tool. Since 1.2. */
-declare module "apex:tool/http@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+/** HTTP requests that do not block the tool. */
+declare module "apex:tool/http@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /** A request. */
   export interface HttpRequest {
     /** A method such as "GET". */
@@ -1650,11 +1696,11 @@ declare module "apex:tool/http@1.4.0" {
   export function fetch(request: HttpRequest): RequestId;
 }
 
-/** Colours for code outside buffers: in a picker's preview and in documentation. Since 1.2. */
-declare module "apex:tool/highlighting@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Span = import("apex:tool/types@1.4.0").Span;
+/** Colours for code outside buffers: in a picker's preview and in documentation. */
+declare module "apex:tool/highlighting@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Span = import("apex:tool/types@1.5.0").Span;
   /** Code in a popup or in documentation. */
   export interface CodeBlock {
     /** Its code points in the text. */
@@ -1687,15 +1733,15 @@ declare module "apex:tool/highlighting@1.4.0" {
 }
 
 /**
- * Shows two texts in the comparison view. Since 1.3.
+ * Shows two texts in the comparison view.
  *
  * To compare many files, list them in a panel, call `follow-rows`, and `show` each row's texts
  * under the same name.
  */
-declare module "apex:tool/comparisons@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/comparisons@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** What a side shows. */
   export type Content =
     /**
@@ -1789,15 +1835,15 @@ declare module "apex:tool/comparisons@1.4.0" {
 }
 
 /**
- * The earlier versions of files that the daemon keeps. Since 1.3.
+ * The earlier versions of files that the daemon keeps.
  *
  * Paths and requests are as in `files`, but the permissions are `history.write` and
  * `history.read`, with the scopes of `dir.read`. A request finishes with unsupported (7) if history
  * is switched off, and with refused (10) for a file that gets no versions.
  */
-declare module "apex:tool/history@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+declare module "apex:tool/history@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /** The time between two snapshots. */
   export interface Interval {
     /** The snapshots' directory. */
@@ -1820,34 +1866,29 @@ declare module "apex:tool/history@1.4.0" {
    * Requires `history.write`.
    */
   export function mark(directory: string, name: string): RequestId;
-  /**
-   * Lists a file's versions. The response's `output` is JSON, as from `apex history --json`.
-   * Requires `history.read`.
-   */
+  /** Lists a file's versions, for `answers.versions`. Requires `history.read`. */
   export function versions(path: string): RequestId;
   /** Reads one of them into the response's `output`. Requires `history.read`. */
   export function read(path: string, id: bigint): RequestId;
   /**
    * Stores a directory's files that are not ignored, with their permissions and unsaved buffers,
-   * under a mark. Finishes once they would survive a power loss. The `output` is JSON with
-   * `stored_count`, `skipped_count`, and up to 1,000 `skipped` pairs of a relative path and a
-   * reason. Requires `history.write` and `history.read`.
+   * under a mark. Finishes once they would survive a power loss. `answers.snapshot` returns the
+   * result. Requires `history.write` and `history.read`.
    *
    * A directory can have 200,000 entries. At most 8 requests of this and the following functions
    * can be unfinished, and they run in any order.
    */
   export function snapshot(directory: string, name: string): RequestId;
-  /** Lists the names of a directory's snapshots as JSON, newest first. Requires `history.read`. */
+  /** Lists the names of a directory's snapshots for `answers.snapshots`. Requires `history.read`. */
   export function snapshots(directory: string): RequestId;
   /**
-   * Lists the files that agents or other programs changed in an interval. The `output` is a JSON
-   * array with a relative `path`, a `status` of "new", "changed" or "deleted", whether the change
-   * is `reverted` by now, and the `problem` if the file was not stored. Requires `history.read`.
+   * Lists the files that agents or other programs changed in an interval, for `answers.changes`.
+   * Requires `history.read`.
    */
   export function changes(during: Interval): RequestId;
   /**
-   * Reads one of those files without and with that change. The `output` is JSON with `before`
-   * and `after`, which can have 4 MiB together. Requires `history.read`.
+   * Reads one of those files without and with that change, for `answers.changed-texts`. The texts
+   * can have 4 MiB together. Requires `history.read`.
    */
   export function changedTexts(during: Interval, path: string): RequestId;
   /**
@@ -1859,9 +1900,9 @@ declare module "apex:tool/history@1.4.0" {
   export function revert(during: Interval, path: string, force: boolean): RequestId;
 }
 
-/** Short texts in the status row. Since 1.3. */
-declare module "apex:tool/status@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Short texts in the status row. */
+declare module "apex:tool/status@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /**
    * Shows a text while the user works in an absolute directory or below it. Of one tool's segments
    * only that with the nearest directory is shown, cut to 48 characters. A click runs `command`,
@@ -1871,11 +1912,11 @@ declare module "apex:tool/status@1.4.0" {
   export function setSegment(directory: string, text: string, command: string): void;
 }
 
-/** Asks for passwords. Neither questions nor answers are journaled or logged. Since 1.3. */
-declare module "apex:tool/prompts@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type OverlayId = import("apex:tool/overlays@1.4.0").OverlayId;
+/** Asks for passwords. Neither questions nor answers are journaled or logged. */
+declare module "apex:tool/prompts@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.5.0").OverlayId;
   /**
    * Like `overlays.prompt`, but the answer is not displayed, and stays out of macros, registers
    * and the history of prompts.
@@ -1894,7 +1935,7 @@ declare module "apex:tool/prompts@1.4.0" {
 }
 
 /**
- * HTTP responses and connections whose bytes arrive piece by piece. Since 1.3.
+ * HTTP responses and connections whose bytes arrive piece by piece.
  *
  * A stream behaves like a program: `process.write`, `close-stdin` and `kill` take its id, and
  * `children` receives its events. The first `writable` means that it is open. Its bytes arrive on
@@ -1903,9 +1944,9 @@ declare module "apex:tool/prompts@1.4.0" {
  *
  * A tool can have 32 streams and terminals at once.
  */
-declare module "apex:tool/streams@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type HttpRequest = import("apex:tool/http@1.4.0").HttpRequest;
+declare module "apex:tool/streams@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type HttpRequest = import("apex:tool/http@1.5.0").HttpRequest;
   /** The start of a response. */
   export interface ResponseHead {
     /** The status code. Redirects are not followed. */
@@ -1937,7 +1978,7 @@ declare module "apex:tool/streams@1.4.0" {
 }
 
 /**
- * Values such as API keys, which only this tool can read. Since 1.3.
+ * Values such as API keys, which only this tool can read.
  *
  * They are saved like those of `storage`, but encrypted, so a permission for their directory does
  * not reveal them. apex masks them in the tool's log, notices and errors. No permission is
@@ -1945,8 +1986,8 @@ declare module "apex:tool/streams@1.4.0" {
  *
  * A tool can have 64 secrets. A name has 1 to 256 bytes, and a value up to 16 KiB.
  */
-declare module "apex:tool/secrets@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/secrets@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** Returns a secret, or none if there is none of this name. */
   export function load(name: string): string | null;
   /** Sets a secret, or removes it. `prompts.ask-secret` gets one from the user. */
@@ -1955,31 +1996,28 @@ declare module "apex:tool/secrets@1.4.0" {
   export function names(): Array<string>;
 }
 
-/** The errors and warnings that tools have reported. Since 1.3. */
-declare module "apex:tool/diagnostics@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+/** The errors and warnings that tools have reported. */
+declare module "apex:tool/diagnostics@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /**
    * Requests the diagnostics of a buffer, or of all that the permission `diagnostics.read` covers.
    * A tool can have 16 such requests at once.
    *
-   * The `output` in `responses.finished` is a JSON array, ordered by name and position. An item has
-   * `buffer` (its id as a string), `name`, `version`, `start`, `end`, `line` and `column` (from 1),
-   * `severity` ("hint", "information", "warning" or "error"), `message` and `tool`. Beyond 4 MiB
-   * the request fails with limit (6).
+   * `answers.diagnostics` returns them. Beyond 4 MiB the request fails with limit (6).
    */
   export function read(buffer: BufferId | null): RequestId;
   /**
-   * From now on, `follower.apply` receives an `other` event of kind "diagnostics" after a tool has
-   * changed any. Requires `diagnostics.read`.
+   * From now on, `diagnostic-events.diagnostics-changed` is called after a tool has changed any.
+   * Requires `diagnostics.read`.
    */
   export function watch(): void;
 }
 
-/** The environment and the time zone of the daemon. Since 1.3. */
-declare module "apex:tool/machine@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** The environment and the time zone of the daemon. */
+declare module "apex:tool/machine@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** Returns an environment variable, or none if it is not set. Requires `env` for its name. */
   export function variable(name: string): string | null;
   /**
@@ -1991,23 +2029,22 @@ declare module "apex:tool/machine@1.4.0" {
 
 /**
  * Side windows with a transcript that only the tool can change, above a field in which the user
- * writes messages. Since 1.3.
+ * writes messages.
  *
  * A console requires `shard.propose` and `shard.follow` for its name. It is the session's, so
  * it outlives the tool and the daemon, and a new instance can go on appending to it.
  *
- * Each message reaches `follower.apply` once and in order, as an `other` event of kind
- * "console-input" with the body `{"name": NAME, "text": TEXT}`. Messages wait in the field while
- * the tool is not running. apex does not copy them to the transcript.
+ * Each message reaches `console-events.message-sent` once and in order. Messages wait in the field
+ * while the tool is not running. apex does not copy them to the transcript.
  *
  * A tool can have 16 consoles. One exported call may make 4,096 calls to this interface and pass
  * 4 MiB; more fail with limit (6). All functions but `show` fail with not found (3) unless the
  * console exists.
  */
-declare module "apex:tool/consoles@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Segment = import("apex:tool/panels@1.4.0").Segment;
+declare module "apex:tool/consoles@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Segment = import("apex:tool/panels@1.5.0").Segment;
   /** The options of a console. */
   export interface Console {
     /** The transcript's name, such as "/src/+chat". Its last part must start with `+`. */
@@ -2042,16 +2079,16 @@ declare module "apex:tool/consoles@1.4.0" {
 }
 
 /**
- * Asks the user to choose, at any time. Since 1.3.
+ * Asks the user to choose, at any time.
  *
  * Every UI announces the question in its status row, including a UI that attaches later. It takes the
  * keyboard only when the user opens it, and no choice is selected then, so typing cannot answer.
  *
- * The first answer reaches `follower.apply` as an `other` event of kind "question-answered" with
- * the body `{"id": ID, "choice": INDEX}`. Questions end with the instance, and are not journaled.
+ * The first answer reaches `question-events.answered`. Questions end with the instance, and are
+ * not journaled.
  */
-declare module "apex:tool/questions@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/questions@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A question. Its texts are shown whole. Control characters are displayed, never interpreted. */
   export interface Question {
     /** 1 to 1,024 bytes. */
@@ -2068,7 +2105,7 @@ declare module "apex:tool/questions@1.4.0" {
 }
 
 /**
- * Vim keys, keys for every window, reading any key, passing a key on, and motions. Since 1.3.
+ * Vim keys, keys for every window, reading any key, passing a key on, and motions.
  *
  * Like `keymaps`, none of this applies in tags, prompts, others' terminals, hidden input,
  * private buffers, or buffers that the tool may not read.
@@ -2077,15 +2114,15 @@ declare module "apex:tool/questions@1.4.0" {
  * if it has finished or no UI ran it, and with unsupported (7) if its UI is too old. They count
  * towards the 1024 changes that `selections` allows in one command.
  *
- * When a UI leaves a mode of `keymaps` or loses its connection, `follower.apply` receives an
- * `other` event of kind "mode-ended", with the body `{"mode": NAME, "ui": ID}`.
+ * When a UI leaves a mode of `keymaps` or loses its connection, `input-events.mode-ended` is
+ * called.
  */
-declare module "apex:tool/input@1.4.0" {
-  export type CallId = import("apex:tool/types@1.4.0").CallId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Span = import("apex:tool/types@1.4.0").Span;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type Binding = import("apex:tool/keymaps@1.4.0").Binding;
+declare module "apex:tool/input@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type Binding = import("apex:tool/keymaps@1.5.0").Binding;
   /**
    * Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
    * `shard.follow` cover. The rules, limits and errors are those of `keymaps.bind`.
@@ -2101,10 +2138,8 @@ declare module "apex:tool/input@1.4.0" {
    * which has up to 32 letters, digits or `-`. Requires `keys.bind` and `shard.follow` for the
    * command's buffer. Fails with conflict (8) if the command already waits for a key.
    *
-   * Unless the command finishes first, `follower.apply` receives one `other` event of kind "key",
-   * with the body `{"call": ID, "key": KEY}`. KEY is the character, or else a name as in
-   * `keys.toml`. It is null if the mode has ended, and the command can then do no more in its UI.
-   * Later keys wait until the command reads again or finishes.
+   * Unless the command finishes first, `input-events.key-read` is called once. Later keys wait
+   * until the command reads again or finishes.
    */
   export function readKey(call: CallId, mode: string): void;
   /**
@@ -2130,14 +2165,14 @@ declare module "apex:tool/input@1.4.0" {
 }
 
 /**
- * A project's operations, which the user can compare and take back. Since 1.4.
+ * A project's operations, which the user can compare and take back.
  *
  * An operation is the time between two snapshots of a directory. Permissions, requests and errors
  * are as in `history`, and paths are relative to the directory. Requests run in order.
  */
-declare module "apex:tool/timeline@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type RequestId = import("apex:tool/files@1.4.0").RequestId;
+declare module "apex:tool/timeline@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
   /** An operation that is about to start. */
   export interface Plan {
     /** The root of the project. */
@@ -2189,10 +2224,10 @@ declare module "apex:tool/timeline@1.4.0" {
     plan: Plan;
   }
   /**
-   * Takes the first snapshot, and finishes once that would survive a power loss. The `output` is
-   * JSON with the `id`, a `skipped_count`, and up to 1,000 `skipped` pairs of a path and a reason.
-   * Those cannot be had back: some of the plan's paths, or with a mark any files that are not
-   * ignored. The tool's `files` requests become part of the operation. Requires `history.write`.
+   * Takes the first snapshot, and finishes once that would survive a power loss.
+   * `answers.snapshot` returns the result. Its skipped files cannot be had back: some of the
+   * plan's paths, or with a mark any files that are not ignored. The tool's `files` requests
+   * become part of the operation. Requires `history.write`.
    *
    * A tool can have 16 running operations. If it stops, the next snapshot ends them.
    */
@@ -2206,25 +2241,22 @@ declare module "apex:tool/timeline@1.4.0" {
   export function cancel(begun: RequestId): RequestId;
   /** Adds an operation that has changed no file, and so needs no snapshot. Requires `history.write`. */
   export function add(plan: Plan): RequestId;
-  /**
-   * Lists the operations, newest first, as JSON like that of `apex history timeline --json`.
-   * Requires `history.read`.
-   */
+  /** Lists the operations, for `answers.operations`. Requires `history.read`. */
   export function operations(directory: string): RequestId;
   /** Reads the note of one of the tool's own operations. Requires `history.read`. */
   export function note(directory: string, id: bigint): RequestId;
   /**
-   * Takes back changes, as `history.revert` does for one file, and follows moves. The `output` is
-   * the new operation as JSON, or `null` if nothing was to be done. Its `problems` are the files
-   * that could not be brought back. Another tool's operation that has a command is refused (10).
-   * Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for all the files.
+   * Takes back changes, as `history.revert` does for one file, and follows moves.
+   * `answers.taken-back` returns the new operation. Another tool's operation that has a command is
+   * refused (10). Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for
+   * all the files.
    */
   export function takeBack(reversal: Reversal): RequestId;
 }
 
-/** Ways for a tool to cost less. Since 1.4. They need no permission. */
-declare module "apex:tool/resources@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+/** Ways for a tool to cost less. They need no permission. */
+declare module "apex:tool/resources@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
   /**
    * Stops or resumes the `edited` and `selected` events of a buffer, from the next call on.
    *
@@ -2235,16 +2267,206 @@ declare module "apex:tool/resources@1.4.0" {
    * Returns the memory that holds `block` to the system. The block stays allocated, and its
    * contents become arbitrary.
    *
-   * Linear memory never shrinks. A tool whose memory has grown much therefore gets an `other`
-   * event of kind `release-memory` when it has been idle for a few seconds. It can then allocate
-   * its free memory, pass that here and free it again, as the Rust SDK does.
+   * Linear memory never shrinks. A tool whose memory has grown much therefore gets
+   * `resource-events.memory-requested` when it has been idle for a few seconds. It can then
+   * allocate its free memory, pass that here and free it again, as the Rust SDK does.
    */
   export function releaseMemory(block: Uint8Array): void;
 }
 
+/**
+ * The results of requests to `diagnostics`, `history` and `timeline`.
+ *
+ * Call the request's function here while `responses.finished` reports its success. At any
+ * other time, or for a request of another kind, it fails with not found (3).
+ */
+declare module "apex:tool/answers@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type RequestId = import("apex:tool/files@1.5.0").RequestId;
+  /** The importance of a diagnostic. */
+  export type Severity =
+    /** A suggestion. */
+    | "hint"
+    /** A remark. */
+    | "information"
+    /** A probable mistake. */
+    | "warning"
+    /** A mistake. */
+    | "error";
+  /** An error or warning that a tool has reported. */
+  export interface Diagnostic {
+    /** The buffer. */
+    buffer: BufferId;
+    /** The buffer's name. */
+    name: string;
+    /** The version that the positions refer to. */
+    version: Version;
+    /** The text that it is about. */
+    at: Span;
+    /** The line of its start, counted from 1. */
+    line: bigint;
+    /** The column of its start, counted from 1. */
+    column: bigint;
+    /** Its importance. */
+    severity: Severity;
+    /** The message for the user. */
+    message: string;
+    /** The tool that has reported it. */
+    tool: string;
+  }
+  /** The relation of a stored version to its file. */
+  export interface VersionState {
+    /** The file on disk had these contents. */
+    saved?: boolean;
+    /** The file was deleted at this point. The contents are the last that it had. */
+    deleted?: boolean;
+    /** The file's open buffer has these contents now. */
+    current?: boolean;
+  }
+  /** A stored version of a file. */
+  export interface FileVersion {
+    /** The id for `history.read`. A later version has a higher one. */
+    id: bigint;
+    /** Its time, in milliseconds since 1970 in UTC. */
+    timeMs: bigint;
+    /** The same in the daemon's time zone, such as "2026-03-01 14:30:05". */
+    time: string;
+    /** The maker of the text, for display: "user", "agent NAME", "tool NAME" or "disk". */
+    author: string;
+    /** The reason for storing it, such as "saved". */
+    reason: string;
+    /** The lines added since the previous version. */
+    added: bigint;
+    /** The lines removed since then. */
+    removed: bigint;
+    /** The size of the contents. */
+    bytes: bigint;
+    /** The start of their BLAKE3 hash, in 32 hexadecimal digits. */
+    hash: string;
+    /** Its relation to the file. */
+    state: VersionState;
+  }
+  /** A file that a snapshot lacks. */
+  export interface SkippedFile {
+    /** Its relative path. */
+    path: string;
+    /** The reason, for the user. */
+    reason: string;
+  }
+  /** A snapshot that has been taken. */
+  export interface SnapshotSummary {
+    /** The id of its operation. */
+    id: bigint;
+    /** The number of files in it. */
+    storedCount: bigint;
+    /** The number of files that it lacks. */
+    skippedCount: bigint;
+    /** The first 1,000 of those. */
+    skipped: Array<SkippedFile>;
+  }
+  /** The kind of a change to a file. */
+  export type FileStatus =
+    /** It did not exist before. */
+    | "new"
+    /** It exists before and after. */
+    | "changed"
+    /** It does not exist after. */
+    | "deleted";
+  /** A file that differs between two snapshots. */
+  export interface ChangedFile {
+    /** Its relative path. */
+    path: string;
+    /** The kind of change. */
+    status: FileStatus;
+    /** Whether the file no longer has the change. */
+    reverted: boolean;
+    /** The reason, if the change can be neither shown nor taken back. */
+    problem: string | null;
+  }
+  /** The two texts of a changed file. */
+  export interface Texts {
+    /** Without the change. */
+    before: string;
+    /** With it. */
+    after: string;
+  }
+  /** The kind of an operation. */
+  export type OperationKind =
+    /** A step that apex or a tool has recorded. */
+    | "change"
+    /** A named moment. */
+    | "mark"
+    /** The changes between two other operations. */
+    | "other"
+    /** The taking back of earlier changes. */
+    | "undo";
+  /** The present state of an operation. */
+  export interface OperationState {
+    /** It has not ended. */
+    running?: boolean;
+    /** A later operation has taken it back. */
+    undone?: boolean;
+  }
+  /** A file that was not taken back. */
+  export interface Remark {
+    /** Its relative path. */
+    path: string;
+    /** The reason, for the user. */
+    reason: string;
+    /** Whether later changes are in the way. */
+    conflict: boolean;
+  }
+  /** A row of the timeline. */
+  export interface Operation {
+    /** Its id. A later operation has a higher one. */
+    id: bigint;
+    /** Its time, in milliseconds since 1970 in UTC. */
+    timeMs: bigint;
+    /** The same in the daemon's time zone. */
+    time: string;
+    /** Its author, for display. */
+    author: string;
+    /** A line for the user. */
+    summary: string;
+    /** Its kind. */
+    kind: OperationKind;
+    /** Its present state. */
+    state: OperationState;
+    /** The number of files that it has changed, without ignored ones. */
+    fileCount: bigint;
+    /** The operations that it has taken back. */
+    undoes: Array<bigint>;
+    /** The tool's command that takes it back, if it has changed more than files. */
+    command: string | null;
+    /** The files that it could not bring back. */
+    problems: Array<Remark>;
+    /** The files that it has left in place on purpose. */
+    kept: Array<Remark>;
+  }
+  /** The result of `diagnostics.read`, ordered by name and position. */
+  export function diagnostics(request: RequestId): Array<Diagnostic>;
+  /** The result of `history.versions`. */
+  export function versions(request: RequestId): Array<FileVersion>;
+  /** The result of `history.snapshot` or `timeline.begin`. */
+  export function snapshot(request: RequestId): SnapshotSummary;
+  /** The result of `history.snapshots`: their names, newest first. */
+  export function snapshots(request: RequestId): Array<string>;
+  /** The result of `history.changes`. */
+  export function changes(request: RequestId): Array<ChangedFile>;
+  /** The result of `history.changed-texts`. */
+  export function changedTexts(request: RequestId): Texts;
+  /** The result of `timeline.operations`, newest first. */
+  export function operations(request: RequestId): Array<Operation>;
+  /** The result of `timeline.take-back`. It is none after a trial, or if nothing was to be done. */
+  export function takenBack(request: RequestId): Operation | null;
+}
+
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
-declare module "apex:tool/lifecycle@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/lifecycle@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** The events that a tool subscribes to. */
   export interface Interest {
     /**
@@ -2272,26 +2494,27 @@ declare module "apex:tool/lifecycle@1.4.0" {
 }
 
 /** Receives the events of the shards that the tool follows. */
-declare module "apex:tool/follower@1.4.0" {
-  export type Entry = import("apex:tool/types@1.4.0").Entry;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/follower@1.5.0" {
+  export type Entry = import("apex:tool/types@1.5.0").Entry;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   export interface Exports {
     /**
-     * Handles a non-empty batch of entries, in session order. Once the call returns, the entries
-     * count as handled, whatever the result: an error is shown to the user and the batch is not
-     * retried. If the call traps, the next instance receives the batch again.
+     * Handles a non-empty batch of entries, in session order. For a tool that exports an interface
+     * of `events.wit`, it can be a part of a batch. Once the call returns, the entries count as
+     * handled, whatever the result: an error is shown to the user and the batch is not retried. If
+     * the call traps, the next instance receives the batch again.
      */
     apply(batch: Array<Entry>): void;
   }
 }
 
-/** Receives the results of proposals. Every tool that makes proposals exports this interface. */
-declare module "apex:tool/outcomes@1.4.0" {
-  export type ProposalId = import("apex:tool/types@1.4.0").ProposalId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Receives the results of proposals. Without this export, a tool does not learn of a refusal. */
+declare module "apex:tool/outcomes@1.5.0" {
+  export type ProposalId = import("apex:tool/types@1.5.0").ProposalId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** The result of one applied change. */
   export interface Landed {
     /** The buffer that was changed, opened or saved, or 0 if there is none. */
@@ -2316,9 +2539,9 @@ declare module "apex:tool/outcomes@1.4.0" {
 }
 
 /** Provides commands: words that the user executes with the middle mouse button (B2). */
-declare module "apex:tool/commands@1.4.0" {
-  export type Executed = import("apex:tool/types@1.4.0").Executed;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/commands@1.5.0" {
+  export type Executed = import("apex:tool/types@1.5.0").Executed;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A command that the tool provides. */
   export interface Command {
     /** The word to execute. Start it with a capital letter to distinguish it from program names. */
@@ -2342,9 +2565,9 @@ declare module "apex:tool/commands@1.4.0" {
  * Receives text that the user looks up (B3) or executes (B2). Register for it with `desk.add-rule`
  * or `desk.take-commands`.
  */
-declare module "apex:tool/plumber@1.4.0" {
-  export type Executed = import("apex:tool/types@1.4.0").Executed;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+declare module "apex:tool/plumber@1.5.0" {
+  export type Executed = import("apex:tool/types@1.5.0").Executed;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   export interface Exports {
     /**
      * Handles text sent to `port`. Return true if the tool handled it, or false to pass it on to the
@@ -2355,7 +2578,7 @@ declare module "apex:tool/plumber@1.4.0" {
 }
 
 /** Receives the timers set with `timers.set`. */
-declare module "apex:tool/alarms@1.4.0" {
+declare module "apex:tool/alarms@1.5.0" {
   export interface Exports {
     /** Called when the timer with this tag expires. */
     fired(tag: bigint): void;
@@ -2363,7 +2586,7 @@ declare module "apex:tool/alarms@1.4.0" {
 }
 
 /** Receives events from the processes started with `process.start`. */
-declare module "apex:tool/children@1.4.0" {
+declare module "apex:tool/children@1.5.0" {
   export interface Exports {
     /**
      * Called when the process writes output. Channel 1 is standard output; channel 2 is standard
@@ -2385,7 +2608,7 @@ declare module "apex:tool/children@1.4.0" {
  * Transfers a tool's state to a new instance when its file is replaced, its memory is nearly full
  * or it moves elsewhere. A tool that does not export this interface restarts without its state.
  */
-declare module "apex:tool/transfer@1.4.0" {
+declare module "apex:tool/transfer@1.5.0" {
   export interface Exports {
     /**
      * Returns the state to transfer, at most 1 MiB. Called just before `lifecycle.stop`, with the
@@ -2400,11 +2623,11 @@ declare module "apex:tool/transfer@1.4.0" {
   }
 }
 
-/** Receives the results of requests made through `files` and `editor`. Since 1.1. */
-declare module "apex:tool/responses@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
-  export type Span = import("apex:tool/types@1.4.0").Span;
+/** Receives the results of requests made through `files` and `editor`. */
+declare module "apex:tool/responses@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Span = import("apex:tool/types@1.5.0").Span;
   /** A line that matches a search. */
   export interface LineMatch {
     /** The file, relative to the searched directory. */
@@ -2429,7 +2652,10 @@ declare module "apex:tool/responses@1.4.0" {
   export interface Response {
     /** The buffer of `files.load`, otherwise 0. */
     buffer: BufferId;
-    /** The output of `editor.execute`. For a list or search, the first unreadable path and why. */
+    /**
+     * The output of `editor.execute`. For a list or search, the first unreadable path and why. A
+     * result that `answers` returns is also here as JSON, for tools from before 1.5.
+     */
     output: string;
     /** Whether a list or search stopped at its limit. */
     truncated: boolean;
@@ -2448,9 +2674,9 @@ declare module "apex:tool/responses@1.4.0" {
   }
 }
 
-/** Edits a buffer before it is saved. Register with `editor.hook-put`. Since 1.1. */
-declare module "apex:tool/save-hook@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
+/** Edits a buffer before it is saved. Register with `editor.hook-put`. */
+declare module "apex:tool/save-hook@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
   export interface Exports {
     /**
      * Called before the buffer's current version is written. Edits that the tool proposes become
@@ -2464,11 +2690,11 @@ declare module "apex:tool/save-hook@1.4.0" {
   }
 }
 
-/** Receives the user's input to overlays. Since 1.1. */
-declare module "apex:tool/overlay-events@1.4.0" {
-  export type WindowId = import("apex:tool/types@1.4.0").WindowId;
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Version = import("apex:tool/types@1.4.0").Version;
+/** Receives the user's input to overlays. */
+declare module "apex:tool/overlay-events@1.5.0" {
+  export type WindowId = import("apex:tool/types@1.5.0").WindowId;
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
   /** The result of a picker. */
   export interface Choice {
     /** The generation of the items that the user saw. */
@@ -2512,18 +2738,16 @@ declare module "apex:tool/overlay-events@1.4.0" {
     /**
      * The user selected an item for the first time. This also precedes accepting it.
      *
-     * Since 1.2, once the user has accepted an item and the tool has seen that edit, `follower.apply`
-     * receives an `other` event of kind "completion-accepted" with the body
-     * `{"request": ID, "index": INDEX}`.
+     * `completion-events` reports that the user has accepted it.
      */
     completionSelected(request: bigint, index: number): void;
   }
 }
 
-/** Answers the calls of other tools. Since 1.2. */
-declare module "apex:tool/service-provider@1.4.0" {
-  export type BufferId = import("apex:tool/types@1.4.0").BufferId;
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Answers the calls of other tools. */
+declare module "apex:tool/service-provider@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A call from another tool. */
   export interface ServiceCall {
     /** The name that was passed to `services.provide`. */
@@ -2545,9 +2769,9 @@ declare module "apex:tool/service-provider@1.4.0" {
   }
 }
 
-/** Receives the results of `http.fetch`. Since 1.2. */
-declare module "apex:tool/http-responses@1.4.0" {
-  export type Error = import("apex:tool/types@1.4.0").Error;
+/** Receives the results of `http.fetch`. */
+declare module "apex:tool/http-responses@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
   /** A complete response. */
   export interface HttpResponse {
     /** The status code. Redirects are not followed. */
@@ -2563,9 +2787,9 @@ declare module "apex:tool/http-responses@1.4.0" {
   }
 }
 
-/** Colours a piece of code. Since 1.2. */
-declare module "apex:tool/highlighter@1.4.0" {
-  export type Span = import("apex:tool/types@1.4.0").Span;
+/** Colours a piece of code. */
+declare module "apex:tool/highlighter@1.5.0" {
+  export type Span = import("apex:tool/types@1.5.0").Span;
   /** A part of the text and its style. */
   export interface StyledSpan {
     /** The code points. */
@@ -2583,328 +2807,754 @@ declare module "apex:tool/highlighter@1.4.0" {
   }
 }
 
+/**
+ * The events that have no case in `types.event`, which is frozen. A tool exports only the interfaces
+ * that it wants. worlds.wit has the rules for their order.
+ * Receives changes to the session and its clients. The tool must follow "meta".
+ */
+declare module "apex:tool/session-events@1.5.0" {
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+  export interface Exports {
+    /** A UI, a script or a tool has attached. `name` is its own description, such as a tool's name. */
+    attached(client: AttachmentId, name: string): void;
+    /** A client has left the session. */
+    detached(client: AttachmentId): void;
+    /** The session has a new name, which `session.label` returns too. */
+    sessionRenamed(label: string): void;
+  }
+}
+
+/** Receives changes to the settings and files of the buffers that the tool follows. */
+declare module "apex:tool/buffer-events@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export interface Exports {
+    /**
+     * The language, the indentation or a tool's setting may have changed. `project.buffer-settings`
+     * has the values. The key "language" can stand for any setting that depends on the language.
+     */
+    settingChanged(buffer: BufferId, key: string): void;
+    /**
+     * A file that a `file` entry has reported has the contents from before that change again.
+     * Requires `file.get`.
+     */
+    fileRestored(buffer: BufferId): void;
+  }
+}
+
+/** Receives the changes that `repository.watch` has asked for. */
+declare module "apex:tool/repository-events@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export interface Exports {
+    /** The repository of a buffer's file may have changed. The watch has ended. */
+    repositoryChanged(buffer: BufferId): void;
+  }
+}
+
+/** Receives changes to the text that UIs show, after the first call of `viewports.visible`. */
+declare module "apex:tool/viewport-events@1.5.0" {
+  export interface Exports {
+    /** `viewports.visible` may have another result. */
+    viewportsChanged(): void;
+  }
+}
+
+/** Receives changes to diagnostics, after `diagnostics.watch`. */
+declare module "apex:tool/diagnostic-events@1.5.0" {
+  export interface Exports {
+    /** `diagnostics.read` may have another result. */
+    diagnosticsChanged(): void;
+  }
+}
+
+/**
+ * Receives the user's decisions about the calls that have failed with pending grant (2). Taking
+ * back a refusal counts as a yes.
+ */
+declare module "apex:tool/trust-events@1.5.0" {
+  /** The subject of a question about a project. */
+  export type TrustScope =
+    /** Running the project's code. */
+    | "code"
+    /** This tool's use of the project's files. */
+    | "files";
+  /** The use of a host or folder that a tool has asked for. */
+  export type AccessKind =
+    /** Connecting to a host. */
+    | "connect"
+    /** Reading the files in a folder. */
+    | "read"
+    /** Changing them too. */
+    | "change";
+  export interface Exports {
+    /** The user has decided about the project with this root. */
+    trustDecided(root: string, scope: TrustScope, trusted: boolean): void;
+    /**
+     * The user has decided about `HOST:PORT` or an absolute path, under a permission with the scope
+     * "ask".
+     */
+    accessDecided(kind: AccessKind, target: string, allowed: boolean): void;
+  }
+}
+
+/** Receives the keys that `input.read-key` waits for, and the ends of modes. */
+declare module "apex:tool/input-events@1.5.0" {
+  export type AttachmentId = import("apex:tool/types@1.5.0").AttachmentId;
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
+  export interface Exports {
+    /**
+     * The key is a character, or else a name as in `keys.toml`. It is none if the mode has ended,
+     * and the command can then do no more in its UI.
+     */
+    keyRead(call: CallId, key: string | null): void;
+    /** A UI has left a mode of `keymaps`, or has lost its connection in it. */
+    modeEnded(mode: string, ui: AttachmentId): void;
+  }
+}
+
+/** Receives the user's messages in the tool's `consoles`. */
+declare module "apex:tool/console-events@1.5.0" {
+  export interface Exports {
+    /** The user has sent the text in the field of the console with this name. */
+    messageSent(name: string, text: string): void;
+  }
+}
+
+/** Receives the answers to `questions.ask`. */
+declare module "apex:tool/question-events@1.5.0" {
+  export interface Exports {
+    /** The user has answered. `choice` is an index into the question's choices. */
+    answered(question: bigint, choice: number): void;
+  }
+}
+
+/** Receives the outcome of `overlays.complete`. */
+declare module "apex:tool/completion-events@1.5.0" {
+  export interface Exports {
+    /** The user has inserted the item with this index. The entry of that edit has come first. */
+    completionAccepted(request: bigint, index: number): void;
+  }
+}
+
+/** Receives the calls that `services.defer` has kept open. */
+declare module "apex:tool/service-events@1.5.0" {
+  export interface Exports {
+    /** The tool has its own permissions again, and can work on the call with this id. */
+    deferred(id: bigint): void;
+  }
+}
+
+/** Receives requests to use less of the machine. */
+declare module "apex:tool/resource-events@1.5.0" {
+  export interface Exports {
+    /**
+     * The tool has grown by 16 MiB since its start, and is idle. It can drop caches, and pass free
+     * memory to `resources.release-memory`.
+     */
+    memoryRequested(): void;
+  }
+}
+
 // The names that earlier scripts import.
 declare module "apex:tool/types@1.2.0" {
-  export * from "apex:tool/types@1.4.0";
+  export * from "apex:tool/types@1.5.0";
 }
 declare module "apex:tool/types@1.3.0" {
-  export * from "apex:tool/types@1.4.0";
+  export * from "apex:tool/types@1.5.0";
+}
+declare module "apex:tool/types@1.4.0" {
+  export * from "apex:tool/types@1.5.0";
 }
 declare module "apex:tool/session@1.2.0" {
-  export * from "apex:tool/session@1.4.0";
+  export * from "apex:tool/session@1.5.0";
 }
 declare module "apex:tool/session@1.3.0" {
-  export * from "apex:tool/session@1.4.0";
+  export * from "apex:tool/session@1.5.0";
+}
+declare module "apex:tool/session@1.4.0" {
+  export * from "apex:tool/session@1.5.0";
 }
 declare module "apex:tool/positions@1.2.0" {
-  export * from "apex:tool/positions@1.4.0";
+  export * from "apex:tool/positions@1.5.0";
 }
 declare module "apex:tool/positions@1.3.0" {
-  export * from "apex:tool/positions@1.4.0";
+  export * from "apex:tool/positions@1.5.0";
+}
+declare module "apex:tool/positions@1.4.0" {
+  export * from "apex:tool/positions@1.5.0";
 }
 declare module "apex:tool/proposals@1.2.0" {
-  export * from "apex:tool/proposals@1.4.0";
+  export * from "apex:tool/proposals@1.5.0";
 }
 declare module "apex:tool/proposals@1.3.0" {
-  export * from "apex:tool/proposals@1.4.0";
+  export * from "apex:tool/proposals@1.5.0";
+}
+declare module "apex:tool/proposals@1.4.0" {
+  export * from "apex:tool/proposals@1.5.0";
 }
 declare module "apex:tool/desk@1.2.0" {
-  export * from "apex:tool/desk@1.4.0";
+  export * from "apex:tool/desk@1.5.0";
 }
 declare module "apex:tool/desk@1.3.0" {
-  export * from "apex:tool/desk@1.4.0";
+  export * from "apex:tool/desk@1.5.0";
+}
+declare module "apex:tool/desk@1.4.0" {
+  export * from "apex:tool/desk@1.5.0";
 }
 declare module "apex:tool/project@1.2.0" {
-  export * from "apex:tool/project@1.4.0";
+  export * from "apex:tool/project@1.5.0";
 }
 declare module "apex:tool/project@1.3.0" {
-  export * from "apex:tool/project@1.4.0";
+  export * from "apex:tool/project@1.5.0";
+}
+declare module "apex:tool/project@1.4.0" {
+  export * from "apex:tool/project@1.5.0";
 }
 declare module "apex:tool/config@1.2.0" {
-  export * from "apex:tool/config@1.4.0";
+  export * from "apex:tool/config@1.5.0";
 }
 declare module "apex:tool/config@1.3.0" {
-  export * from "apex:tool/config@1.4.0";
+  export * from "apex:tool/config@1.5.0";
+}
+declare module "apex:tool/config@1.4.0" {
+  export * from "apex:tool/config@1.5.0";
 }
 declare module "apex:tool/files@1.2.0" {
-  export * from "apex:tool/files@1.4.0";
+  export * from "apex:tool/files@1.5.0";
 }
 declare module "apex:tool/files@1.3.0" {
-  export * from "apex:tool/files@1.4.0";
+  export * from "apex:tool/files@1.5.0";
+}
+declare module "apex:tool/files@1.4.0" {
+  export * from "apex:tool/files@1.5.0";
 }
 declare module "apex:tool/editor@1.2.0" {
-  export * from "apex:tool/editor@1.4.0";
+  export * from "apex:tool/editor@1.5.0";
 }
 declare module "apex:tool/editor@1.3.0" {
-  export * from "apex:tool/editor@1.4.0";
+  export * from "apex:tool/editor@1.5.0";
+}
+declare module "apex:tool/editor@1.4.0" {
+  export * from "apex:tool/editor@1.5.0";
 }
 declare module "apex:tool/decorations@1.2.0" {
-  export * from "apex:tool/decorations@1.4.0";
+  export * from "apex:tool/decorations@1.5.0";
 }
 declare module "apex:tool/decorations@1.3.0" {
-  export * from "apex:tool/decorations@1.4.0";
+  export * from "apex:tool/decorations@1.5.0";
+}
+declare module "apex:tool/decorations@1.4.0" {
+  export * from "apex:tool/decorations@1.5.0";
 }
 declare module "apex:tool/drawing@1.2.0" {
-  export * from "apex:tool/drawing@1.4.0";
+  export * from "apex:tool/drawing@1.5.0";
 }
 declare module "apex:tool/drawing@1.3.0" {
-  export * from "apex:tool/drawing@1.4.0";
+  export * from "apex:tool/drawing@1.5.0";
+}
+declare module "apex:tool/drawing@1.4.0" {
+  export * from "apex:tool/drawing@1.5.0";
 }
 declare module "apex:tool/viewports@1.2.0" {
-  export * from "apex:tool/viewports@1.4.0";
+  export * from "apex:tool/viewports@1.5.0";
 }
 declare module "apex:tool/viewports@1.3.0" {
-  export * from "apex:tool/viewports@1.4.0";
+  export * from "apex:tool/viewports@1.5.0";
+}
+declare module "apex:tool/viewports@1.4.0" {
+  export * from "apex:tool/viewports@1.5.0";
 }
 declare module "apex:tool/overlays@1.2.0" {
-  export * from "apex:tool/overlays@1.4.0";
+  export * from "apex:tool/overlays@1.5.0";
 }
 declare module "apex:tool/overlays@1.3.0" {
-  export * from "apex:tool/overlays@1.4.0";
+  export * from "apex:tool/overlays@1.5.0";
+}
+declare module "apex:tool/overlays@1.4.0" {
+  export * from "apex:tool/overlays@1.5.0";
 }
 declare module "apex:tool/keymaps@1.2.0" {
-  export * from "apex:tool/keymaps@1.4.0";
+  export * from "apex:tool/keymaps@1.5.0";
 }
 declare module "apex:tool/keymaps@1.3.0" {
-  export * from "apex:tool/keymaps@1.4.0";
+  export * from "apex:tool/keymaps@1.5.0";
+}
+declare module "apex:tool/keymaps@1.4.0" {
+  export * from "apex:tool/keymaps@1.5.0";
 }
 declare module "apex:tool/panels@1.2.0" {
-  export * from "apex:tool/panels@1.4.0";
+  export * from "apex:tool/panels@1.5.0";
 }
 declare module "apex:tool/panels@1.3.0" {
-  export * from "apex:tool/panels@1.4.0";
+  export * from "apex:tool/panels@1.5.0";
+}
+declare module "apex:tool/panels@1.4.0" {
+  export * from "apex:tool/panels@1.5.0";
 }
 declare module "apex:tool/storage@1.2.0" {
-  export * from "apex:tool/storage@1.4.0";
+  export * from "apex:tool/storage@1.5.0";
 }
 declare module "apex:tool/storage@1.3.0" {
-  export * from "apex:tool/storage@1.4.0";
+  export * from "apex:tool/storage@1.5.0";
+}
+declare module "apex:tool/storage@1.4.0" {
+  export * from "apex:tool/storage@1.5.0";
 }
 declare module "apex:tool/repository@1.2.0" {
-  export * from "apex:tool/repository@1.4.0";
+  export * from "apex:tool/repository@1.5.0";
 }
 declare module "apex:tool/repository@1.3.0" {
-  export * from "apex:tool/repository@1.4.0";
+  export * from "apex:tool/repository@1.5.0";
+}
+declare module "apex:tool/repository@1.4.0" {
+  export * from "apex:tool/repository@1.5.0";
 }
 declare module "apex:tool/timers@1.2.0" {
-  export * from "apex:tool/timers@1.4.0";
+  export * from "apex:tool/timers@1.5.0";
 }
 declare module "apex:tool/timers@1.3.0" {
-  export * from "apex:tool/timers@1.4.0";
+  export * from "apex:tool/timers@1.5.0";
+}
+declare module "apex:tool/timers@1.4.0" {
+  export * from "apex:tool/timers@1.5.0";
 }
 declare module "apex:tool/process@1.2.0" {
-  export * from "apex:tool/process@1.4.0";
+  export * from "apex:tool/process@1.5.0";
 }
 declare module "apex:tool/process@1.3.0" {
-  export * from "apex:tool/process@1.4.0";
+  export * from "apex:tool/process@1.5.0";
+}
+declare module "apex:tool/process@1.4.0" {
+  export * from "apex:tool/process@1.5.0";
 }
 declare module "apex:tool/programs@1.2.0" {
-  export * from "apex:tool/programs@1.4.0";
+  export * from "apex:tool/programs@1.5.0";
 }
 declare module "apex:tool/programs@1.3.0" {
-  export * from "apex:tool/programs@1.4.0";
+  export * from "apex:tool/programs@1.5.0";
+}
+declare module "apex:tool/programs@1.4.0" {
+  export * from "apex:tool/programs@1.5.0";
 }
 declare module "apex:tool/permissions@1.2.0" {
-  export * from "apex:tool/permissions@1.4.0";
+  export * from "apex:tool/permissions@1.5.0";
 }
 declare module "apex:tool/permissions@1.3.0" {
-  export * from "apex:tool/permissions@1.4.0";
+  export * from "apex:tool/permissions@1.5.0";
+}
+declare module "apex:tool/permissions@1.4.0" {
+  export * from "apex:tool/permissions@1.5.0";
 }
 declare module "apex:tool/terminal@1.2.0" {
-  export * from "apex:tool/terminal@1.4.0";
+  export * from "apex:tool/terminal@1.5.0";
 }
 declare module "apex:tool/terminal@1.3.0" {
-  export * from "apex:tool/terminal@1.4.0";
+  export * from "apex:tool/terminal@1.5.0";
+}
+declare module "apex:tool/terminal@1.4.0" {
+  export * from "apex:tool/terminal@1.5.0";
 }
 declare module "apex:tool/selections@1.2.0" {
-  export * from "apex:tool/selections@1.4.0";
+  export * from "apex:tool/selections@1.5.0";
 }
 declare module "apex:tool/selections@1.3.0" {
-  export * from "apex:tool/selections@1.4.0";
+  export * from "apex:tool/selections@1.5.0";
+}
+declare module "apex:tool/selections@1.4.0" {
+  export * from "apex:tool/selections@1.5.0";
 }
 declare module "apex:tool/services@1.2.0" {
-  export * from "apex:tool/services@1.4.0";
+  export * from "apex:tool/services@1.5.0";
 }
 declare module "apex:tool/services@1.3.0" {
-  export * from "apex:tool/services@1.4.0";
+  export * from "apex:tool/services@1.5.0";
+}
+declare module "apex:tool/services@1.4.0" {
+  export * from "apex:tool/services@1.5.0";
 }
 declare module "apex:tool/directories@1.2.0" {
-  export * from "apex:tool/directories@1.4.0";
+  export * from "apex:tool/directories@1.5.0";
 }
 declare module "apex:tool/directories@1.3.0" {
-  export * from "apex:tool/directories@1.4.0";
+  export * from "apex:tool/directories@1.5.0";
+}
+declare module "apex:tool/directories@1.4.0" {
+  export * from "apex:tool/directories@1.5.0";
 }
 declare module "apex:tool/http@1.2.0" {
-  export * from "apex:tool/http@1.4.0";
+  export * from "apex:tool/http@1.5.0";
 }
 declare module "apex:tool/http@1.3.0" {
-  export * from "apex:tool/http@1.4.0";
+  export * from "apex:tool/http@1.5.0";
+}
+declare module "apex:tool/http@1.4.0" {
+  export * from "apex:tool/http@1.5.0";
 }
 declare module "apex:tool/highlighting@1.2.0" {
-  export * from "apex:tool/highlighting@1.4.0";
+  export * from "apex:tool/highlighting@1.5.0";
 }
 declare module "apex:tool/highlighting@1.3.0" {
-  export * from "apex:tool/highlighting@1.4.0";
+  export * from "apex:tool/highlighting@1.5.0";
+}
+declare module "apex:tool/highlighting@1.4.0" {
+  export * from "apex:tool/highlighting@1.5.0";
 }
 declare module "apex:tool/comparisons@1.2.0" {
-  export * from "apex:tool/comparisons@1.4.0";
+  export * from "apex:tool/comparisons@1.5.0";
 }
 declare module "apex:tool/comparisons@1.3.0" {
-  export * from "apex:tool/comparisons@1.4.0";
+  export * from "apex:tool/comparisons@1.5.0";
+}
+declare module "apex:tool/comparisons@1.4.0" {
+  export * from "apex:tool/comparisons@1.5.0";
 }
 declare module "apex:tool/history@1.2.0" {
-  export * from "apex:tool/history@1.4.0";
+  export * from "apex:tool/history@1.5.0";
 }
 declare module "apex:tool/history@1.3.0" {
-  export * from "apex:tool/history@1.4.0";
+  export * from "apex:tool/history@1.5.0";
+}
+declare module "apex:tool/history@1.4.0" {
+  export * from "apex:tool/history@1.5.0";
 }
 declare module "apex:tool/status@1.2.0" {
-  export * from "apex:tool/status@1.4.0";
+  export * from "apex:tool/status@1.5.0";
 }
 declare module "apex:tool/status@1.3.0" {
-  export * from "apex:tool/status@1.4.0";
+  export * from "apex:tool/status@1.5.0";
+}
+declare module "apex:tool/status@1.4.0" {
+  export * from "apex:tool/status@1.5.0";
 }
 declare module "apex:tool/prompts@1.2.0" {
-  export * from "apex:tool/prompts@1.4.0";
+  export * from "apex:tool/prompts@1.5.0";
 }
 declare module "apex:tool/prompts@1.3.0" {
-  export * from "apex:tool/prompts@1.4.0";
+  export * from "apex:tool/prompts@1.5.0";
+}
+declare module "apex:tool/prompts@1.4.0" {
+  export * from "apex:tool/prompts@1.5.0";
 }
 declare module "apex:tool/streams@1.2.0" {
-  export * from "apex:tool/streams@1.4.0";
+  export * from "apex:tool/streams@1.5.0";
 }
 declare module "apex:tool/streams@1.3.0" {
-  export * from "apex:tool/streams@1.4.0";
+  export * from "apex:tool/streams@1.5.0";
+}
+declare module "apex:tool/streams@1.4.0" {
+  export * from "apex:tool/streams@1.5.0";
 }
 declare module "apex:tool/secrets@1.2.0" {
-  export * from "apex:tool/secrets@1.4.0";
+  export * from "apex:tool/secrets@1.5.0";
 }
 declare module "apex:tool/secrets@1.3.0" {
-  export * from "apex:tool/secrets@1.4.0";
+  export * from "apex:tool/secrets@1.5.0";
+}
+declare module "apex:tool/secrets@1.4.0" {
+  export * from "apex:tool/secrets@1.5.0";
 }
 declare module "apex:tool/diagnostics@1.2.0" {
-  export * from "apex:tool/diagnostics@1.4.0";
+  export * from "apex:tool/diagnostics@1.5.0";
 }
 declare module "apex:tool/diagnostics@1.3.0" {
-  export * from "apex:tool/diagnostics@1.4.0";
+  export * from "apex:tool/diagnostics@1.5.0";
+}
+declare module "apex:tool/diagnostics@1.4.0" {
+  export * from "apex:tool/diagnostics@1.5.0";
 }
 declare module "apex:tool/machine@1.2.0" {
-  export * from "apex:tool/machine@1.4.0";
+  export * from "apex:tool/machine@1.5.0";
 }
 declare module "apex:tool/machine@1.3.0" {
-  export * from "apex:tool/machine@1.4.0";
+  export * from "apex:tool/machine@1.5.0";
+}
+declare module "apex:tool/machine@1.4.0" {
+  export * from "apex:tool/machine@1.5.0";
 }
 declare module "apex:tool/consoles@1.2.0" {
-  export * from "apex:tool/consoles@1.4.0";
+  export * from "apex:tool/consoles@1.5.0";
 }
 declare module "apex:tool/consoles@1.3.0" {
-  export * from "apex:tool/consoles@1.4.0";
+  export * from "apex:tool/consoles@1.5.0";
+}
+declare module "apex:tool/consoles@1.4.0" {
+  export * from "apex:tool/consoles@1.5.0";
 }
 declare module "apex:tool/questions@1.2.0" {
-  export * from "apex:tool/questions@1.4.0";
+  export * from "apex:tool/questions@1.5.0";
 }
 declare module "apex:tool/questions@1.3.0" {
-  export * from "apex:tool/questions@1.4.0";
+  export * from "apex:tool/questions@1.5.0";
+}
+declare module "apex:tool/questions@1.4.0" {
+  export * from "apex:tool/questions@1.5.0";
 }
 declare module "apex:tool/input@1.2.0" {
-  export * from "apex:tool/input@1.4.0";
+  export * from "apex:tool/input@1.5.0";
 }
 declare module "apex:tool/input@1.3.0" {
-  export * from "apex:tool/input@1.4.0";
+  export * from "apex:tool/input@1.5.0";
+}
+declare module "apex:tool/input@1.4.0" {
+  export * from "apex:tool/input@1.5.0";
 }
 declare module "apex:tool/timeline@1.2.0" {
-  export * from "apex:tool/timeline@1.4.0";
+  export * from "apex:tool/timeline@1.5.0";
 }
 declare module "apex:tool/timeline@1.3.0" {
-  export * from "apex:tool/timeline@1.4.0";
+  export * from "apex:tool/timeline@1.5.0";
+}
+declare module "apex:tool/timeline@1.4.0" {
+  export * from "apex:tool/timeline@1.5.0";
 }
 declare module "apex:tool/resources@1.2.0" {
-  export * from "apex:tool/resources@1.4.0";
+  export * from "apex:tool/resources@1.5.0";
 }
 declare module "apex:tool/resources@1.3.0" {
-  export * from "apex:tool/resources@1.4.0";
+  export * from "apex:tool/resources@1.5.0";
+}
+declare module "apex:tool/resources@1.4.0" {
+  export * from "apex:tool/resources@1.5.0";
+}
+declare module "apex:tool/answers@1.2.0" {
+  export * from "apex:tool/answers@1.5.0";
+}
+declare module "apex:tool/answers@1.3.0" {
+  export * from "apex:tool/answers@1.5.0";
+}
+declare module "apex:tool/answers@1.4.0" {
+  export * from "apex:tool/answers@1.5.0";
 }
 declare module "apex:tool/lifecycle@1.2.0" {
-  export * from "apex:tool/lifecycle@1.4.0";
+  export * from "apex:tool/lifecycle@1.5.0";
 }
 declare module "apex:tool/lifecycle@1.3.0" {
-  export * from "apex:tool/lifecycle@1.4.0";
+  export * from "apex:tool/lifecycle@1.5.0";
+}
+declare module "apex:tool/lifecycle@1.4.0" {
+  export * from "apex:tool/lifecycle@1.5.0";
 }
 declare module "apex:tool/follower@1.2.0" {
-  export * from "apex:tool/follower@1.4.0";
+  export * from "apex:tool/follower@1.5.0";
 }
 declare module "apex:tool/follower@1.3.0" {
-  export * from "apex:tool/follower@1.4.0";
+  export * from "apex:tool/follower@1.5.0";
+}
+declare module "apex:tool/follower@1.4.0" {
+  export * from "apex:tool/follower@1.5.0";
 }
 declare module "apex:tool/outcomes@1.2.0" {
-  export * from "apex:tool/outcomes@1.4.0";
+  export * from "apex:tool/outcomes@1.5.0";
 }
 declare module "apex:tool/outcomes@1.3.0" {
-  export * from "apex:tool/outcomes@1.4.0";
+  export * from "apex:tool/outcomes@1.5.0";
+}
+declare module "apex:tool/outcomes@1.4.0" {
+  export * from "apex:tool/outcomes@1.5.0";
 }
 declare module "apex:tool/commands@1.2.0" {
-  export * from "apex:tool/commands@1.4.0";
+  export * from "apex:tool/commands@1.5.0";
 }
 declare module "apex:tool/commands@1.3.0" {
-  export * from "apex:tool/commands@1.4.0";
+  export * from "apex:tool/commands@1.5.0";
+}
+declare module "apex:tool/commands@1.4.0" {
+  export * from "apex:tool/commands@1.5.0";
 }
 declare module "apex:tool/plumber@1.2.0" {
-  export * from "apex:tool/plumber@1.4.0";
+  export * from "apex:tool/plumber@1.5.0";
 }
 declare module "apex:tool/plumber@1.3.0" {
-  export * from "apex:tool/plumber@1.4.0";
+  export * from "apex:tool/plumber@1.5.0";
+}
+declare module "apex:tool/plumber@1.4.0" {
+  export * from "apex:tool/plumber@1.5.0";
 }
 declare module "apex:tool/alarms@1.2.0" {
-  export * from "apex:tool/alarms@1.4.0";
+  export * from "apex:tool/alarms@1.5.0";
 }
 declare module "apex:tool/alarms@1.3.0" {
-  export * from "apex:tool/alarms@1.4.0";
+  export * from "apex:tool/alarms@1.5.0";
+}
+declare module "apex:tool/alarms@1.4.0" {
+  export * from "apex:tool/alarms@1.5.0";
 }
 declare module "apex:tool/children@1.2.0" {
-  export * from "apex:tool/children@1.4.0";
+  export * from "apex:tool/children@1.5.0";
 }
 declare module "apex:tool/children@1.3.0" {
-  export * from "apex:tool/children@1.4.0";
+  export * from "apex:tool/children@1.5.0";
+}
+declare module "apex:tool/children@1.4.0" {
+  export * from "apex:tool/children@1.5.0";
 }
 declare module "apex:tool/transfer@1.2.0" {
-  export * from "apex:tool/transfer@1.4.0";
+  export * from "apex:tool/transfer@1.5.0";
 }
 declare module "apex:tool/transfer@1.3.0" {
-  export * from "apex:tool/transfer@1.4.0";
+  export * from "apex:tool/transfer@1.5.0";
+}
+declare module "apex:tool/transfer@1.4.0" {
+  export * from "apex:tool/transfer@1.5.0";
 }
 declare module "apex:tool/responses@1.2.0" {
-  export * from "apex:tool/responses@1.4.0";
+  export * from "apex:tool/responses@1.5.0";
 }
 declare module "apex:tool/responses@1.3.0" {
-  export * from "apex:tool/responses@1.4.0";
+  export * from "apex:tool/responses@1.5.0";
+}
+declare module "apex:tool/responses@1.4.0" {
+  export * from "apex:tool/responses@1.5.0";
 }
 declare module "apex:tool/save-hook@1.2.0" {
-  export * from "apex:tool/save-hook@1.4.0";
+  export * from "apex:tool/save-hook@1.5.0";
 }
 declare module "apex:tool/save-hook@1.3.0" {
-  export * from "apex:tool/save-hook@1.4.0";
+  export * from "apex:tool/save-hook@1.5.0";
+}
+declare module "apex:tool/save-hook@1.4.0" {
+  export * from "apex:tool/save-hook@1.5.0";
 }
 declare module "apex:tool/overlay-events@1.2.0" {
-  export * from "apex:tool/overlay-events@1.4.0";
+  export * from "apex:tool/overlay-events@1.5.0";
 }
 declare module "apex:tool/overlay-events@1.3.0" {
-  export * from "apex:tool/overlay-events@1.4.0";
+  export * from "apex:tool/overlay-events@1.5.0";
+}
+declare module "apex:tool/overlay-events@1.4.0" {
+  export * from "apex:tool/overlay-events@1.5.0";
 }
 declare module "apex:tool/service-provider@1.2.0" {
-  export * from "apex:tool/service-provider@1.4.0";
+  export * from "apex:tool/service-provider@1.5.0";
 }
 declare module "apex:tool/service-provider@1.3.0" {
-  export * from "apex:tool/service-provider@1.4.0";
+  export * from "apex:tool/service-provider@1.5.0";
+}
+declare module "apex:tool/service-provider@1.4.0" {
+  export * from "apex:tool/service-provider@1.5.0";
 }
 declare module "apex:tool/http-responses@1.2.0" {
-  export * from "apex:tool/http-responses@1.4.0";
+  export * from "apex:tool/http-responses@1.5.0";
 }
 declare module "apex:tool/http-responses@1.3.0" {
-  export * from "apex:tool/http-responses@1.4.0";
+  export * from "apex:tool/http-responses@1.5.0";
+}
+declare module "apex:tool/http-responses@1.4.0" {
+  export * from "apex:tool/http-responses@1.5.0";
 }
 declare module "apex:tool/highlighter@1.2.0" {
-  export * from "apex:tool/highlighter@1.4.0";
+  export * from "apex:tool/highlighter@1.5.0";
 }
 declare module "apex:tool/highlighter@1.3.0" {
-  export * from "apex:tool/highlighter@1.4.0";
+  export * from "apex:tool/highlighter@1.5.0";
+}
+declare module "apex:tool/highlighter@1.4.0" {
+  export * from "apex:tool/highlighter@1.5.0";
+}
+declare module "apex:tool/session-events@1.2.0" {
+  export * from "apex:tool/session-events@1.5.0";
+}
+declare module "apex:tool/session-events@1.3.0" {
+  export * from "apex:tool/session-events@1.5.0";
+}
+declare module "apex:tool/session-events@1.4.0" {
+  export * from "apex:tool/session-events@1.5.0";
+}
+declare module "apex:tool/buffer-events@1.2.0" {
+  export * from "apex:tool/buffer-events@1.5.0";
+}
+declare module "apex:tool/buffer-events@1.3.0" {
+  export * from "apex:tool/buffer-events@1.5.0";
+}
+declare module "apex:tool/buffer-events@1.4.0" {
+  export * from "apex:tool/buffer-events@1.5.0";
+}
+declare module "apex:tool/repository-events@1.2.0" {
+  export * from "apex:tool/repository-events@1.5.0";
+}
+declare module "apex:tool/repository-events@1.3.0" {
+  export * from "apex:tool/repository-events@1.5.0";
+}
+declare module "apex:tool/repository-events@1.4.0" {
+  export * from "apex:tool/repository-events@1.5.0";
+}
+declare module "apex:tool/viewport-events@1.2.0" {
+  export * from "apex:tool/viewport-events@1.5.0";
+}
+declare module "apex:tool/viewport-events@1.3.0" {
+  export * from "apex:tool/viewport-events@1.5.0";
+}
+declare module "apex:tool/viewport-events@1.4.0" {
+  export * from "apex:tool/viewport-events@1.5.0";
+}
+declare module "apex:tool/diagnostic-events@1.2.0" {
+  export * from "apex:tool/diagnostic-events@1.5.0";
+}
+declare module "apex:tool/diagnostic-events@1.3.0" {
+  export * from "apex:tool/diagnostic-events@1.5.0";
+}
+declare module "apex:tool/diagnostic-events@1.4.0" {
+  export * from "apex:tool/diagnostic-events@1.5.0";
+}
+declare module "apex:tool/trust-events@1.2.0" {
+  export * from "apex:tool/trust-events@1.5.0";
+}
+declare module "apex:tool/trust-events@1.3.0" {
+  export * from "apex:tool/trust-events@1.5.0";
+}
+declare module "apex:tool/trust-events@1.4.0" {
+  export * from "apex:tool/trust-events@1.5.0";
+}
+declare module "apex:tool/input-events@1.2.0" {
+  export * from "apex:tool/input-events@1.5.0";
+}
+declare module "apex:tool/input-events@1.3.0" {
+  export * from "apex:tool/input-events@1.5.0";
+}
+declare module "apex:tool/input-events@1.4.0" {
+  export * from "apex:tool/input-events@1.5.0";
+}
+declare module "apex:tool/console-events@1.2.0" {
+  export * from "apex:tool/console-events@1.5.0";
+}
+declare module "apex:tool/console-events@1.3.0" {
+  export * from "apex:tool/console-events@1.5.0";
+}
+declare module "apex:tool/console-events@1.4.0" {
+  export * from "apex:tool/console-events@1.5.0";
+}
+declare module "apex:tool/question-events@1.2.0" {
+  export * from "apex:tool/question-events@1.5.0";
+}
+declare module "apex:tool/question-events@1.3.0" {
+  export * from "apex:tool/question-events@1.5.0";
+}
+declare module "apex:tool/question-events@1.4.0" {
+  export * from "apex:tool/question-events@1.5.0";
+}
+declare module "apex:tool/completion-events@1.2.0" {
+  export * from "apex:tool/completion-events@1.5.0";
+}
+declare module "apex:tool/completion-events@1.3.0" {
+  export * from "apex:tool/completion-events@1.5.0";
+}
+declare module "apex:tool/completion-events@1.4.0" {
+  export * from "apex:tool/completion-events@1.5.0";
+}
+declare module "apex:tool/service-events@1.2.0" {
+  export * from "apex:tool/service-events@1.5.0";
+}
+declare module "apex:tool/service-events@1.3.0" {
+  export * from "apex:tool/service-events@1.5.0";
+}
+declare module "apex:tool/service-events@1.4.0" {
+  export * from "apex:tool/service-events@1.5.0";
+}
+declare module "apex:tool/resource-events@1.2.0" {
+  export * from "apex:tool/resource-events@1.5.0";
+}
+declare module "apex:tool/resource-events@1.3.0" {
+  export * from "apex:tool/resource-events@1.5.0";
+}
+declare module "apex:tool/resource-events@1.4.0" {
+  export * from "apex:tool/resource-events@1.5.0";
 }

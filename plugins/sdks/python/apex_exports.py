@@ -1,16 +1,18 @@
 """Implements the component's exports in terms of `apex.Tool`. Only componentize-py imports this."""
 
+import asyncio
 import importlib
 import inspect
 import sys
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
 from io import TextIOWrapper
 from typing import Any, TypeVar
 
-from apex import Call, Level, Progress, Tool, events, failed, jobs, log
+from apex import Call, Level, Progress, Tool, events, failed, jobs, log, tasks
 from apex._faults import Fault, attempt, show
 from apex._library import embed
+from apex._loop import ALARM_TAG, Loop
 from apex._values import check_calls, checker
 from apex.buffer import UNFINISHED
 from apex.tool import COMMANDS, EXPORTED
@@ -24,7 +26,8 @@ from wit_world.exports.outcomes import Landed
 from wit_world.exports.overlay_events import Choice, CompletionRequest
 from wit_world.exports.responses import FileChange, LineMatch, Response
 from wit_world.exports.service_provider import ServiceCall
-from wit_world.imports import desk
+from wit_world.exports.trust_events import AccessKind, TrustScope
+from wit_world.imports import desk, editor, session
 from wit_world.imports.types import Entry, Error, Executed, Span
 
 T = TypeVar("T")
@@ -83,11 +86,42 @@ def _logged(
     return None
 
 
+def _report_unawaited(error: BaseException) -> None:
+    def throw() -> None:
+        raise error
+
+    _logged(throw, on_fault=show)
+
+
+# The methods for sockets and threads stay abstract, and raise NotImplementedError.
+_loop = Loop(_report_unawaited)  # type: ignore[abstract]
+
+
+def _log_result(task: asyncio.Future[object]) -> None:
+    if not task.cancelled():
+        _logged(task.result)
+
+
+def _spawn(result: object, done: Callable[[asyncio.Future[object]], None] = _log_result) -> bool:
+    """Makes a task of the result of an async method. Returns false for any other result."""
+    if not inspect.isawaitable(result):
+        return False
+    asyncio.ensure_future(result, loop=_loop).add_done_callback(done)
+    return True
+
+
+def _flush(on_fault: Callable[[Fault], None] = _report) -> None:
+    """Ends a call. `flush` sees the tasks' work, and may start more."""
+    _logged(_loop.run_ready)
+    _logged(_tool().flush, on_fault=on_fault)
+    _logged(_loop.run_ready)
+
+
 def _flushed(action: Callable[..., T], *arguments: object) -> T:
     try:
         return action(*arguments)
     finally:
-        _logged(_tool().flush)
+        _flush()
 
 
 def _returning(hint: Any, method: Callable[..., T], *arguments: object) -> T:
@@ -99,12 +133,19 @@ def _returning(hint: Any, method: Callable[..., T], *arguments: object) -> T:
 
 def _deliver(event: events.Event) -> None:
     if not jobs.handle(event):
-        _tool().event(event)
+        tasks.handle(event)
+        _spawn(_tool().event(event))
 
 
 def _send(event: events.Event) -> None:
     _logged(_deliver, event)
-    _logged(_tool().flush)
+    _flush()
+
+
+def _send_in_batch(event: events.Event) -> None:
+    _logged(_deliver, event)
+    if not session.batch_continues():
+        _flush()
 
 
 class Lifecycle(exports.Lifecycle):
@@ -112,9 +153,10 @@ class Lifecycle(exports.Lifecycle):
         if isinstance(sys.stdout, TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
 
+        asyncio._set_running_loop(_loop)
         if _required(_tool) is None:
             raise failed("the tool's constructor called sys.exit")
-        _required(_flushed, _tool().start)
+        _required(_flushed, lambda: _spawn(_tool().start()))
         return Interest(list(_tool().FOLLOW), history=False)
 
     def stop(self) -> None:
@@ -127,7 +169,8 @@ class Follower(exports.Follower):
         for entry in batch:
             for event in events.translate(entry):
                 _logged(_deliver, event, on_fault=faults.append)
-        _logged(_tool().flush, on_fault=faults.append)
+        if not session.batch_continues():
+            _flush(faults.append)
 
         if faults:
             _fail_unfinished(faults[0])
@@ -143,15 +186,30 @@ class Commands(exports.Commands):
             raise failed(f"{name} is not implemented")
         _, method = COMMANDS[name]
 
+        invocation = Call(**vars(call))
         progress = None
         UNFINISHED.add(call.call)
         try:
-            progress = _required(method, _tool(), Call(**vars(call)))
+            progress = _required(method, _tool(), invocation)
+            is_task = _spawn(progress, partial(_finish_command, invocation))
         finally:
             if progress is not Progress.PENDING:
                 UNFINISHED.discard(call.call)
-            _logged(_tool().flush)
-        return progress is not Progress.PENDING
+            _flush()
+        return not is_task and progress is not Progress.PENDING
+
+
+def _finish_command(call: Call, task: asyncio.Future[object]) -> None:
+    if task.cancelled():
+        call.finish(failed("the command was cancelled"))
+        return
+
+    try:
+        _required(task.result)
+    except Err as error:
+        call.finish(error)
+    else:
+        call.finish()
 
 
 class Plumber(exports.Plumber):
@@ -161,7 +219,14 @@ class Plumber(exports.Plumber):
 
 class SaveHook(exports.SaveHook):
     def before_put(self, put: int, buffer: int) -> bool:
-        return _logged(_flushed, _tool().before_put, put, buffer) is not Progress.PENDING
+        def finish(task: asyncio.Future[object]) -> None:
+            _log_result(task)
+            editor.continue_put(put)
+
+        progress = _logged(_tool().before_put, put, buffer)
+        is_task = _spawn(progress, finish)
+        _flush()
+        return not is_task and progress is not Progress.PENDING
 
 
 class Transfer(exports.Transfer):
@@ -193,7 +258,11 @@ class Outcomes(exports.Outcomes):
 
 class Alarms(exports.Alarms):
     def fired(self, tag: int) -> None:
-        _send(events.Timer(tag))
+        if tag == ALARM_TAG:
+            _loop.wake_sleepers()
+            _flush()
+        else:
+            _send(events.Timer(tag))
 
 
 class Children(exports.Children):
@@ -247,3 +316,78 @@ class OverlayEvents(exports.OverlayEvents):
 
     def completion_selected(self, request: int, index: int) -> None:
         _send(events.CompletionSelected(request, index))
+
+
+class SessionEvents(exports.SessionEvents):
+    def attached(self, client: int, name: str) -> None:
+        _send_in_batch(events.Attached(client, name))
+
+    def detached(self, client: int) -> None:
+        _send_in_batch(events.Detached(client))
+
+    def session_renamed(self, label: str) -> None:
+        _send_in_batch(events.SessionRenamed(label))
+
+
+class BufferEvents(exports.BufferEvents):
+    def setting_changed(self, buffer: int, key: str) -> None:
+        _send_in_batch(events.SettingChanged(buffer, key))
+
+    def file_restored(self, buffer: int) -> None:
+        _send_in_batch(events.FileRestored(buffer))
+
+
+class RepositoryEvents(exports.RepositoryEvents):
+    def repository_changed(self, buffer: int) -> None:
+        _send_in_batch(events.RepositoryChanged(buffer))
+
+
+class ViewportEvents(exports.ViewportEvents):
+    def viewports_changed(self) -> None:
+        _send_in_batch(events.ViewportsChanged())
+
+
+class DiagnosticEvents(exports.DiagnosticEvents):
+    def diagnostics_changed(self) -> None:
+        _send_in_batch(events.DiagnosticsChanged())
+
+
+class TrustEvents(exports.TrustEvents):
+    def trust_decided(self, root: str, scope: TrustScope, trusted: bool) -> None:
+        _send_in_batch(events.TrustDecided(root, scope, trusted))
+
+    def access_decided(self, kind: AccessKind, target: str, allowed: bool) -> None:
+        _send_in_batch(events.AccessDecided(kind, target, allowed))
+
+
+class InputEvents(exports.InputEvents):
+    def key_read(self, call: int, key: str | None) -> None:
+        _send_in_batch(events.KeyRead(call, key))
+
+    def mode_ended(self, mode: str, ui: int) -> None:
+        _send_in_batch(events.ModeEnded(mode, ui))
+
+
+class ConsoleEvents(exports.ConsoleEvents):
+    def message_sent(self, name: str, text: str) -> None:
+        _send_in_batch(events.MessageSent(name, text))
+
+
+class QuestionEvents(exports.QuestionEvents):
+    def answered(self, question: int, choice: int) -> None:
+        _send_in_batch(events.Answered(question, choice))
+
+
+class CompletionEvents(exports.CompletionEvents):
+    def completion_accepted(self, request: int, index: int) -> None:
+        _send_in_batch(events.CompletionAccepted(request, index))
+
+
+class ServiceEvents(exports.ServiceEvents):
+    def deferred(self, id: int) -> None:
+        _send_in_batch(events.Deferred(id))
+
+
+class ResourceEvents(exports.ResourceEvents):
+    def memory_requested(self) -> None:
+        _send_in_batch(events.MemoryRequested())

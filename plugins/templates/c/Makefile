@@ -6,14 +6,15 @@ APEX ?= apex
 # Third-party libraries: utf8proc, which is downloaded below, and any files in vendor/.
 UTF8PROC := build/downloads/utf8proc-sys/utf8proc
 LIBRARIES := $(UTF8PROC)/utf8proc.c $(wildcard vendor/*.c)
-CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Ibuild -Isdk -Ivendor -I$(UTF8PROC)
+CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Isdk -Isdk/api -Ivendor -I$(UTF8PROC)
 
 # The files that do not include the SDK are also compiled natively, for src/test.c.
 OWN := $(filter-out src/test.c,$(wildcard src/*.c))
 LOGIC := $(shell grep -L 'include "apex' $(OWN))
-HEADERS := $(wildcard src/*.h sdk/*.h vendor/*.h)
+HEADERS := $(wildcard src/*.h sdk/*.h sdk/api/*.h vendor/*.h)
 SOURCES := $(OWN) $(wildcard sdk/*.c) $(LIBRARIES)
-OBJECTS := $(SOURCES:%.c=build/wasm/%.o) build/apex.o build/apex_component_type.o
+OBJECTS := $(SOURCES:%.c=build/wasm/%.o) build/apex.o
+VERSION := $(shell sed -n 's/^package apex:tool@\(.*\);/\1/p' wit/worlds.wit)
 # With line tables, apex reports the file and line of a crash.
 CLANG := clang --target=wasm32-wasi -gline-tables-only -fdebug-compilation-dir=.
 
@@ -21,26 +22,25 @@ CLANG := clang --target=wasm32-wasi -gline-tables-only -fdebug-compilation-dir=.
 RUST := $(shell rustc --print sysroot)/lib/rustlib/$(shell rustc --print host-tuple)/bin
 export PATH := $(RUST)/gcc-ld:$(PATH)
 
-{{name}}.wasm: $(OBJECTS)
-	$(CLANG) -mexec-model=reactor -fuse-ld=$(RUST)/wasm-component-ld -Wl,--stack-first $^ -o $@
+{{name}}.wasm: $(OBJECTS) build/world
+	$(CLANG) -mexec-model=reactor -fuse-ld=$(RUST)/wasm-component-ld -Wl,--stack-first \
+		-Wl,--component-type,build/world $(OBJECTS) -o $@
 
-build/wasm/%.o: %.c Makefile $(HEADERS) build/apex.h | $(LIBRARIES)
+build/wasm/%.o: %.c Makefile $(HEADERS) | $(LIBRARIES)
 	@mkdir -p $(@D)
 	$(CLANG) $(CFLAGS) -c $< -o $@
 
 # The SDK frees everything that passes through the bindings.
-build/apex.o: build/apex.c
+build/apex.o: sdk/api/apex.c
+	@mkdir -p build
 	$(CLANG) $(CFLAGS) -Dfree=apex_keep -c $< -o $@
 
-# The function `read` of the interface `session` becomes `session_read`.
-INTERFACES := $(shell sed -n 's/^interface \(.*\) {/\1/p' wit/*.wit)
-VERSION := $(shell sed -n 's/^package apex:tool@\(.*\);/\1/p' wit/worlds.wit)
-NAMES := $(foreach name,$(INTERFACES),--rename apex:tool/$(name)@$(VERSION)=$(subst -,_,$(name)))
-
-build/apex.c build/apex.h build/apex_component_type.o &: $(wildcard wit/*.wit)
-	@mkdir -p build
-	@wit-bindgen c wit --world full-tool --rename-world apex $(NAMES) --out-dir build \
-		2>build/log || { cat build/log >&2; exit 1; }
+# The linker takes a package with one world.
+build/world: $(wildcard wit/*.wit)
+	rm -rf $@
+	mkdir -p $@/deps
+	cp -R wit $@/deps/
+	echo 'package local:tool; world tool { include apex:tool/full-tool@$(VERSION); }' >$@/tool.wit
 
 # cargo is installed for the linker anyway, and the crate utf8proc-sys has the library's C source.
 $(UTF8PROC)/utf8proc.c:

@@ -176,5 +176,6 @@ guide!(guide:
 );
 
 guide!(tools:
-    first_tool tool_text tool_keys tool_windows tool_outside tool_tests compiled_tools publishing
+    first_tool tool_text tool_keys tool_windows tool_outside tool_tests compiled_tools awaiting
+    publishing
 );

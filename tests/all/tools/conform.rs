@@ -1,6 +1,9 @@
 //! The whole interface, as a component that calls every function of it sees it: the text that it
 //! prints is the same in every language.
 
+mod answers;
+mod events;
+
 use std::fs;
 use std::io::Read;
 use std::path::Path;

@@ -11,13 +11,13 @@ use apex_tests::harness::home::program;
 use apex_tests::harness::{Ended, Home, is_left_to_long};
 
 /// A new project named `probe`.
-struct Project {
+pub(super) struct Project {
     directory: PathBuf,
     home: Home,
 }
 
 impl Project {
-    fn new(language: &str) -> Self {
+    pub(super) fn new(language: &str) -> Self {
         let home = Home::new();
         home.ok(&["tool", "new", "--lang", language, "probe"]);
         let directory = home.files().join("with space");
@@ -39,13 +39,18 @@ impl Project {
         assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);
     }
 
+    /// Returns the component that results from another text in a source file.
+    pub(super) fn build(&self, source: &str, text: &str) -> Vec<u8> {
+        fs::write(self.directory.join(source), text).unwrap();
+        self.make("probe.wasm");
+        fs::read(self.directory.join("probe.wasm")).unwrap()
+    }
+
     /// Builds the probe in place of a source file, and runs its script.
     fn probe(&self, source: &str) {
-        let source = self.directory.join(source);
-        let probe = Path::new("probe").with_extension(source.extension().unwrap());
-        fs::write(source, fixture(probe)).unwrap();
+        let probe = Path::new("probe").with_extension(Path::new(source).extension().unwrap());
         fs::write(self.directory.join("probe.toml"), fixture("probe.toml")).unwrap();
-        self.make("probe.wasm");
+        self.build(source, &fixture(probe));
         self.run(&fixture("probe.test"));
     }
 
@@ -69,7 +74,7 @@ impl Project {
     }
 }
 
-fn fixture(name: impl AsRef<Path>) -> String {
+pub(super) fn fixture(name: impl AsRef<Path>) -> String {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
     fs::read_to_string(tests.join("data/templates").join(name)).unwrap()
 }
@@ -148,12 +153,50 @@ fn go_reads_the_variables_and_files_that_are_granted_and_no_others() {
     project.run(&format!("grant needed\n{start}{denied}"));
 }
 
+/// Returns the first block of code in a language on a page.
+fn example(page: &str, language: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let page = fs::read_to_string(root.join(page)).unwrap();
+    let (_, rest) = page.split_once(&format!("```{language}\n")).unwrap();
+    rest.split_once("```").unwrap().0.into()
+}
+
+#[test]
+fn the_guides_tools_ask_run_a_program_and_show_a_panel() {
+    if is_left_to_long("languages") {
+        return;
+    }
+    let page = "docs/tools/awaiting.md";
+    for (language, block, source) in [("rust", "rust", "src/lib.rs"), ("python", "python", "src/tool.py"), ("js", "js file=mentions.js", "src/tool.ts")] {
+        let project = Project::new(language);
+        let manifest = format!("id = 'a.b'\nversion = '1'\nsummary = 's'\n{}", example(page, "toml"));
+        fs::write(project.directory.join("probe.toml"), manifest).unwrap();
+        project.build(source, &example(page, block));
+        project.run(&fixture("mentions.test"));
+    }
+}
+
+#[test]
+fn the_smallest_tool_needs_no_sdk() {
+    if is_left_to_long("languages") {
+        return;
+    }
+    let project = Project::new("rust");
+    project.home.ok(&["tool", "wit", "with space/wit"]);
+    let package = format!("[package]\nname = 'probe'\nedition = '2024'\n{}", example("wit/README.md", "toml"));
+    fs::write(project.directory.join("Cargo.toml"), package).unwrap();
+    fs::write(project.directory.join("probe.toml"), "id = 'a.b'\nversion = '1'\nsummary = 's'").unwrap();
+
+    project.build("src/lib.rs", &example("wit/README.md", "rust"));
+    project.run("file a.txt text\nopen a.txt\nrun Hello\nexpect screen contains Hello, world\n");
+}
+
 /// In these languages, a missing export is not noticed until apex calls it.
 #[test]
 fn the_go_and_python_sdks_cover_the_whole_world() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
-    let worlds = read("wit/1.4/worlds.wit");
+    let worlds = read("wit/1.5/worlds.wit");
     let (_, world) = worlds.split_once("world full-tool").unwrap();
     let python = read("plugins/sdks/python/apex/__init__.py");
     let names = |keyword| {
@@ -165,9 +208,9 @@ fn the_go_and_python_sdks_cover_the_whole_world() {
         assert!(python.contains(&module), "Python lacks {import}");
     }
     let letters = |text: &str| text.to_lowercase().replace(['-', '_', '.'], "");
-    let go = letters(&read("plugins/sdks/go/exports.go"));
+    let go = letters(&(read("plugins/sdks/go/exports.go") + &read("plugins/sdks/go/listeners.go")));
     let python = letters(&read("plugins/sdks/python/apex_exports.py"));
-    let files = fs::read_dir(root.join("wit/1.4")).unwrap();
+    let files = fs::read_dir(root.join("wit/1.5")).unwrap();
     let wit = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
     let wit: String = wit.collect();
     for export in names("export ") {

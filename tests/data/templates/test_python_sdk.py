@@ -1,5 +1,6 @@
 """Runs the Python template's SDK in CPython, with stand-ins for the generated bindings."""
 
+import asyncio
 import contextlib
 import importlib
 import importlib.resources
@@ -13,14 +14,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType, SimpleNamespace
 from typing import Any, Generic, TypeVar
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 ROOT = Path(__file__).resolve().parents[3]
 SDK = ROOT / "plugins/sdks/python"
 T = TypeVar("T")
 
 TOOL = """\
-import json, sys, apex
+import asyncio, json, sys, apex
 
 @apex.export_tool
 class Faulty(apex.Tool):
@@ -35,6 +36,10 @@ class Unprintable(Exception):
 
 def throw(error):
     raise error
+
+async def later(expression):
+    await apex.tasks.until(apex.events.Timer)
+    return eval(expression)
 """
 DIVISION = "src/tool.py:7: ZeroDivisionError: division by zero"
 
@@ -85,6 +90,7 @@ tool: Any = sys.modules.setdefault("tool", ModuleType("tool"))
 exec(compile(TOOL, "/0/tool.py", "exec"), vars(tool))
 exports = importlib.import_module("apex_exports")
 desk = tool.apex.desk
+tool.apex.session.batch_continues.return_value = False
 
 
 def run(expression: str, call: int = 1) -> bool:
@@ -160,6 +166,60 @@ class Faults(unittest.TestCase):
         message = self.error_of(exports.ServiceProvider().answer, None)
         self.assertEqual(message, "TypeError: the result of handle must be str, not int")
         self.assertEqual(exports.Transfer().suspend(), b"")
+
+
+class Awaiting(unittest.TestCase):
+    def setUp(self) -> None:
+        asyncio._set_running_loop(exports._loop)
+        desk.reset_mock()
+        sys.__stderr__ = io.StringIO()
+
+    def start(self, expression: str) -> None:
+        self.assertFalse(run(expression))
+        tool.EXPRESSION = "None"
+        desk.done.assert_not_called()
+
+    def test_a_command_ends_with_its_task(self) -> None:
+        for expression, result in {
+            "None": Ok(None),
+            "sys.exit()": Ok(None),
+            "throw(apex.failed('no'))": Err(Error(11, "no", False)),
+            "1 / 0": Err(Error(11, DIVISION.replace(":7:", ":19:"), False)),
+        }.items():
+            desk.reset_mock()
+            self.start(f"later({expression!r})")
+            exports.Alarms().fired(1)
+            desk.done.assert_called_once_with(1, result)
+
+    def test_results_can_arrive_in_any_order(self) -> None:
+        self.start("asyncio.gather(apex.tasks.finished(1), apex.tasks.finished(2))")
+        exports.Responses().finished(2, Ok(None))
+        desk.done.assert_not_called()
+        exports.Responses().finished(1, Err(Error(3, "gone", False)))
+        desk.done.assert_called_once_with(1, Err(Error(3, "gone", False)))
+
+    def test_a_timeout_kills_the_program(self) -> None:
+        tool.apex.process.start.return_value = 5
+        self.start("asyncio.wait_for(apex.output_of(['sleep'], '/'), 60)")
+        with patch("time.monotonic", return_value=exports._loop.time() + 61):
+            exports.Alarms().fired(exports.ALARM_TAG)
+        tool.apex.process.kill.assert_called_once_with(5)
+        self.assertIn("TimeoutError", desk.done.call_args.args[1].value.message)
+
+    def test_a_task_waits_for_the_end_of_a_batch(self) -> None:
+        self.start("apex.tasks.until(apex.events.Detached)")
+        with patch.object(tool.apex.session, "batch_continues", return_value=True):
+            exports.SessionEvents().detached(1)
+        desk.done.assert_not_called()
+        exports.Follower().apply([])
+        desk.done.assert_called_once()
+
+    def test_a_save_continues_after_its_hook_has_failed(self) -> None:
+        tool.EXPRESSION = "later('1 / 0')"
+        self.assertFalse(exports.SaveHook().before_put(9, 1))
+        tool.EXPRESSION = "None"
+        exports.Alarms().fired(1)
+        tool.apex.editor.continue_put.assert_called_once_with(9)
 
 
 class Values(unittest.TestCase):

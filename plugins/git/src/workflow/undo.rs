@@ -1,37 +1,19 @@
 //! `Git undo`: apex restores the files, and this the rest. It never changes a remote.
 
+use apex_sdk::answers::{self, Operation, OperationKind, OperationState, Remark};
 use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result};
-use serde::Deserialize;
 
 use super::context::{Context, Outcome, fail};
 use super::step::{self, Step};
 use super::work_tree;
 use crate::output::{self, change};
 use crate::path::Path;
-use crate::recording::{self, Record, UNDO, json};
+use crate::recording::{self, Record, UNDO};
 use crate::refs::{self, short_name};
 use crate::repository::Repository;
 use crate::state::{self, Entries, INTENDED, Stash, State};
 use crate::{flags, tasks};
-
-/// A row of the timeline.
-#[derive(Deserialize)]
-struct Operation {
-    id: u64,
-    summary: String,
-    kind: String,
-    undone: bool,
-    command: String,
-    problems: Vec<Remark>,
-    kept: Vec<Remark>,
-}
-
-#[derive(Deserialize)]
-struct Remark {
-    path: String,
-    reason: String,
-}
 
 /// The operations to take back.
 struct Chosen {
@@ -90,7 +72,7 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
     reversal.trial = false;
     let restore_files = async {
         reversal.plan.note = note_of(at, &step, now).await?;
-        json::<Option<Operation>>(timeline::take_back(&reversal)?).await
+        tasks::answer(timeline::take_back(&reversal)?, answers::taken_back).await
     };
     let done = match restore_files.await {
         Ok(done) => done,
@@ -129,10 +111,11 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
 
 /// Without an id, chooses the last operation that has done more than staging.
 async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> {
-    let all: Vec<Operation> = json(timeline::operations(root)?).await?;
+    let all = tasks::answer(timeline::operations(root)?, answers::operations).await?;
     let is_last = |it: &Operation| {
         let is_staging = it.summary.starts_with("stage ") || it.summary.starts_with("unstage ");
-        it.command == UNDO && it.kind != "undo" && !it.undone && !is_staging
+        let is_undone = it.state.contains(OperationState::UNDONE);
+        is_own(it) && it.kind != OperationKind::Undo && !is_undone && !is_staging
     };
     let Some(index) = all
         .iter()
@@ -140,7 +123,7 @@ async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> 
     else {
         return fail("the timeline has no such operation of git; see `History timeline`");
     };
-    let own = |it: &&Operation| it.command == UNDO;
+    let own = |operation: &&Operation| is_own(operation);
     let mut records = Vec::new();
     if is_since {
         for operation in all[..=index].iter().rev().filter(own) {
@@ -152,7 +135,7 @@ async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> 
             title,
             records,
         });
-    } else if all[index].command != UNDO {
+    } else if !is_own(&all[index]) {
         return fail("that is no operation of git; use `History undo`");
     }
     // Git cannot return to the middle of a rebase, so its steps are taken back together.
@@ -179,6 +162,10 @@ async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> 
         title,
         records,
     })
+}
+
+fn is_own(operation: &Operation) -> bool {
+    operation.command.as_deref() == Some(UNDO)
 }
 
 async fn note(root: &str, id: u64) -> Result<Vec<Record>> {

@@ -3,10 +3,13 @@
 Subclass `Tool` in `src/tool.py`, and mark the class with `export_tool`. Each interface that a tool
 can call is a module here, such as `session` and `proposals`. A call that fails raises `Err`, whose
 `value` has a `code` and a `message`.
+
+A command can be `async`, and await `ask`, `output_of`, `tasks` and asyncio.
 """
 
 from componentize_py_types import Err, Ok
 from wit_world.imports import (
+    answers,
     comparisons,
     config,
     consoles,
@@ -50,12 +53,13 @@ from wit_world.imports import (
 )
 from wit_world.imports.types import Error, Span, Splice
 
-from . import events
+from . import ask, events, tasks
 from .buffer import Buffer, Call, show_output
 from .errors import ErrorKind, Level, failed, log
 from .events import Event
-from .jobs import Output, run
+from .jobs import Output, output_of, run
 from .layer import Kind, Layer
+from .panel import Side, show_panel
 from .tool import Progress, Tool, command, export_tool
 
 __all__ = [
@@ -71,9 +75,12 @@ __all__ = [
     "Ok",
     "Output",
     "Progress",
+    "Side",
     "Span",
     "Splice",
     "Tool",
+    "answers",
+    "ask",
     "command",
     "comparisons",
     "config",
@@ -95,6 +102,7 @@ __all__ = [
     "keymaps",
     "log",
     "machine",
+    "output_of",
     "overlays",
     "panels",
     "permissions",
@@ -113,9 +121,11 @@ __all__ = [
     "services",
     "session",
     "show_output",
+    "show_panel",
     "status",
     "storage",
     "streams",
+    "tasks",
     "terminal",
     "timeline",
     "timers",

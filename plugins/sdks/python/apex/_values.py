@@ -8,6 +8,7 @@ import inspect
 import operator
 from collections.abc import Callable
 from dataclasses import is_dataclass
+from enum import Enum
 from functools import cache, partial, wraps
 from types import ModuleType, NoneType, UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
@@ -68,8 +69,8 @@ def checker(name: str, hint: Any) -> Check:
         return partial(_check_int, name)
     if kind is str:
         return partial(_check_str, name)
-    if kind is bytes:
-        return partial(_check_class, name, bytes)
+    if kind is bytes or (isinstance(kind, type) and issubclass(kind, Enum)):
+        return partial(_check_class, name, kind)
     if is_dataclass(hint):
         return partial(_check_record, name, kind, _checks_of(kind))
 

@@ -1,4 +1,7 @@
-"""Everything that can happen to a tool, as classes for a `match` statement."""
+"""Everything that can happen to a tool, as classes for a `match` statement.
+
+`Other` only repeats some of them as JSON, for older code.
+"""
 
 from dataclasses import dataclass
 
@@ -7,6 +10,7 @@ from wit_world.exports.http_responses import HttpResponse
 from wit_world.exports.outcomes import Landed
 from wit_world.exports.overlay_events import Choice, CompletionRequest
 from wit_world.exports.responses import FileChange, LineMatch, Response
+from wit_world.exports.trust_events import AccessKind, TrustScope
 from wit_world.imports import types
 from wit_world.imports.types import (
     Edited,
@@ -185,6 +189,130 @@ class CompletionSelected:
     index: int
 
 
+@dataclass
+class Attached:
+    """A client attached to the session."""
+
+    client: int
+    name: str
+
+
+@dataclass
+class Detached:
+    """A client left the session."""
+
+    client: int
+
+
+@dataclass
+class SessionRenamed:
+    """The session has a new name."""
+
+    label: str
+
+
+@dataclass
+class SettingChanged:
+    """A buffer's language, indentation or other setting changed."""
+
+    buffer: int
+    key: str
+
+
+@dataclass
+class FileRestored:
+    """A file that was reported as changed has its old contents again."""
+
+    buffer: int
+
+
+@dataclass
+class RepositoryChanged:
+    """A watched repository may have changed."""
+
+    buffer: int
+
+
+@dataclass
+class ViewportsChanged:
+    """The UIs show other text."""
+
+
+@dataclass
+class DiagnosticsChanged:
+    """A tool changed its diagnostics."""
+
+
+@dataclass
+class TrustDecided:
+    """The user decided whether to trust a project."""
+
+    root: str
+    scope: TrustScope
+    trusted: bool
+
+
+@dataclass
+class AccessDecided:
+    """The user decided about a host or folder."""
+
+    kind: AccessKind
+    target: str
+    allowed: bool
+
+
+@dataclass
+class KeyRead:
+    """A command got its key, or none if the user left the mode."""
+
+    call: int
+    key: str | None
+
+
+@dataclass
+class ModeEnded:
+    """A UI left one of the tool's modes."""
+
+    mode: str
+    ui: int
+
+
+@dataclass
+class MessageSent:
+    """The user sent a message in a console."""
+
+    name: str
+    text: str
+
+
+@dataclass
+class Answered:
+    """The user answered a question."""
+
+    question: int
+    choice: int
+
+
+@dataclass
+class CompletionAccepted:
+    """The user inserted a completion."""
+
+    request: int
+    index: int
+
+
+@dataclass
+class Deferred:
+    """The tool can work on a call that it has deferred."""
+
+    id: int
+
+
+@dataclass
+class MemoryRequested:
+    """The tool has grown much and is idle, so it should drop caches."""
+
+
 Event = (
     Edited
     | Selection
@@ -217,6 +345,23 @@ Event = (
     | Submitted
     | Cancelled
     | CompletionSelected
+    | Attached
+    | Detached
+    | SessionRenamed
+    | SettingChanged
+    | FileRestored
+    | RepositoryChanged
+    | ViewportsChanged
+    | DiagnosticsChanged
+    | TrustDecided
+    | AccessDecided
+    | KeyRead
+    | ModeEnded
+    | MessageSent
+    | Answered
+    | CompletionAccepted
+    | Deferred
+    | MemoryRequested
 )
 
 

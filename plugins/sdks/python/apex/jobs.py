@@ -1,5 +1,6 @@
 """Runs a program with all of its input, and collects its output."""
 
+import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
@@ -70,6 +71,17 @@ def run(argv: list[str], directory: str, stdin: bytes, done: Callable[[Output], 
     _jobs[job.id] = job
     job.write()
     return job.id
+
+
+async def output_of(argv: list[str], directory: str, stdin: bytes = b"") -> Output:
+    """Like `run`, but waits for the result. Cancelling the task kills the program."""
+    results: asyncio.Queue[Output] = asyncio.Queue()
+    child = run(argv, directory, stdin, results.put_nowait)
+    try:
+        return await results.get()
+    except asyncio.CancelledError:
+        process.kill(child)
+        raise
 
 
 def handle(event: Event) -> bool:

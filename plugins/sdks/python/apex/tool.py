@@ -1,6 +1,6 @@
 """The class that every tool extends."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from enum import Enum
 from typing import Any, ClassVar, TypeVar
 
@@ -24,6 +24,9 @@ class Progress(Enum):
 class Tool:
     """A tool's state and behaviour. apex calls one method at a time.
 
+    Commands, `start`, `event` and `before_put` can be `async`. Each call then becomes a task, and
+    the command or save continues until that ends. An `Err` in an async `start` is only logged.
+
     An exception other than `Err` fails the call with its file and line, and the log gets the
     traceback. The tool keeps running, and the changes that it has already proposed still apply.
     """
@@ -31,17 +34,19 @@ class Tool:
     FOLLOW: ClassVar[Sequence[str]] = ()
     """The shards whose events the tool receives, such as `buffer:*.py`, `layout` or `meta`."""
 
-    def start(self) -> None:
+    def start(self) -> Awaitable[None] | None:
         """Called first in every instance. An `Err` stops the tool.
 
         After a crash, events continue without a `Reset`, so look for open buffers here.
         """
+        return None
 
-    def event(self, event: Event) -> None:
+    def event(self, event: Event) -> Awaitable[None] | None:
         """Handles an event. An `Err` is logged.
 
         Session events arrive in batches, and reads already see the end of the batch.
         """
+        return None
 
     def flush(self) -> None:
         """Called after `start`, and after each command, single event or batch.
@@ -49,7 +54,7 @@ class Tool:
         Do expensive work here, so that a burst of edits causes it once. An `Err` is logged.
         """
 
-    def before_put(self, put: int, buffer: int) -> Progress | None:
+    def before_put(self, put: int, buffer: int) -> Awaitable[None] | Progress | None:
         """Called before a save, if `editor.hook_put` asked for that. An `Err` is logged."""
         return None
 
@@ -76,7 +81,7 @@ class Tool:
         """Called last, if time allows."""
 
 
-Handler = Callable[[Any, Call], Progress | None]
+Handler = Callable[[Any, Call], Awaitable[None] | Progress | None]
 _H = TypeVar("_H", bound=Handler)
 _T = TypeVar("_T", bound=type[Tool])
 

@@ -1,4 +1,6 @@
-//! Internal: asks the user. An answer is none if the user cancels.
+//! Asks the user. An answer is none if the user cancels.
+//!
+//! Pickers and prompts open in the UI that ran an unfinished command, and fail for a script.
 
 use crate::overlays::{self, Item, Picker};
 use crate::{Call, Error, Event, OverlayEvent, Result, prompts, questions, tasks};
@@ -6,6 +8,7 @@ use crate::{Call, Error, Event, OverlayEvent, Result, prompts, questions, tasks}
 /// The most items that a picker is given at once.
 const BATCH_COUNT_MAX: usize = 1000;
 
+/// Returns a row for [`pick`]. The detail may be empty.
 pub fn item(label: &str, detail: &str) -> Item {
     Item {
         label: label.into(),
@@ -59,6 +62,7 @@ pub async fn text(call: &Call, title: &str, initial: &str) -> Result<Option<Stri
     Ok(line.map(|line| line.trim().into()))
 }
 
+/// Like [`line()`], but hides the typed text.
 pub async fn secret(call: &Call, title: &str) -> Result<Option<String>> {
     check_interactive(call)?;
     Ok(submitted(prompts::ask_secret(call.call, title)?).await)
@@ -90,39 +94,50 @@ fn check_interactive(call: &Call) -> Result {
 }
 
 /// An open question that needs no command, and that typing cannot answer. Dropping withdraws it.
-pub struct Question(u64);
+pub struct Question {
+    id: u64,
+    answers: tasks::Inbox<usize>,
+}
 
 impl Question {
-    /// Cuts each text to the length that apex allows.
+    /// Requires `notify`. Cuts each text to the length that apex allows.
     pub fn ask(title: &str, detail: &str, choices: &[&str]) -> Result<Self> {
         let question = questions::Question {
             title: clip(title, 900),
             detail: clip(detail, 60_000),
             choices: choices.iter().map(|choice| clip(choice, 200)).collect(),
         };
-        questions::ask(&question).map(Self)
+        let id = questions::ask(&question)?;
+        let answers = tasks::Inbox::new(move |event| choice_for(id, event));
+        Ok(Self { id, answers })
     }
 
+    /// Returns the id in [`Event::Answered`].
     pub fn id(&self) -> u64 {
-        self.0
+        self.id
     }
 
     /// Returns the index of the choice, if the event is the answer.
     pub fn choice_in(&self, event: &Event) -> Option<usize> {
-        match *event {
-            Event::Answered { question, choice } if question == self.0 => Some(choice),
-            _ => None,
-        }
+        choice_for(self.id, event)
     }
 
+    /// Waits for the index of the choice.
     pub async fn answer(self) -> usize {
-        tasks::until(|event| self.choice_in(event)).await
+        self.answers.receive().await
     }
 }
 
 impl Drop for Question {
     fn drop(&mut self) {
-        questions::withdraw(self.0);
+        questions::withdraw(self.id);
+    }
+}
+
+fn choice_for(id: u64, event: &Event) -> Option<usize> {
+    match *event {
+        Event::Answered { question, choice } if question == id => Some(choice),
+        _ => None,
     }
 }
 

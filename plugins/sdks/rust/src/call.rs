@@ -2,7 +2,8 @@
 
 use crate::proposals::{self, Change};
 use crate::{
-    BufferInfo, Error, ErrorKind, Event, Result, Span, WindowId, desk, editor, files, session,
+    BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor, files,
+    session, tasks,
 };
 
 /// One invocation of a command.
@@ -54,6 +55,16 @@ impl Call {
     /// Adds to the command's output, which goes to the script or to `+Errors`.
     pub fn print(&self, text: &str) -> Result {
         editor::print(self.call, text)
+    }
+
+    /// Runs the rest of the command as a task, whose result ends it. Return this function's result
+    /// from [`crate::Tool::command`].
+    pub fn spawn(self, task: impl AsyncFnOnce(&Self) -> Result + 'static) -> Progress {
+        tasks::spawn(async move {
+            self.finish(task(&self).await);
+            Ok(())
+        });
+        Progress::Pending
     }
 
     /// Ends a command that returned [`crate::Progress::Pending`].

@@ -8,7 +8,7 @@ const WRITE_LEN_MAX: usize = 256 << 10;
 const OUTPUT_MIB_MAX: usize = 8;
 const TIMEOUT_SECONDS: u64 = 30;
 /// A job's timer has the tag of its process id with this bit set.
-const JOB_TIMER: u64 = 1 << 63;
+pub(crate) const JOB_TIMER: u64 = 1 << 63;
 
 /// A running program with buffered input. Its output arrives as [`Event::Child`].
 #[derive(Debug)]

@@ -1,12 +1,21 @@
 //! Everything that can happen to a tool, as one enum.
 
-use std::str::FromStr;
-
 use crate::types::{self, Edited, FileChanged, Named, Opened, Other, Saved, Selection, TermOutput};
 use crate::{
-    BufferId, Call, Choice, CompletionRequest, FileChange, HttpResponse, Landed, LineMatch,
-    Response, Result, WindowId,
+    AccessKind, BufferId, Call, Choice, CompletionRequest, FileChange, HttpResponse, Landed,
+    LineMatch, Response, Result, TrustScope, WindowId,
 };
+
+/// The kinds of JSON event that earlier versions of this crate passed on, so tools may rely on them.
+const RELEASED_AS_OTHER: [&str; 7] = [
+    "attach",
+    "console-input",
+    "detach",
+    "diagnostics",
+    "file-restored",
+    "label",
+    "question-answered",
+];
 
 /// An event for [`crate::Tool::event`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +69,7 @@ pub enum Event {
     CompletionRequested(CompletionRequest),
     /// The user selected a completion for the first time.
     CompletionSelected { request: u64, index: u32 },
-    /// An event that this crate has no variant for.
+    /// The JSON form of an event, for older code. Its own variant follows.
     Other(Other),
     /// A file that was reported as changed has its old contents again.
     FileRestored(BufferId),
@@ -76,12 +85,32 @@ pub enum Event {
     Key { call: u64, key: Option<String> },
     /// A UI has left one of the tool's modes, or has lost its connection in it.
     ModeEnded { mode: String, ui: u64 },
-    /// Internal: the user has sent a message in the console with this name.
-    #[doc(hidden)]
+    /// The user has sent a message in the console with this name.
     ConsoleInput { name: String, text: String },
-    /// Internal: the user has answered the [`crate::questions::ask`] with this id.
-    #[doc(hidden)]
+    /// The user has answered the [`crate::questions::ask`] with this id.
     Answered { question: u64, choice: usize },
+    /// A client has attached to the session. Follow `meta` for this and the next two.
+    Attached { client: u64, name: String },
+    /// A client has left the session.
+    Detached(u64),
+    /// The session has this new name.
+    SessionRenamed(String),
+    /// A tool has changed its diagnostics; see [`crate::diagnostics::watch`].
+    Diagnostics,
+    /// The details of the [`Self::Trust`] before it.
+    TrustDecided {
+        root: String,
+        scope: TrustScope,
+        is_trusted: bool,
+    },
+    /// The user has decided about a host or folder that the tool tried to use.
+    AccessDecided {
+        kind: AccessKind,
+        target: String,
+        is_allowed: bool,
+    },
+    /// The tool has grown much and is idle. The memory that it frees now returns to the system.
+    MemoryRequested,
 }
 
 /// An event of a child process.
@@ -165,103 +194,14 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
         types::Event::Executed(call) => Event::Executed(call),
         types::Event::Term(output) => Event::Terminal(output),
         types::Event::Setting((key, value)) => Event::Setting { key, value },
-        types::Event::Other(other) => match (other.kind.as_str(), buffer_of(&entry.shard)) {
-            ("viewports", _) => Event::Viewports,
-            ("trust", _) => Event::Trust,
-            ("completion-accepted", _) => Event::CompletionAccepted {
-                request: number(&other, "request"),
-                index: number(&other, "index"),
-            },
-            ("key", _) => Event::Key {
-                call: number(&other, "call"),
-                key: string(&other, "key"),
-            },
-            ("mode-ended", _) => Event::ModeEnded {
-                mode: string(&other, "mode").unwrap_or_default(),
-                ui: number(&other, "ui"),
-            },
-            ("deferred", _) => Event::Deferred(number(&other, "id")),
-            ("buffer-setting", Some(buffer)) => Event::BufferSetting(buffer),
-            ("repository", Some(buffer)) => Event::Repository(buffer),
-            // Older tools look for the untyped forms of these three.
-            ("file-restored", Some(buffer)) => {
-                emit(Event::Other(other));
-                Event::FileRestored(buffer)
-            }
-            ("console-input", _) => {
-                emit(Event::Other(other.clone()));
-                Event::ConsoleInput {
-                    name: string(&other, "name").unwrap_or_default(),
-                    text: string(&other, "text").unwrap_or_default(),
-                }
-            }
-            ("question-answered", _) => {
-                emit(Event::Other(other.clone()));
-                Event::Answered {
-                    question: number(&other, "id"),
-                    choice: number(&other, "choice"),
-                }
-            }
-            _ => Event::Other(other),
-        },
+        types::Event::Other(other) if RELEASED_AS_OTHER.contains(&&*other.kind) => {
+            Event::Other(other)
+        }
+        types::Event::Other(_) => return,
     };
     emit(event);
 }
 
 fn buffer_of(shard: &str) -> Option<BufferId> {
     shard.strip_prefix("buffer/")?.parse().ok()
-}
-
-/// Returns a flat body from the value of a field on, which spares every tool a JSON parser.
-fn value<'a>(event: &'a Other, field: &str) -> Option<&'a str> {
-    Some(
-        event
-            .body
-            .split_once(&format!("\"{field}\":"))?
-            .1
-            .trim_start(),
-    )
-}
-
-fn number<T: FromStr + Default>(event: &Other, field: &str) -> T {
-    let digits = value(event, field).and_then(|it| it.split(|c: char| !c.is_ascii_digit()).next());
-    digits.and_then(|it| it.parse().ok()).unwrap_or_default()
-}
-
-/// Reads a string. The daemon uses `\u` only for control characters, so no surrogates occur.
-fn string(event: &Other, field: &str) -> Option<String> {
-    let mut rest = value(event, field)?.strip_prefix('"')?.chars();
-    let text = std::iter::from_fn(|| match rest.next()? {
-        '"' => None,
-        '\\' => match rest.next()? {
-            'b' => Some('\x08'),
-            'f' => Some('\x0c'),
-            'n' => Some('\n'),
-            'r' => Some('\r'),
-            't' => Some('\t'),
-            'u' => {
-                let digits = String::from_iter(rest.by_ref().take(4));
-                char::from_u32(u32::from_str_radix(&digits, 16).ok()?)
-            }
-            escaped => Some(escaped),
-        },
-        plain => Some(plain),
-    });
-    Some(text.collect())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_message_keeps_every_character_even_if_it_looks_like_a_field() {
-        let other = Other {
-            kind: "console-input".into(),
-            schema: 1,
-            body: r#"{"name":"/\"text\":\"x/+a","text":"é\n\t\\n\u001b\b\f\r\""}"#.into(),
-        };
-        assert_eq!(string(&other, "name").unwrap(), "/\"text\":\"x/+a");
-        assert_eq!(string(&other, "text").unwrap(), "é\n\t\\n\x1b\x08\x0c\r\"");
-    }
 }

@@ -1,8 +1,6 @@
-//! Internal: JSON and TOML for the bundled tools. The SDK itself depends on neither parser.
+//! Helpers for JSON and TOML. The SDK itself depends on neither parser.
 
 use std::ops::Range;
-
-use crate::proposals::Change;
 
 /// Internal: defines `text` and `items`, which read a `serde_json::Value` that may be missing.
 #[doc(hidden)]
@@ -28,13 +26,6 @@ pub fn quote(text: &str) -> String {
     format!("\"{}\"", String::from_iter(escaped))
 }
 
-/// Returns the change that shows `PATH` or `PATH:LINE`, if that file exists.
-pub fn jump(place: &str, takes_focus: bool) -> Change {
-    let place = quote(place);
-    let body = format!(r#"{{"place":{place},"focus":{takes_focus},"existing":true}}"#);
-    Change::Other(("jump".into(), body))
-}
-
 /// Starts a message with the line of some bytes. A TOML error's own text would quote that line,
 /// which may have a secret in it.
 pub fn at_line(text: &str, span: Option<Range<usize>>, message: &str) -> String {
@@ -48,9 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_jump_escapes_its_place() {
-        let body = r#"{"place":"/é\u0022\u005c\u000a:2","focus":true,"existing":true}"#;
-        let expected = Change::Other(("jump".into(), body.into()));
-        assert_eq!(jump("/é\"\\\n:2", true), expected);
+    fn quotes_backslashes_and_control_characters_are_escaped() {
+        assert_eq!(quote("é\"\\\n"), r#""é\u0022\u005c\u000a""#);
     }
 }

@@ -1,4 +1,4 @@
-//! Internal: splits a server's output into messages by their `Content-Length` headers.
+//! Splits a server's output into messages by their `Content-Length` headers.
 
 use std::mem::take;
 
@@ -6,8 +6,10 @@ use std::mem::take;
 pub const MESSAGE_LEN_MAX: usize = 32 << 20;
 const HEADER_LEN_MAX: usize = 4096;
 
+/// One result of decoding.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Frame {
+    /// The body of a message.
     Message(Vec<u8>),
     /// A message of this many bytes is being skipped.
     TooLarge(u64),
@@ -15,6 +17,7 @@ pub enum Frame {
     BadHeader(String),
 }
 
+/// Decodes the framing of language servers and debug adapters, in pieces of any size.
 #[derive(Default)]
 pub struct Decoder {
     bytes: Vec<u8>,
@@ -94,6 +97,7 @@ impl Decoder {
     }
 }
 
+/// Returns a message with its header.
 pub fn encode(body: &str) -> Vec<u8> {
     format!("Content-Length: {}\r\n\r\n{body}", body.len()).into_bytes()
 }

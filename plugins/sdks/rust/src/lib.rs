@@ -4,6 +4,9 @@
 //! Each interface that a tool can call is a module here, such as [`session`] and [`proposals`].
 //! The crate also compiles natively for unit tests, where calling apex panics.
 //!
+//! A command of several steps is an async function: see [`Call::spawn`]. It can [`ask`] the user,
+//! run a [`program`], and wait for anything else with [`tasks`].
+//!
 //! ```
 //! use apex_sdk::{Call, Progress, Result, Tool};
 //!
@@ -24,41 +27,36 @@
 //! apex_sdk::export_tool!(Upper);
 //! ```
 
-/// The bindings generated from `wit/1.4/`.
+/// The bindings generated from `wit/1.5/`.
 pub mod bindings {
     wit_bindgen::generate!({
         path: "wit",
         world: "full-tool",
         additional_derives: [PartialEq, Eq],
+        // It can hold a floating-point number.
+        additional_derives_ignore: ["toml-value"],
         pub_export_macro: true,
     });
 }
 
-#[doc(hidden)]
 pub mod ask;
 mod buffer;
 mod call;
 mod child;
 mod error;
 mod event;
-#[doc(hidden)]
 pub mod formats;
-#[doc(hidden)]
 pub mod frame;
-#[doc(hidden)]
 pub mod identity;
 mod layer;
 mod mirror;
 mod panel;
 mod plan;
-#[doc(hidden)]
 pub mod program;
-#[doc(hidden)]
 pub mod requests;
 #[doc(hidden)]
 pub mod runtime;
 mod save;
-#[doc(hidden)]
 pub mod tasks;
 mod thrift;
 mod tool;
@@ -71,6 +69,7 @@ pub use bindings::exports::apex::tool::outcomes::Landed;
 pub use bindings::exports::apex::tool::overlay_events::{Choice, CompletionRequest};
 pub use bindings::exports::apex::tool::responses::{FileChange, LineMatch, Response};
 pub use bindings::exports::apex::tool::service_provider::ServiceCall;
+pub use bindings::exports::apex::tool::trust_events::{AccessKind, TrustScope};
 pub use buffer::{Settings, show_output};
 pub use call::{Call, Selector};
 pub use child::{Child, Jobs, Output};
@@ -78,6 +77,7 @@ pub use error::{ErrorKind, Level, Result, log};
 pub use event::{ChildEvent, Event, ExitStatus, OverlayEvent, RequestEvent, SaveCause};
 pub use layer::{Layer, Severity};
 pub use mirror::Mirror;
+pub use panel::Side;
 pub use ropey::{self, Rope};
 pub use save::{Save, SaveHook};
 pub use tool::{Progress, Tool};

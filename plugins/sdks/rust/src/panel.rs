@@ -1,7 +1,28 @@
-//! Builds the rows of a panel, and key bindings.
+//! Builds panels, their rows, and key bindings.
 
 use crate::keymaps::Binding;
-use crate::panels::{Row, Segment};
+use crate::panels::{Panel, Row, Segment};
+
+/// The place of a panel on the screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Side {
+    Left,
+    Right,
+    Bottom,
+}
+
+impl Panel {
+    /// Describes a panel of the usual size, such as `+results`, whose rows run no command.
+    pub fn new(name: &str, side: Side) -> Self {
+        Self {
+            name: name.into(),
+            side: side as u32,
+            size: 0,
+            activate: String::new(),
+            toggle: String::new(),
+        }
+    }
+}
 
 impl Row {
     /// Creates a leaf without text.

@@ -2,8 +2,7 @@
 
 use crate::timeline::{Plan, Reversal};
 
-/// Internal: the values of `on_conflict`.
-#[doc(hidden)]
+/// The values of `on_conflict`.
 impl Reversal {
     pub const REFUSE: u32 = 0;
     pub const SKIP: u32 = 1;

@@ -1,20 +1,24 @@
-//! Internal: runs a program from a task. The manifest must allow each command line.
+//! Runs a program from a task. The manifest must allow each command line.
 
-use std::mem::ManuallyDrop;
-
-use crate::child::Job;
+use crate::child::{JOB_TIMER, Job};
+use crate::tasks::Inbox;
 use crate::{Child, ChildEvent, Event, Output, Result, process, programs, tasks};
 
+/// A command line that runs without a shell.
 #[derive(Clone, Debug, Default)]
 pub struct Program {
+    /// The program's name or absolute path, and its arguments.
     pub words: Vec<String>,
+    /// The absolute path in which it runs.
     pub directory: String,
     /// The variables that are added to those which it inherits.
     pub environment: Vec<(String, String)>,
+    /// Its standard input.
     pub input: Vec<u8>,
 }
 
 impl Program {
+    /// Describes a program without input.
     pub fn new(words: &[&str], directory: &str) -> Self {
         let program = Self {
             directory: directory.into(),
@@ -23,6 +27,7 @@ impl Program {
         program.arguments(words)
     }
 
+    /// Appends arguments.
     #[must_use]
     pub fn arguments(mut self, arguments: &[impl AsRef<str>]) -> Self {
         let arguments = arguments.iter().map(|word| word.as_ref().to_owned());
@@ -30,12 +35,14 @@ impl Program {
         self
     }
 
+    /// Sets its standard input.
     #[must_use]
     pub fn input(mut self, input: &[u8]) -> Self {
         self.input = input.into();
         self
     }
 
+    /// Adds environment variables, which the manifest must allow too.
     #[must_use]
     pub fn variables(mut self, variables: &[(String, String)]) -> Self {
         self.environment.extend_from_slice(variables);
@@ -63,12 +70,13 @@ impl Program {
 
     /// Starts it at once, and collects its output within the limits of [`crate::Jobs`].
     pub fn collect(&self) -> Result<impl Future<Output = Result<Output>> + use<>> {
-        let mut process = self.start()?;
-        let mut job = Job::new(&self.words[0], process.id());
+        let process = self.start()?;
+        let job = Job::new(&self.words[0], process.id());
         job.limit_time()?;
-        Ok(async move { tasks::until(|event| job.handle(&mut process.child, event)).await })
+        Ok(process.run(job))
     }
 
+    /// Runs it for at most 30 seconds, and returns its result whatever its exit status.
     pub async fn output(self) -> Result<Output> {
         self.collect()?.await
     }
@@ -86,16 +94,31 @@ impl Program {
 }
 
 /// A running program or terminal. Dropping it kills the program.
+///
+/// Its output is kept in memory until a task takes it.
 pub struct Process {
     child: Child,
+    /// Its own events, and the end of its time.
+    events: Inbox<Event>,
+    is_released: bool,
 }
 
 impl Process {
+    /// Takes over a process, stream or terminal that this call has started.
     pub fn from_id(id: u64) -> Self {
-        let child = Child::from_id(id);
-        Self { child }
+        let events = Inbox::new(move |event| match event {
+            Event::Child(process, _) if *process == id => Some(event.clone()),
+            Event::Timer(tag) if *tag == JOB_TIMER | id => Some(event.clone()),
+            _ => None,
+        });
+        Self {
+            child: Child::from_id(id),
+            events,
+            is_released: false,
+        }
     }
 
+    /// Returns the id for [`process`].
     pub fn id(&self) -> u64 {
         self.child.id()
     }
@@ -106,34 +129,50 @@ impl Process {
         self.child.close_input();
     }
 
-    /// Waits for its next event. Those that arrive while the task does something else are lost.
+    /// Waits for its next event. None follows [`ChildEvent::Exited`].
     pub async fn event(&mut self) -> ChildEvent {
-        let event = event(self.id()).await;
+        let event = loop {
+            if let Event::Child(_, event) = self.events.receive().await {
+                break event;
+            }
+        };
         if event == ChildEvent::Writable {
             self.child.flush();
         }
         event
     }
 
-    /// Waits for the end of a program that prints little, without a time limit.
-    pub async fn wait(mut self) -> Result<Output> {
-        let mut job = Job::new("the program", self.id());
-        tasks::until(|event| job.handle(&mut self.child, event)).await
+    /// Waits for the end of the program, without a time limit. It may print 8 MiB.
+    pub async fn wait(self) -> Result<Output> {
+        let job = Job::new("the program", self.id());
+        self.run(job).await
     }
 
-    /// Leaves it to the caller to kill the program.
-    pub fn release(self) -> u64 {
-        ManuallyDrop::new(self).id()
+    async fn run(mut self, mut job: Job) -> Result<Output> {
+        loop {
+            let event = self.events.receive().await;
+            if let Some(result) = job.handle(&mut self.child, &event) {
+                return result;
+            }
+        }
+    }
+
+    /// Leaves it to the caller to handle its events and to kill it. Unsent input is dropped.
+    pub fn release(mut self) -> u64 {
+        self.is_released = true;
+        self.id()
     }
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
-        self.child.kill();
+        if !self.is_released {
+            self.child.kill();
+        }
     }
 }
 
-/// Waits for the next event of a process.
+/// Waits for the next event of a process that has no [`Process`], as [`tasks::until`] does.
 pub async fn event(process: u64) -> ChildEvent {
     tasks::until(|event| match event {
         Event::Child(id, event) if *id == process => Some(event.clone()),

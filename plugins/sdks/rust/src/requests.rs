@@ -1,4 +1,4 @@
-//! Internal: the requests that a program has yet to answer, whatever its protocol is.
+//! The requests that a program has yet to answer, whatever its protocol is.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -29,6 +29,7 @@ impl<P> Requests<P> {
         self.last_number
     }
 
+    /// Returns the number for a new request.
     pub fn add(&mut self, purpose: P) -> u64 {
         let number = self.next_number();
         self.pending.insert(number, purpose);

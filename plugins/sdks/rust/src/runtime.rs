@@ -1,5 +1,7 @@
 //! Implements the component's exports in terms of [`Tool`]. Only `export_tool!` uses this module.
 
+mod events;
+
 use std::marker::PhantomData;
 
 use crate::bindings::exports::apex::tool::{
@@ -11,7 +13,7 @@ use crate::types::Entry;
 use crate::{
     Call, ChildEvent, Choice, CompletionRequest, Event, ExitStatus, FileChange, HttpResponse,
     Landed, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Response, Result, ServiceCall,
-    Span, StyledSpan, Tool, event, log, tasks, thrift,
+    Span, StyledSpan, Tool, event, log, session, tasks, thrift,
 };
 
 /// Makes a type that implements [`Tool`] the tool of this component.
@@ -61,12 +63,23 @@ impl<I: Instance> Exports<I> {
     fn send(event: Event) {
         Self::call(|tool| deliver(tool, event));
     }
+
+    /// Reads already see the end of the batch, so `flush` and the tasks wait for its last part.
+    fn call_in_batch(action: impl FnOnce(&mut I::Tool)) {
+        if session::batch_continues() {
+            I::with(action);
+        } else {
+            Self::call(action);
+        }
+    }
+
+    fn send_in_batch(event: Event) {
+        Self::call_in_batch(|tool| deliver(tool, event));
+    }
 }
 
 fn deliver(tool: &mut impl Tool, event: Event) {
-    if thrift::intercept(tool, &event) {
-        return;
-    }
+    thrift::observe(tool, &event);
     tasks::deliver(&event);
     logged(tool.event(event));
 }
@@ -88,7 +101,7 @@ impl<I: Instance> lifecycle::Guest for Exports<I> {
 
 impl<I: Instance> follower::Guest for Exports<I> {
     fn apply(batch: Vec<Entry>) -> Result {
-        Self::call(|tool| {
+        Self::call_in_batch(|tool| {
             for entry in batch {
                 event::translate(entry, |event| deliver(tool, event));
             }

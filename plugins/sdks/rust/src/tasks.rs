@@ -1,8 +1,11 @@
-//! Internal: async tasks that run between calls from apex, so that many steps read as one function.
+//! Async tasks that run between calls from apex, so that many steps read as one function.
 //!
 //! Few tasks exist at once, so each of them sees every event. The owner of a [`Task`] passes the
 //! events to it, and the SDK does so for those from [`spawn`]. A task can wait only for the futures
-//! of this crate, and must not keep a `RefCell` borrowed across an `await`.
+//! of this crate, alone or in combinators. It must not keep a `RefCell` borrowed across an `await`,
+//! and the text may change during one.
+
+mod inbox;
 
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
@@ -11,6 +14,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
+pub use self::inbox::Inbox;
 use crate::proposals::{self, Change};
 use crate::{Event, Landed, Level, RequestEvent, Response, Result, log, timers};
 
@@ -62,6 +66,7 @@ impl<T> Task<T> {
         self.poll(Some(Rc::clone(event)))
     }
 
+    /// Returns whether it holds a task that has not finished.
     pub fn is_running(&self) -> bool {
         self.0.is_some()
     }
@@ -112,6 +117,7 @@ pub(crate) fn deliver(event: &Event) {
     if *event == Event::Timer(ALARM_TAG) {
         ALARM.set(None);
     }
+    inbox::offer(event);
     POOL.with(|pool| {
         if !pool.running.borrow().is_empty() {
             pool.events.borrow_mut().push(Rc::new(event.clone()));
@@ -123,6 +129,7 @@ fn wake() {
     POOL.with(|pool| pool.is_awake.set(true));
 }
 
+/// Writes an error to the tool's log.
 pub fn logged<T>(result: Result<T>) {
     if let Err(error) = result {
         log(Level::Warning, &error.message);
@@ -134,6 +141,7 @@ pub fn logged<T>(result: Result<T>) {
 pub struct Slot(Rc<Signal>);
 
 impl Slot {
+    /// Spawns a task in place of the last one.
     pub fn start(&self, task: impl Future<Output = Result> + 'static) {
         self.cancel();
         let signal = Rc::clone(&self.0);
@@ -142,6 +150,7 @@ impl Slot {
         spawn(async { unless(cancelled, task).await.unwrap_or(Ok(())) });
     }
 
+    /// Drops the task at the `await` where it waits.
     pub fn cancel(&self) {
         self.0.notify();
     }
@@ -158,11 +167,13 @@ impl Drop for Slot {
 pub struct Signal(Cell<u64>);
 
 impl Signal {
+    /// Makes the waiting tasks test their conditions again.
     pub fn notify(&self) {
         self.0.update(|count| count + 1);
         wake();
     }
 
+    /// Waits for a condition, which is tested now and after each [`Self::notify`].
     pub async fn wait_until(&self, condition: impl Fn() -> bool) {
         while !condition() {
             let count = self.0.get();
@@ -182,7 +193,8 @@ async fn poll_until<T>(mut find: impl FnMut() -> Option<T>) -> T {
     .await
 }
 
-/// Waits for the first later event for which `find` returns a value.
+/// Waits for the first later event for which `find` returns a value. It sees only the events that
+/// arrive while it is awaited; an [`Inbox`] misses none.
 pub async fn until<T>(mut find: impl FnMut(&Event) -> Option<T>) -> T {
     let earlier = EVENT.with_borrow(Clone::clone);
     poll_until(|| {
@@ -229,6 +241,7 @@ pub fn call_after(delay: Duration) {
     });
 }
 
+/// Runs a task, but drops it and returns none if it takes too long.
 pub async fn timeout<T>(limit: Duration, task: impl Future<Output = T>) -> Option<T> {
     unless(sleep(limit), task).await
 }
@@ -249,22 +262,45 @@ pub async fn propose(changes: &[Change]) -> Result<Vec<Landed>> {
     decided(proposals::propose(changes)?).await
 }
 
-/// Waits for the decision on a proposal.
-pub async fn decided(proposal: u64) -> Result<Vec<Landed>> {
-    until(|event| match event {
+/// Waits for the decision on a proposal. Call it before the next `await`, and await it at any time.
+pub fn decided(proposal: u64) -> impl Future<Output = Result<Vec<Landed>>> {
+    let outcomes = Inbox::new(move |event| match event {
         Event::Decided(id, outcome) if *id == proposal => Some(outcome.clone()),
         _ => None,
-    })
-    .await
+    });
+    outcomes.first()
 }
 
-/// Waits for the end of a request.
-pub async fn finished(request: u64) -> Result<Response> {
-    until(|event| match event {
-        Event::Request(id, RequestEvent::Finished(it)) if *id == request => Some(it.clone()),
+/// Waits for the end of a request. Call it before the next `await`, and await it at any time.
+pub fn finished(request: u64) -> impl Future<Output = Result<Response>> {
+    Inbox::new(move |event| outcome_of(request, event).cloned()).first()
+}
+
+/// Like [`finished`], but returns the result of the request's function in [`crate::answers`].
+///
+/// ```no_run
+/// # use apex_sdk::{Result, answers, history, tasks};
+/// # async fn example() -> Result {
+/// let versions = tasks::answer(history::versions("/src/main.rs")?, answers::versions).await?;
+/// # Ok(())
+/// # }
+/// ```
+pub fn answer<T: 'static>(
+    request: u64,
+    read: fn(u64) -> Result<T>,
+) -> impl Future<Output = Result<T>> {
+    let answers = Inbox::new(move |event| match outcome_of(request, event)? {
+        Ok(_) => Some(read(request)),
+        Err(error) => Some(Err(error.clone())),
+    });
+    answers.first()
+}
+
+fn outcome_of(request: u64, event: &Event) -> Option<&Result<Response>> {
+    match event {
+        Event::Request(id, RequestEvent::Finished(outcome)) if *id == request => Some(outcome),
         _ => None,
-    })
-    .await
+    }
 }
 
 /// Runs two tasks at the same time.
@@ -317,6 +353,27 @@ mod tests {
             run();
         }
         assert_eq!(*seen.borrow(), [2, 3]);
+    }
+
+    #[test]
+    fn results_can_be_awaited_in_another_order_than_they_arrive() {
+        let has_finished = Rc::new(Cell::new(false));
+        let flag = Rc::clone(&has_finished);
+        spawn(async move {
+            for decision in [decided(1), decided(2)] {
+                decision.await?;
+            }
+            flag.set(true);
+            Ok(())
+        });
+        run();
+
+        for proposal in [2, 1] {
+            assert!(!has_finished.get());
+            deliver(&Event::Decided(proposal, Ok(Vec::new())));
+            run();
+        }
+        assert!(has_finished.get());
     }
 
     #[test]

@@ -12,21 +12,16 @@ thread_local! {
     static SKIPPED: RefCell<BTreeSet<BufferId>> = RefCell::default();
 }
 
-/// Sees an event before the tool does. Returns whether it was only for the SDK.
-pub fn intercept(tool: &impl Tool, event: &Event) -> bool {
+/// Sees an event before the tool does.
+pub fn observe(tool: &impl Tool, event: &Event) {
     match event {
         Event::Edited(edit) if !tool.wants_edits(edit.buffer) => {
             SKIPPED.with_borrow_mut(|all| all.insert(edit.buffer));
             resources::skip_edits(edit.buffer, true);
         }
         Event::Closed(buffer) => _ = SKIPPED.with_borrow_mut(|all| all.remove(buffer)),
-        Event::Other(other) if other.kind == "release-memory" => {
-            release_free_memory();
-            return true;
-        }
         _ => {}
     }
-    false
 }
 
 /// Resumes the edits that the tool wants again. This ends every call.
@@ -39,7 +34,7 @@ pub fn review(tool: &impl Tool) {
 }
 
 /// Allocates blocks until one lies at the end of the memory, which the allocator uses last.
-fn release_free_memory() {
+pub fn release_free_memory() {
     let end = memory_len();
     let mut blocks: Vec<Vec<u8>> = Vec::with_capacity(end / BLOCK_LEN + 1);
     loop {

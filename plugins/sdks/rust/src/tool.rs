@@ -43,9 +43,8 @@ pub trait Tool: Default + 'static {
         Ok(())
     }
 
-    /// Internal: returns whether the tool can use a buffer's edits and selections now. It is asked
+    /// Returns whether the tool can use a buffer's edits and selections now. It is asked
     /// again after every call, and those in between are never delivered.
-    #[doc(hidden)]
     fn wants_edits(&self, _buffer: BufferId) -> bool {
         true
     }

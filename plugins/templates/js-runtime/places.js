@@ -10,7 +10,8 @@
  * @property {() => number} getColumnNumber
  */
 
-const places = apexPlaces();
+// The Makefile of an older project does not append them.
+const places = typeof apexPlaces === 'function' ? apexPlaces() : [];
 
 /** @param {Frame} frame */
 function placeOf(frame) {
