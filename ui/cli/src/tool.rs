@@ -4,6 +4,7 @@ pub(super) mod apexd;
 mod bundled;
 mod dev;
 mod new;
+mod sdk;
 pub(super) mod share;
 mod test;
 mod top;
@@ -67,6 +68,7 @@ enum Order {
         /// The name of the tool and of its new directory.
         name: String,
     },
+    Sdk(sdk::Arguments),
     /// Writes the WIT files that define the interface between apex and its tools.
     ///
     /// `Help api` in the editor shows the same definitions.
@@ -202,6 +204,11 @@ pub(super) async fn run(
                 made.display()
             );
             return output.line(&line);
+        }
+        Order::Sdk(arguments) => {
+            return sdk::renew(&arguments)?
+                .iter()
+                .try_for_each(|line| output.line(line));
         }
         Order::Wit { directory } => return wit::write(&directory, output),
         Order::Check { file } => return apexd::check(&file, output).await,

@@ -8,6 +8,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+use super::sdk::checksums;
 use super::wit;
 use crate::error::CliError;
 use crate::sources;
@@ -52,6 +53,10 @@ impl Language {
             .filter(|(path, _)| !is_only_for_scripts(path))
             .map(|(path, text)| (format!("sdk/{path}"), text))
             .collect();
+        if self == Self::Js {
+            let runtime = sources::files_in("plugins/templates/js-runtime");
+            files.extend(runtime.map(|(path, text)| (format!("runtime/{path}"), text)));
+        }
         // The crate has the interface inside it.
         if self != Self::Rust {
             files.extend(wit::files().map(|(path, text)| (format!("wit/{path}"), text)));
@@ -103,11 +108,11 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         CliError::Usage(format!("{}: {source}", path.display()))
     };
     fs::create_dir(&folder).map_err(|source| failed(&folder, source))?;
-    for (path, text) in language
-        .own_files(name)
-        .into_iter()
-        .chain(language.sdk_files())
-    {
+
+    let mut files = language.sdk_files();
+    files.push((checksums::FILE.into(), checksums::text(&files)));
+    files.extend(language.own_files(name));
+    for (path, text) in files {
         let path = folder.join(path);
         let written = (|| {
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
