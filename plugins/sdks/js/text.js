@@ -88,7 +88,8 @@ export function difference(old, text) {
 
   // Lines may have moved, and then their equal beginnings and ends belong to different lines. The
   // edit covers them with the line feeds around them, so that typing in them is a conflict.
-  const crossesLines = [old.text, text].some((it) => it.slice(head, it.length - tail).includes("\n"));
+  const middles = [old.text, text].map((whole) => whole.slice(head, whole.length - tail));
+  const crossesLines = middles.some((middle) => middle.includes("\n"));
   const onlyAddsAtAnEnd = text.startsWith(old.text) || (head === 0 && tail === old.text.length);
   if (crossesLines && !onlyAddsAtAnEnd) {
     const lineEnd = old.text.indexOf("\n", old.text.length - tail);

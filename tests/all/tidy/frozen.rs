@@ -78,6 +78,7 @@ fn items(text: &str) -> BTreeSet<Item> {
 fn wit_text(directory: &str) -> String {
     let mut files = sources(directory);
     files.retain(|file| Path::new(&file.path).parent() == Some(Path::new(directory)));
+    files.retain(|file| file.path.ends_with(".wit"));
     assert!(!files.is_empty(), "{directory} has no files");
     files.into_iter().map(|file| file.text).collect()
 }

@@ -167,9 +167,16 @@ fn the_guides_tools_ask_run_a_program_and_show_a_panel() {
         return;
     }
     let page = "docs/tools/awaiting.md";
-    for (language, block, source) in [("rust", "rust", "src/lib.rs"), ("python", "python", "src/tool.py"), ("js", "js file=mentions.js", "src/tool.ts")] {
+    for (language, block, source) in [
+        ("rust", "rust", "src/lib.rs"),
+        ("python", "python", "src/tool.py"),
+        ("js", "js file=mentions.js", "src/tool.ts"),
+    ] {
         let project = Project::new(language);
-        let manifest = format!("id = 'a.b'\nversion = '1'\nsummary = 's'\n{}", example(page, "toml"));
+        let manifest = format!(
+            "id = 'a.b'\nversion = '1'\nsummary = 's'\n{}",
+            example(page, "toml")
+        );
         fs::write(project.directory.join("probe.toml"), manifest).unwrap();
         project.build(source, &example(page, block));
         project.run(&fixture("mentions.test"));
@@ -183,9 +190,16 @@ fn the_smallest_tool_needs_no_sdk() {
     }
     let project = Project::new("rust");
     project.home.ok(&["tool", "wit", "with space/wit"]);
-    let package = format!("[package]\nname = 'probe'\nedition = '2024'\n{}", example("wit/README.md", "toml"));
+    let package = format!(
+        "[package]\nname = 'probe'\nedition = '2024'\n{}",
+        example("wit/README.md", "toml")
+    );
     fs::write(project.directory.join("Cargo.toml"), package).unwrap();
-    fs::write(project.directory.join("probe.toml"), "id = 'a.b'\nversion = '1'\nsummary = 's'").unwrap();
+    fs::write(
+        project.directory.join("probe.toml"),
+        "id = 'a.b'\nversion = '1'\nsummary = 's'",
+    )
+    .unwrap();
 
     project.build("src/lib.rs", &example("wit/README.md", "rust"));
     project.run("file a.txt text\nopen a.txt\nrun Hello\nexpect screen contains Hello, world\n");

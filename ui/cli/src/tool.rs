@@ -2,6 +2,7 @@
 
 pub(super) mod apexd;
 mod bundled;
+mod checksums;
 mod dev;
 mod new;
 mod sdk;

@@ -110,7 +110,7 @@ pub(super) enum HistoryAnswer {
     TakenBack,
 }
 
-/// A reply that the tool can read through `answers`, while it is told that the request has finished.
+/// A reply that the tool can read through `answers`, during the call of `responses.finished`.
 #[derive(Debug)]
 pub(super) struct Answered {
     pub(super) request: u64,

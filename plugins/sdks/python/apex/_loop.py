@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from contextvars import Context, copy_context
 from functools import partial
-from typing import Any
+from typing import Any, TypeVarTuple
 
 from wit_world.imports import timers
 
@@ -17,6 +17,7 @@ ALARM_TAG = 3 << 62
 _DELAY_SECONDS_MAX = 24 * 60 * 60
 """Keeps an endless sleep within the range of a timer."""
 
+_Ts = TypeVarTuple("_Ts")
 _Action = Callable[[], object]
 
 
@@ -40,7 +41,7 @@ class Loop(asyncio.AbstractEventLoop):
                 # A task raises these here as well as keeping them as its result.
                 with suppress(SystemExit, KeyboardInterrupt):
                     action()
-            except (Exception, asyncio.CancelledError) as error:
+            except (Exception, asyncio.CancelledError) as error:  # noqa: BLE001 It is reported.
                 self._report(error)
 
         self._set_alarm()
@@ -71,21 +72,29 @@ class Loop(asyncio.AbstractEventLoop):
         return time.monotonic()
 
     def call_soon(
-        self, callback: Any, *args: Any, context: Context | None = None
+        self, callback: Callable[[*_Ts], object], *args: *_Ts, context: Context | None = None
     ) -> asyncio.Handle:
         handle = asyncio.Handle(callback, args, self, context)
         self._ready.append((handle, _bind(context, callback, args)))
         return handle
 
     def call_at(
-        self, when: float, callback: Any, *args: Any, context: Context | None = None
+        self,
+        when: float,
+        callback: Callable[[*_Ts], object],
+        *args: *_Ts,
+        context: Context | None = None,
     ) -> asyncio.TimerHandle:
         handle = asyncio.TimerHandle(when, callback, args, self, context)
         self._sleeping.append((handle, _bind(context, callback, args)))
         return handle
 
     def call_later(
-        self, delay: float, callback: Any, *args: Any, context: Context | None = None
+        self,
+        delay: float,
+        callback: Callable[[*_Ts], object],
+        *args: *_Ts,
+        context: Context | None = None,
     ) -> asyncio.TimerHandle:
         return self.call_at(self.time() + delay, callback, *args, context=context)
 

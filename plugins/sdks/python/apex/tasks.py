@@ -60,7 +60,7 @@ def _expect(
         try:
             if isinstance(event, kind) and matches(event):
                 future.set_result(take(event))
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 The awaiting task gets it.
             future.set_exception(error)
 
     _waiting[future] = offer

@@ -8,7 +8,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use super::sdk::checksums;
+use super::checksums;
 use super::wit;
 use crate::error::CliError;
 use crate::sources;

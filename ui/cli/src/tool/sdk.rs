@@ -3,15 +3,13 @@
 //! Everything is checked before the first write. Each file is replaced whole and the checksums come
 //! last, so a second run completes an interrupted one.
 
-pub(super) mod checksums;
-
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io, process};
 
 use apex_core::text::name::one_line;
 
-use self::checksums::Checksums;
+use super::checksums::{self, Checksums};
 use super::new::Language;
 use crate::error::CliError;
 

@@ -414,8 +414,8 @@ impl PendingRequests {
     }
 
     pub(super) fn remove_settings(&mut self) {
-        // The records go one by one. Meanwhile a command must wait for the successor, whether or not
-        // it is still registered, so the tool counts as outdated until the last is gone.
+        // The records go one by one. Meanwhile a command must wait for the successor, whether or
+        // not it is still registered, so the tool counts as outdated until the last is gone.
         let outdated = records::TOOL_STARTED
             .at(&self.identity.tool)
             .set(Launch::NONE);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sha2::{Digest as _, Sha256};
 
-pub(in crate::tool) const FILE: &str = "sdk.sha256";
+pub(super) const FILE: &str = "sdk.sha256";
 const HEADER: &str = "# `apex tool sdk` uses this file to recognize your changes to the SDK.\n";
 
 /// The hashes that each path may have.
@@ -30,7 +30,7 @@ impl Checksums {
 
     /// Returns those for a project that is older than the file.
     pub(super) fn of_releases() -> Self {
-        Self::parse(include_str!("released.sha256"))
+        Self::parse(include_str!("released-sdks.sha256"))
     }
 
     pub(super) fn paths(&self) -> impl Iterator<Item = &str> {
@@ -45,7 +45,7 @@ impl Checksums {
 }
 
 /// Returns the file's text for these paths and texts.
-pub(in crate::tool) fn text(files: &[(String, String)]) -> String {
+pub(super) fn text(files: &[(String, String)]) -> String {
     let mut text = String::from(HEADER);
     for (path, contents) in files {
         text += &format!("{}  {path}\n", hash(contents.as_bytes()));
