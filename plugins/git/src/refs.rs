@@ -99,6 +99,10 @@ impl Commit {
         Ok(records.filter_map(Self::parse).collect())
     }
 
+    pub fn is_merge(&self) -> bool {
+        self.parents.len() > 1
+    }
+
     pub fn subject(&self) -> &str {
         self.message.lines().next().unwrap_or_default()
     }

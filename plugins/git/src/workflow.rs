@@ -14,7 +14,13 @@ mod message;
 
 mod branches;
 
+mod step;
+
+mod merges;
+
 mod rewrite;
+
+mod range;
 
 mod copies;
 
@@ -33,8 +39,6 @@ mod remotes;
 mod pull;
 
 mod push;
-
-mod step;
 
 mod undo;
 

@@ -268,6 +268,14 @@ impl Context<'_> {
         agrees.then_some(()).ok_or(Stop::Cancelled)
     }
 
+    /// Like [`Self::warn`], but a script gets the warning printed and continues.
+    pub async fn caution(self, warning: &str, step: Item) -> Outcome<()> {
+        if !self.call.is_interactive() {
+            return Ok(self.call.print(&format!("warning: {warning}\n"))?);
+        }
+        self.warn(warning, step).await
+    }
+
     /// Asks whether to go on despite a risk. A script fails instead.
     pub async fn warn(self, warning: &str, step: Item) -> Outcome<()> {
         if !self.call.is_interactive() {

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::context::{Context, Outcome, fail};
+use super::range::Range;
 use super::settings::Settings;
 use super::{rewrite, work_tree};
 use crate::refs::Commit;
@@ -25,28 +26,57 @@ pub async fn reword(ctx: Context<'_>, settings: &Settings, hash: &str, message: 
     if commit.message.trim().is_empty() {
         return fail("the message is empty");
     }
-    Ok(replace(ctx, "rewording", commit, &commits)
-        .await?
-        .to_string())
+
+    let old = [commit.clone()];
+    let reworded = replace(ctx, "rewording", &old, commit, &commits).await?;
+    Ok(reworded.to_string())
 }
 
-/// Joins a commit with the one below it, whose author the result has.
-pub async fn squash(ctx: Context<'_>, revision: &str, keeps_message: bool) -> Outcome {
+/// Joins a commit with the one below it, or the commits of `A..B` with each other.
+pub async fn squash(ctx: Context<'_>, argument: &str, keeps_messages: bool) -> Outcome {
+    if argument.contains("..") {
+        return squash_range(ctx, Range::parse(ctx, argument).await?, keeps_messages).await;
+    }
+
     work_tree::check_no_operation(ctx.at).await?;
-    let commit = rewrite::on_branch(ctx, revision, "Squash").await?;
-    let (mut joined, commits) = rewrite::pair(ctx, &commit).await?;
-    if let Some(below) = joined.parents.first()
-        && Commit::find(&ctx.at.root, below).await?.tree == commit.tree
+    let commit = rewrite::on_branch(ctx, argument, "Squash").await?;
+    let parent = rewrite::parent(ctx, &commit).await?;
+    squash_range(ctx, Range::new(vec![commit, parent])?, keeps_messages).await
+}
+
+/// The result has the author and the message of the oldest commit.
+pub async fn squash_range(ctx: Context<'_>, range: Range, keeps_messages: bool) -> Outcome {
+    let newest = range.newest();
+    let count = range.commits().len();
+    if count == 1 {
+        return fail("the range has only one commit, because A..B leaves out A; start it earlier");
+    }
+
+    let commits = rewrite::since(ctx, range.oldest()).await?;
+    for commit in &range.commits()[1..] {
+        rewrite::child(&commits, commit)?;
+    }
+    if let Some(below) = range.oldest().parents.first()
+        && Commit::find(&ctx.at.root, below).await?.tree == newest.tree
     {
-        return fail("together these two commits change nothing; drop them instead");
+        return fail("together these commits change nothing; drop them instead");
     }
-    if keeps_message {
-        joined.message = join_messages(&joined.message, &commit.message);
+    rewrite::warn_if_pushed(ctx, range.oldest()).await?;
+
+    let mut joined = range.oldest().clone();
+    joined.hash.clone_from(&newest.hash);
+    joined.tree.clone_from(&newest.tree);
+    if keeps_messages {
+        for commit in range.commits().iter().rev().skip(1) {
+            joined.message = join_messages(&joined.message, &commit.message);
+        }
     }
-    joined.hash.clone_from(&commit.hash);
-    joined.tree.clone_from(&commit.tree);
-    let joined = replace(ctx, "squashing", joined, &commits).await?;
-    Ok(format!("squashed {:.7} into {joined}", commit.hash))
+
+    let joined = replace(ctx, "squashing", range.commits(), joined, &commits).await?;
+    Ok(match count {
+        2 => format!("squashed {:.7} into {joined}", newest.hash),
+        _ => format!("squashed {count} commits into {joined}"),
+    })
 }
 
 /// As in git, a subject that only asks for the squash is dropped.
@@ -66,11 +96,12 @@ fn join_messages(first: &str, second: &str) -> String {
     format!("{}\n", joined.trim_end())
 }
 
-/// Puts `new` in the place of the commit whose hash it has, and returns it with its own hash.
-/// `commits` are the result of [`rewrite::since`].
+/// Puts `new`, which has the hash of the newest of `replaced`, in their place. Returns it with its
+/// own hash. `commits` are the result of [`rewrite::since`].
 async fn replace(
     ctx: Context<'_>,
     activity: &str,
+    replaced: &[Commit],
     mut new: Commit,
     commits: &[Commit],
 ) -> Outcome<Commit> {
@@ -83,6 +114,7 @@ async fn replace(
             copies.insert(old.hash.clone(), hash);
         }
     }
+
     let state = State::read(&ctx.at.root).await?;
     let Some(updates) = updates(&state, &commits[0].hash, &copies, &settings) else {
         return rewrite::not_on_branch(&new);
@@ -92,19 +124,29 @@ async fn replace(
         .git("update-ref -m")
         .arguments(&[activity, "--stdin"]);
     ctx.change(activity, git.input(updates.as_bytes())).await?;
+
+    new.hash = copies[&new.hash].clone();
+    copies.extend(
+        replaced
+            .iter()
+            .map(|old| (old.hash.clone(), new.hash.clone())),
+    );
+    let pair = |old: &Commit| Some(format!("{} {}\n", old.hash, copies.get(&old.hash)?));
+    let pairs = String::from_iter(commits.iter().rev().filter_map(pair));
+    finish(ctx, activity, &settings, &pairs).await?;
+    Ok(new)
+}
+
+/// Does the work that follows a rebase. Each line of `pairs` has an old hash and its new one.
+async fn finish(ctx: Context<'_>, activity: &str, settings: &Settings, pairs: &str) -> Outcome<()> {
     if settings.value("notes.rewriteref").is_some() {
-        let pairs = String::from_iter(copies.iter().map(|(old, new)| format!("{old} {new}\n")));
         let git = ctx.at.git("notes copy --for-rewrite=rebase");
-        if ctx
-            .change(activity, git.input(pairs.as_bytes()))
-            .await
-            .is_err()
-        {
+        let copied = ctx.change(activity, git.input(pairs.as_bytes())).await;
+        if copied.is_err() {
             ctx.remark("the notes were not copied")?;
         }
     }
-    new.hash = copies[&new.hash].clone();
-    Ok(new)
+    Ok(())
 }
 
 /// Returns the input for `git update-ref`, or none unless the last commit, `head`, has a copy.

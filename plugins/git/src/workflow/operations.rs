@@ -2,7 +2,7 @@
 
 use super::context::{Context, Outcome, fail};
 use super::rewrite::{self, LATER_COUNT_MAX};
-use super::{branches, commit, message, work_tree};
+use super::{branches, commit, merges, message, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::recording::Risk;
 use crate::refs::Commit;
@@ -24,6 +24,8 @@ pub async fn rebase(ctx: Context<'_>, argument: &str) -> Outcome {
     if let Some(first) = own.last().filter(|it| !it.parents.contains(&hash)) {
         rewrite::warn_if_pushed(ctx, first).await?;
     }
+    merges::ask_to_rebase(ctx, &own, false).await?;
+
     let risk = risk::of_replay(ctx.at, &hash, &format!("{hash}..HEAD")).await?;
     work_tree::change(
         ctx,

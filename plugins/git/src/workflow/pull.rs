@@ -4,7 +4,7 @@ use super::context::{Context, Outcome, Stop, fail};
 use super::remotes::has_more;
 use super::rewrite::LATER_COUNT_MAX;
 use super::settings::{self, Settings};
-use super::{branches, transfer, work_tree};
+use super::{branches, merges, transfer, work_tree};
 use crate::program::Program;
 use crate::refs::Commit;
 use crate::{ask, risk};
@@ -123,6 +123,9 @@ async fn rebase_onto(ctx: Context<'_>, fetched: &str, keeps_merges: bool) -> Out
     let fork = ctx.at.git("merge-base --fork-point @{upstream}");
     let fork = fork.output().await?.success().unwrap_or(fetched.into());
     let fork = String::from_utf8_lossy(&fork).trim().to_owned();
+    let own = Commit::list(&ctx.at.root, &format!("{fork}..HEAD"), LATER_COUNT_MAX).await?;
+    merges::ask_to_rebase(ctx, &own, keeps_merges).await?;
+
     let mut git = ctx.at.hooked("rebase");
     if keeps_merges {
         git = git.arguments(&["--rebase-merges"]);

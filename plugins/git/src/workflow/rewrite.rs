@@ -10,14 +10,6 @@ use crate::{ask, risk};
 
 /// The most commits that can follow one that is changed.
 pub const LATER_COUNT_MAX: usize = 1000;
-const AUTOSQUASH: [&str; 6] = [
-    "-c",
-    "sequence.editor=:",
-    "rebase",
-    "--interactive",
-    "--autosquash",
-    "--rebase-merges",
-];
 
 pub async fn fixup(ctx: Context<'_>, revision: &str) -> Outcome {
     check_nothing_is_applied(ctx).await?;
@@ -39,16 +31,6 @@ pub async fn fixup(ctx: Context<'_>, revision: &str) -> Outcome {
     Ok(format!("committed a fixup for {commit}"))
 }
 
-pub async fn autosquash(ctx: Context<'_>, revision: &str) -> Outcome {
-    work_tree::check_no_operation(ctx.at).await?;
-    let commit = target(ctx, revision, "Squash the fixups from").await?;
-    let git = message::keeping_commits(ctx.at, &since(ctx, &commit).await?).await?;
-    let (base, risk) = start_at(ctx, &commit).await?;
-    let git = git.arguments(&AUTOSQUASH).arguments(&[base]);
-    work_tree::change(ctx, "rebasing", risk, git).await?;
-    Ok("squashed the fixups".into())
-}
-
 /// Returns a commit of the current branch that the user wants to change.
 pub async fn target(ctx: Context<'_>, revision: &str, title: &str) -> Outcome<Commit> {
     let commit = on_branch(ctx, revision, title).await?;
@@ -68,17 +50,19 @@ pub async fn on_branch(ctx: Context<'_>, revision: &str, title: &str) -> Outcome
 
 /// Asks before a pushed commit is rewritten. A script only gets a warning.
 pub async fn warn_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<()> {
-    let filter = format!("--contains={}", commit.hash);
-    let branches = Branch::list(&ctx.at.root, &[&filter]).await?;
-    let Some(remote) = branches.iter().find(|it| !it.is_local()) else {
+    let Some(warning) = describe_if_pushed(ctx, commit).await? else {
         return Ok(());
     };
-    let warning = format!("{:.7} has been pushed to {}", commit.hash, remote.name());
-    if !ctx.call.is_interactive() {
-        return Ok(ctx.call.print(&format!("warning: {warning}\n"))?);
-    }
     let step = ask::item("Rewrite it", "needs a forced push");
-    ctx.warn(&warning, step).await
+    ctx.caution(&warning, step).await
+}
+
+/// Says which remote branch has a commit, if any does.
+pub async fn describe_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<Option<String>> {
+    let filter = format!("--contains={}", commit.hash);
+    let branches = Branch::list(&ctx.at.root, &[&filter]).await?;
+    let remote = branches.iter().find(|branch| !branch.is_local());
+    Ok(remote.map(|remote| format!("{:.7} has been pushed to {}", commit.hash, remote.name())))
 }
 
 /// While git applies a commit, the index has that commit's changes, and `HEAD` is another one.
@@ -119,16 +103,20 @@ pub async fn since(ctx: Context<'_>, commit: &Commit) -> Outcome<Vec<Commit>> {
 /// Returns the commit below one, with the commits from there to the last. Nothing but `commit` may
 /// build on it, and neither may be a merge.
 pub async fn pair(ctx: Context<'_>, commit: &Commit) -> Outcome<(Commit, Vec<Commit>)> {
-    let Some(parent) = commit.parents.first() else {
-        return fail(format!("there is no commit below {:.7}", commit.hash));
-    };
-    let parent = Commit::find(&ctx.at.root, parent).await?;
+    let parent = parent(ctx, commit).await?;
     check_no_merge(commit)?;
     check_no_merge(&parent)?;
     let commits = since(ctx, &parent).await?;
     child(&commits, &parent)?;
     warn_if_pushed(ctx, &parent).await?;
     Ok((parent, commits))
+}
+
+pub async fn parent(ctx: Context<'_>, commit: &Commit) -> Outcome<Commit> {
+    let Some(parent) = commit.parents.first() else {
+        return fail(format!("there is no commit below {:.7}", commit.hash));
+    };
+    Ok(Commit::find(&ctx.at.root, parent).await?)
 }
 
 /// Returns the only one of some commits that builds on `parent`.
@@ -144,7 +132,7 @@ pub fn child<'a>(commits: &'a [Commit], parent: &Commit) -> Outcome<&'a Commit> 
 }
 
 pub fn check_no_merge(commit: &Commit) -> Outcome<()> {
-    if commit.parents.len() > 1 {
+    if commit.is_merge() {
         let hash = &commit.hash;
         return fail(format!(
             "{hash:.7} is a merge; use `git rebase --interactive`"

@@ -9,6 +9,8 @@ use crate::recording::SAME_MODE;
 use crate::refs::short_name;
 use crate::state::{self, Entries, Entry, INTENDED, Stash, State, Tip};
 
+pub const LIST_DIFFERENCES: &str = "diff-tree -r -z --no-renames --ignore-submodules=none";
+
 /// Each pair has the values before and after. Where they are equal, they must not have changed.
 #[derive(Clone, Debug, Default)]
 pub struct Step {
@@ -235,7 +237,7 @@ impl Step {
     }
 }
 
-/// Parses the output of `git diff-tree -r -z`.
+/// Parses the output of [`LIST_DIFFERENCES`].
 pub fn parse_differences(output: &[u8]) -> Entries {
     let records = Vec::from_iter(output.split(|byte| *byte == 0));
     let parse = |pair: &[&[u8]]| {

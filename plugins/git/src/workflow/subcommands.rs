@@ -1,6 +1,7 @@
 //! The subcommands of `Git`, and the lists that offer them.
 
 use super::context::{Context, Outcome, fail};
+use super::range::Range;
 use super::{
     branches, commit, copies, operations, pull, push, remotes, replay, rewrite, stashes, transfer,
     undo,
@@ -12,7 +13,7 @@ use crate::refs::Commit;
 /// A subcommand and its description.
 type Entry = (&'static str, &'static str);
 
-const COMMITS: [Entry; 15] = [
+const COMMITS: [Entry; 17] = [
     ("amend", "add the staged changes to the last commit"),
     ("reword", "change a commit's message"),
     ("fixup", "commit the staged changes as a fixup"),
@@ -25,6 +26,8 @@ const COMMITS: [Entry; 15] = [
     ("move-down", "swap a commit with the one below"),
     ("edit", "stop at a commit, to change or split it"),
     ("drop", "remove a commit and its changes"),
+    ("squash-range", "join a commit with several below"),
+    ("drop-range", "remove a commit and several below"),
     ("reset", "move this branch to a commit, and keep the files"),
     ("reset soft", "the same, and keep the index too"),
     ("reset hard", "the same, and discard all changes"),
@@ -93,13 +96,19 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("amend", message) => commit::amend(ctx, message).await,
         ("reword", revision) => commit::reword(ctx, revision).await,
         ("fixup", revision) => rewrite::fixup(ctx, revision).await,
-        ("autosquash", revision) => rewrite::autosquash(ctx, revision).await,
+        ("autosquash", revision) => replay::autosquash(ctx, revision).await,
         ("squash", revision) => copies::squash(ctx, revision, true).await,
         ("fold", revision) => copies::squash(ctx, revision, false).await,
         ("move-up", revision) => replay::move_up(ctx, revision).await,
         ("move-down", revision) => replay::move_down(ctx, revision).await,
         ("edit", revision) => replay::stop_at(ctx, revision).await,
-        ("drop", revision) => replay::drop_commit(ctx, revision).await,
+        ("drop", revision) => replay::drop_commits(ctx, revision).await,
+        ("squash-range", revision) => {
+            copies::squash_range(ctx, Range::pick(ctx, revision, "Squash").await?, true).await
+        }
+        ("drop-range", revision) => {
+            replay::drop_range(ctx, Range::pick(ctx, revision, "Drop").await?).await
+        }
         ("no-verify", rest) => without_hooks(ctx, rest).await,
         ("cherry-pick", revision) => operations::cherry_pick(ctx, revision).await,
         ("revert", revision) => operations::revert(ctx, revision).await,

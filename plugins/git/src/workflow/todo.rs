@@ -3,7 +3,7 @@
 /// A change to the steps. Commits are named by their full hashes.
 #[derive(Clone)]
 pub enum Edit {
-    Drop(String),
+    Drop(Vec<String>),
     Stop(String),
     /// Applies a commit just before another.
     Before(String, String),
@@ -14,15 +14,12 @@ pub enum Edit {
 pub fn edit(todo: &str, edit: &Edit) -> Option<String> {
     let mut lines = Vec::from_iter(todo.lines().map(String::from));
     match edit {
-        Edit::Drop(hash) | Edit::Stop(hash) => {
-            let verb = if matches!(edit, Edit::Drop(_)) {
-                "drop"
-            } else {
-                "edit"
-            };
-            let index = find(&lines, hash)?;
-            lines[index] = format!("{verb} {}", lines[index].split_once(' ')?.1);
+        Edit::Drop(hashes) => {
+            for hash in hashes {
+                set_verb(&mut lines, hash, "drop")?;
+            }
         }
+        Edit::Stop(hash) => set_verb(&mut lines, hash, "edit")?,
         Edit::Before(hash, other) | Edit::After(hash, other) => {
             let line = lines.remove(find(&lines, hash)?);
             let offset = usize::from(matches!(edit, Edit::After(..)));
@@ -30,6 +27,12 @@ pub fn edit(todo: &str, edit: &Edit) -> Option<String> {
         }
     }
     Some(lines.join("\n") + "\n")
+}
+
+fn set_verb(lines: &mut [String], hash: &str, verb: &str) -> Option<()> {
+    let index = find(lines, hash)?;
+    lines[index] = format!("{verb} {}", lines[index].split_once(' ')?.1);
+    Some(())
 }
 
 fn find(lines: &[String], hash: &str) -> Option<usize> {
@@ -50,7 +53,7 @@ mod tests {
         let [a, b, c, d] = ["a", "b", "c", "d"].map(|digit| digit.repeat(40));
         for (change, expected) in [
             (
-                Edit::Drop(b.clone()),
+                Edit::Drop(vec![b.clone()]),
                 "pick aaaa|update-ref x|drop bbbb|pick cccc",
             ),
             (

@@ -7,9 +7,9 @@ use crate::e2e::{PUT, TO_END};
 
 const DOWN: &str = "\x1b[B";
 /// Three commits with two files each.
-const THREE: &str =
+pub(super) const THREE: &str =
     "for n in x y z; do echo $n | tee $n ${n}2; git add .; git commit -m \"# $n\"; done";
-const SUBJECTS: &str = "git log --format=%s | xargs";
+pub(super) const SUBJECTS: &str = "git log --format=%s | xargs";
 
 #[test]
 fn keys_that_are_typed_ahead_reorder_and_squash_and_keep_what_is_staged() {
@@ -100,6 +100,12 @@ fn an_edit_that_would_lose_history_or_a_merge_is_refused() {
         ("Git move-up HEAD~", "is a merge"),
         ("Git move-down HEAD~", "forks"),
         ("Git drop HEAD~3", "has to be made again"),
+        ("Git squash HEAD~2..", "is a merge"),
+        ("Git squash HEAD~4..HEAD~", "forks"),
+        ("Git squash HEAD~2..HEAD~", "only one commit"),
+        ("Git drop HEAD..HEAD~", "has no commits"),
+        ("Git drop HEAD~2...HEAD~", "write it as A..B"),
+        ("Git drop HEAD~4..HEAD~2", "has to be made again"),
         ("Git fold HEAD~4", "no commit below"),
     ] {
         refuse(&editor, "0", command, reason);
@@ -154,4 +160,76 @@ fn scrolling_loads_more_commits_and_the_panel_names_a_bisection() {
     editor.ui.wait_gone("Reading older");
     editor.ui.keys(TO_END);
     editor.ui.wait_for("number 1!");
+}
+
+#[test]
+fn a_range_is_squashed_or_dropped() {
+    let mut editor = start(&[THREE]);
+    let contents = "(git log --format=%B/; ls) | xargs";
+    for (command, expected) in [
+        (
+            "Git squash HEAD~3..",
+            "# x # y # z / base / a x x2 y y2 z z2",
+        ),
+        (
+            "Git fold HEAD~3..HEAD~",
+            "# z / # x / base / a x x2 y y2 z z2",
+        ),
+        ("Git drop HEAD~3..HEAD~", "# z / base / a z z2"),
+        ("Git drop HEAD~3..", "base / a"),
+    ] {
+        run(&editor, "0", command);
+        assert_eq!(sh(&editor.home, contents), expected, "{command}");
+        run(&editor, "0", "Git undo");
+    }
+
+    menu(&mut editor, "L");
+    answer(&mut editor, "(main) # z", "mdrop-range\r");
+    answer(&mut editor, "down to and including", "\r");
+    answer(&mut editor, "dropped 2 commits", "msquash-range\r");
+    answer(&mut editor, "down to and including", "\r");
+    wait_output(&editor, contents, "base # x / a x x2");
+}
+
+#[test]
+fn autosquash_keeps_the_staged_and_the_unstaged_changes() {
+    let editor = start(&[
+        THREE,
+        "echo fixed >x; git commit -a --fixup HEAD~2; echo staged >a; git add a; echo changed >a",
+    ]);
+
+    run(&editor, "0", "Git autosquash HEAD~3");
+
+    assert_eq!(sh(&editor.home, SUBJECTS), "# z # y # x base");
+    let contents = sh(&editor.home, "git show HEAD~2:x :a; cat a; git stash list");
+    assert_eq!(contents, "fixed\nstaged\nchanged");
+}
+
+#[test]
+fn a_rebase_asks_before_it_loses_the_changes_in_a_merge() {
+    let mut editor = start(&[
+        "git switch -c side; echo >s; git add s; git commit -m s; git switch main",
+        THREE,
+        "git merge --no-edit side; echo fixed >z; git commit -a --fixup HEAD~",
+    ]);
+    // This merge has no changes of its own yet.
+    run(&editor, "0", "Git autosquash HEAD~2");
+
+    sh(
+        &editor.home,
+        "echo adapted >a; git commit -a --amend --no-edit",
+    );
+    sh(&editor.home, "echo again >z; git commit -a --fixup HEAD~");
+    refuse(
+        &editor,
+        "0",
+        "Git autosquash HEAD~2",
+        "has to be made again",
+    );
+
+    editor.command("Git rebase side");
+    editor.ui.wait_for("the rebase drops the merge");
+    assert_eq!(sh(&editor.home, "cat a"), "adapted");
+    editor.ui.keys("Reb\r");
+    editor.ui.wait_for("rebased onto side");
 }
