@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use apex_sdk::Result;
 
-use crate::output;
 use crate::program::{self, Program};
+use crate::running;
 
 /// The most paths in one command line.
 const PATH_COUNT_MAX: usize = 100;
@@ -19,7 +19,7 @@ const FLAGS: [(&str, [char; 2]); 2] = [
 /// Makes a change to the index of the work tree at `root`, and keeps the flags of some files.
 pub async fn keep(root: &str, paths: &[&str], git: Program) -> Result {
     let before = tags(root, paths).await?;
-    output::change(git).await?;
+    running::change(git).await?;
     for (command, flagged) in FLAGS {
         let files = before.iter().filter(|(_, tag)| flagged.contains(tag));
         let paths: Vec<_> = files.map(|(path, _)| path.as_str()).collect();
@@ -28,7 +28,7 @@ pub async fn keep(root: &str, paths: &[&str], git: Program) -> Result {
         let input: String = remaining.map(|path| path + "\0").collect();
         if !input.is_empty() {
             let set = program::git(command, root).input(input.as_bytes());
-            output::change(set).await?;
+            running::change(set).await?;
         }
     }
     Ok(())

@@ -14,6 +14,8 @@ mod keys;
 
 mod output;
 
+mod running;
+
 mod path;
 
 mod refs;

@@ -1,18 +1,13 @@
-//! Runs the commands that change a repository, and lists them with their output in `+Git`.
-//!
-//! They have no time limit, because a killed git leaves its lock behind, and a killed hook may not
-//! restore the changes that it has stashed.
+//! `+Git`, which lists the commands that change a repository, with their output.
 
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use apex_sdk::panels::{self, Panel, Row};
-use apex_sdk::program::Process;
-use apex_sdk::{Call, ChildEvent, Error, ExitStatus, Result, tasks};
+use apex_sdk::{Call, Error, ExitStatus, Result, tasks};
 
 use crate::keys;
-use crate::program::{self, Program};
-use crate::transcript::{self, Line, Segments, Transcript};
+use crate::transcript::{self, Segments, Transcript};
 
 pub const SUFFIX: &str = "/+Git";
 /// The start of the error for a command that has failed.
@@ -26,6 +21,10 @@ thread_local! {
     /// Oldest first, for all repositories.
     static ENTRIES: RefCell<VecDeque<Entry>> = const { RefCell::new(VecDeque::new()) };
     static LAST_NUMBER: Cell<u64> = const { Cell::new(0) };
+    /// The repository and the rows of each slow command that is still running, by process.
+    static RUNNING: RefCell<BTreeMap<u64, (String, Vec<Row>)>> = RefCell::default();
+    /// The calls for whose hooks the panel was opened.
+    static OPENED_FOR: RefCell<BTreeSet<u64>> = RefCell::default();
 }
 
 /// A command that has ended.
@@ -39,124 +38,54 @@ struct Entry {
     offer: Option<(String, String)>,
 }
 
-/// A command that is running.
-pub struct Running {
-    pub process: Process,
-    root: String,
-    command: String,
-    transcript: Transcript,
-    stdout: Vec<u8>,
-}
-
-pub struct Ended {
-    pub status: ExitStatus,
-    pub stdout: String,
-    /// The lines of both streams.
-    pub lines: Vec<String>,
-    end: String,
-}
-
-/// Runs a command, and fails with the end of its output unless it succeeds.
-pub async fn change(git: Program) -> Result<String> {
-    run(git).await?.success()
-}
-
-pub async fn run(git: Program) -> Result<Ended> {
-    Ok(Running::new(&git, git.start()?).wait(|_| {}).await)
-}
-
-impl Running {
-    pub fn new(program: &Program, process: Process) -> Self {
-        Self {
-            process,
-            root: program.directory.clone(),
-            command: format!("{:.300}", program::essence(program).join(" ")),
-            transcript: Transcript::default(),
-            stdout: Vec::new(),
-        }
+/// Lists a running command with the last lines of its output.
+pub fn set_running(process: u64, root: &str, command: &str, lines: &[Segments]) {
+    let title = Row::new(format!("running:{process}"), 0).text(format!("$ {command}"), "keyword");
+    let mut rows = vec![title.text(" (running)", "ui.virtual")];
+    for (index, line) in lines.iter().enumerate() {
+        rows.push(styled(
+            Row::new(format!("running:{process}:{index}"), 0),
+            line,
+        ));
     }
 
-    /// Reads a text that the command prints between two NULs, and leaves it out of the log. Returns
-    /// the exit status instead if that comes first.
-    pub async fn read_request(&mut self) -> Result<Vec<u8>, ExitStatus> {
-        let mut request = Vec::new();
-        let mut mark_count = 0;
-        while mark_count < 2 {
-            match self.process.event().await {
-                ChildEvent::Stdout(bytes) => {
-                    for (index, piece) in bytes.split(|byte| *byte == 0).enumerate() {
-                        mark_count += usize::from(index > 0);
-                        if mark_count == 1 {
-                            request.extend(piece);
-                        } else {
-                            self.transcript.add(false, piece);
-                        }
-                    }
-                }
-                ChildEvent::Stderr(bytes) => self.transcript.add(true, &bytes),
-                ChildEvent::Writable => {}
-                ChildEvent::Exited(status) => return Err(status),
-            }
-        }
-        Ok(request)
-    }
+    RUNNING.with_borrow_mut(|running| running.insert(process, (root.into(), rows)));
+    repaint(root);
+}
 
-    /// Waits for its end, and shows each piece of standard error to `observe`.
-    pub async fn wait(mut self, observe: impl Fn(&[u8])) -> Ended {
-        loop {
-            match self.process.event().await {
-                ChildEvent::Stdout(bytes) => {
-                    self.transcript.add(false, &bytes);
-                    self.stdout.extend(bytes);
-                    self.stdout.truncate(transcript::LEN_MAX);
-                }
-                ChildEvent::Stderr(bytes) => {
-                    observe(&bytes);
-                    self.transcript.add(true, &bytes);
-                }
-                ChildEvent::Writable => {}
-                ChildEvent::Exited(status) => return self.end(status),
-            }
-        }
-    }
+pub fn remove_running(process: u64) {
+    RUNNING.with_borrow_mut(|running| running.remove(&process));
+}
 
-    pub fn end(mut self, status: ExitStatus) -> Ended {
-        self.transcript.finish();
-        let end = self.transcript.end();
-        let lines = self.transcript.lines.iter().map(Line::text).collect();
-        LAST_NUMBER.set(LAST_NUMBER.get() + 1);
-        add(Entry {
-            number: LAST_NUMBER.get(),
-            root: self.root,
-            command: self.command,
-            status,
-            transcript: self.transcript,
-            offer: None,
-        });
-        Ended {
-            status,
-            stdout: String::from_utf8_lossy(&self.stdout).into(),
-            lines,
-            end,
+/// Returns a function that shows the panel the first time that a hook has output. If that opens
+/// it, [`Since::present`] closes it again after a success.
+pub fn revealer(call: &Call, root: &str, takes_keyboard: bool) -> impl FnMut(bool) {
+    let mut is_due = call.is_interactive();
+    move |has_output| {
+        if !has_output || !is_due {
+            return;
         }
+        is_due = false;
+
+        if panels::window_of(&format!("{root}{SUFFIX}")).is_none() {
+            OPENED_FOR.with_borrow_mut(|calls| calls.insert(call.call));
+        }
+        tasks::logged(show(root, takes_keyboard.then_some(call)));
     }
 }
 
-impl Ended {
-    /// Returns standard output if the command has succeeded.
-    pub fn success(self) -> Result<String> {
-        match (self.status, self.end.as_str()) {
-            (ExitStatus::Code(0), _) => Ok(self.stdout),
-            (_, "") => Err(Error::failed(format!(
-                "{REFUSED}a hook failed without a message"
-            ))),
-            (_, end) => Err(Error::failed(format!("{REFUSED}{end}"))),
-        }
-    }
-}
+/// Lists a command that has exited.
+pub fn add(root: &str, command: String, status: ExitStatus, transcript: Transcript) {
+    LAST_NUMBER.set(LAST_NUMBER.get() + 1);
+    let entry = Entry {
+        number: LAST_NUMBER.get(),
+        root: root.into(),
+        command,
+        status,
+        transcript,
+        offer: None,
+    };
 
-fn add(entry: Entry) {
-    let root = entry.root.clone();
     ENTRIES.with_borrow_mut(|entries| {
         entries.push_back(entry);
         let mut len = 0;
@@ -170,7 +99,7 @@ fn add(entry: Entry) {
         let count = fitting.count();
         entries.drain(..entries.len() - count);
     });
-    repaint(&root);
+    repaint(root);
 }
 
 /// Adds a warning of the tool's own to a repository's last command.
@@ -244,6 +173,12 @@ impl Since {
         if LAST_NUMBER.get() > self.0 {
             repaint(root);
         }
+
+        let has_opened = OPENED_FOR.with_borrow_mut(|calls| calls.remove(&call.call));
+        if has_opened && result.is_ok() && !is_notable {
+            tasks::logged(panels::close(&format!("{root}{SUFFIX}")));
+        }
+
         let focus = (is_covered && refusal.is_some()).then_some(call);
         if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, focus).is_err()
         {
@@ -297,6 +232,11 @@ fn rows(root: &str) -> Vec<Row> {
         let own = entries.iter().filter(|entry| entry.root == root);
         Vec::from_iter(own.flat_map(Entry::rows))
     });
+    RUNNING.with_borrow(|running| {
+        let own = running.values().filter(|(directory, _)| directory == root);
+        rows.extend(own.flat_map(|(_, rows)| rows).cloned());
+    });
+
     if rows.is_empty() {
         rows.push(Row::new("empty", 0).text("No command has changed anything yet", "ui.virtual"));
     }

@@ -10,7 +10,7 @@ use crate::program::{self, Program};
 use crate::recording::{self, Record, SAME_MODE};
 use crate::state::{self, Entries, Entry, INTENDED};
 use crate::status::{Item, LIST_STATUS, Section, Status};
-use crate::{flags, output, tasks};
+use crate::{flags, running, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
@@ -210,7 +210,7 @@ impl Repository {
     }
 
     async fn add(&self, items: &[Item], paths: &[u8]) -> Result {
-        let output = output::run(self.git(ADD).input(paths)).await?;
+        let output = running::run(self.git(ADD).input(paths)).await?;
         // Git stages a tracked file in an ignored directory, and then complains of the directory.
         if output.status == ExitStatus::Code(1) {
             let status = self.status().await?;

@@ -72,7 +72,7 @@ impl TopRow {
         }
     }
 
-    /// Shows a transfer's progress in place of the branch.
+    /// Shows the progress of a transfer or of hooks in place of the branch.
     pub fn set_progress(&mut self, at: &Repository, text: Option<String>) {
         match text {
             Some(text) => self.progress.insert(at.clone(), text),

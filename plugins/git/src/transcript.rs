@@ -9,6 +9,8 @@ pub const LINE_COUNT_MAX: usize = 10_000;
 const LINE_LEN_MAX: usize = 4096;
 /// How much of the end an error message has.
 const END_LEN_MAX: usize = 800;
+/// How many finished lines are shown while the program runs.
+const TAIL_LINE_COUNT: usize = 200;
 /// The theme's styles for the eight colours of a terminal. Black and white could be invisible.
 const STYLES: [&str; 8] = [
     "",
@@ -81,6 +83,21 @@ impl Transcript {
                 self.end_line(is_remark);
             }
         }
+    }
+
+    /// Returns the last lines so far, with those that have no line break yet.
+    pub fn tail(&self) -> Vec<Segments> {
+        let start = self.lines.len().saturating_sub(TAIL_LINE_COUNT);
+        let mut tail = Vec::from_iter(self.lines.range(start..).map(|line| line.segments.clone()));
+
+        for stream in &self.streams {
+            if !stream.unfinished.is_empty() {
+                let text = String::from_utf8_lossy(&stream.unfinished);
+                let mut style = stream.style;
+                tail.push(colour(text.trim_end(), &mut style));
+            }
+        }
+        tail
     }
 
     /// Returns whether it has a warning, or a link from a server, such as one to a pull request.

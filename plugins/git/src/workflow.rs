@@ -4,6 +4,8 @@ mod settings;
 
 mod drafts;
 
+mod prepared;
+
 mod signing;
 
 mod context;

@@ -2,6 +2,7 @@
 
 mod changes;
 mod conversions;
+mod hooks;
 mod keyboard;
 mod lines;
 mod log;

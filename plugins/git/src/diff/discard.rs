@@ -10,7 +10,7 @@ use crate::recording::Recording;
 use crate::repository::{self, Direction, Repository, file_changed};
 use crate::status::{Item, Section};
 use crate::text::patch;
-use crate::{ask, index, output, risk, staging};
+use crate::{ask, index, risk, running, staging};
 
 const CHECK: &str = "apply --check --whitespace=nowarn --no-ignore-whitespace";
 const OVERWRITE: &str = "checkout-index --force --index -z --stdin";
@@ -65,7 +65,7 @@ async fn restore_and_delete(at: &Repository, items: &[Item]) -> Result {
     for (command, items) in [(RECREATE, deleted), (OVERWRITE, replaced)] {
         let paths = Vec::from_iter(items.iter().flat_map(|it| [&it.path.0[..], b"\0"])).concat();
         if !paths.is_empty() {
-            output::change(at.git(command).input(&paths)).await?;
+            running::change(at.git(command).input(&paths)).await?;
         }
     }
     // These were added with `--intent-to-add`.
@@ -75,7 +75,7 @@ async fn restore_and_delete(at: &Repository, items: &[Item]) -> Result {
     }
     let names = Vec::from_iter(new.iter().filter_map(|it| it.path.as_str()));
     for names in names.chunks(PATH_COUNT_MAX) {
-        output::change(at.git(DELETE).arguments(names)).await?;
+        running::change(at.git(DELETE).arguments(names)).await?;
     }
     Ok(())
 }
@@ -99,8 +99,8 @@ async fn restore_in_place<'a>(at: &Repository, items: Vec<&'a Item>) -> Result<V
     }
     if !entries.is_empty() {
         // Git takes a file for changed if the index has another size for it. This clears the size.
-        output::change(at.git("update-index -z --index-info").input(&entries)).await?;
-        output::run(at.git("update-index -q --unmerged --refresh")).await?;
+        running::change(at.git("update-index -z --index-info").input(&entries)).await?;
+        running::run(at.git("update-index -q --unmerged --refresh")).await?;
     }
     Ok(rest)
 }

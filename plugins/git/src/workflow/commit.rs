@@ -6,6 +6,7 @@ use apex_sdk::{BufferInfo, session};
 use super::context::{Context, Outcome, Stop, fail};
 use super::drafts::{HASH_LEN, MessageWindow, Purpose};
 use super::message::{self, Start};
+use super::prepared::Prepared;
 use super::settings::Settings;
 use super::{copies, rewrite, work_tree};
 use crate::operation::{Operation, OperationKind};
@@ -80,21 +81,40 @@ async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
     original(status.operation.clone())?;
     let settings = Settings::read(ctx.at).await?;
     let start = Start::read(ctx.at, &settings, &status).await?;
-    let text = start.with_draft(ctx.at, draft(ctx, window))?;
-    window.show(text, &settings).await?;
+    let source = start.source;
+
+    let draft = draft(ctx, window).filter(|draft| message::is_edited(ctx.at, draft));
+    let is_fresh = draft.is_none();
+    let text = start.with_draft(ctx.at, draft)?;
+    window.show(text.clone(), &settings).await?;
+    if is_fresh {
+        message::prepare(ctx, window, &settings, &text, source.as_slice()).await?;
+    }
     Err(Stop::Message(None))
 }
 
 async fn open_old(ctx: Context<'_>, window: &MessageWindow, commit: &Commit) -> Outcome<()> {
     let settings = Settings::read(ctx.at).await?;
-    let text = draft(ctx, window).unwrap_or_else(|| commit.message.clone());
-    Ok(window.show(text, &settings).await?)
+    if let Some(draft) = draft(ctx, window) {
+        return Ok(window.show(draft, &settings).await?);
+    }
+
+    window.show(commit.message.clone(), &settings).await?;
+    let source = ["commit", &commit.hash];
+    message::prepare(ctx, window, &settings, &commit.message, &source).await
 }
 
 /// If the commit fails, the message that the user typed goes to the window.
 async fn commit_argument(ctx: Context<'_>, window: &MessageWindow, message: &str) -> Outcome {
     let settings = Settings::read(ctx.at).await?;
-    let outcome = commit(ctx, &settings, &window.purpose, &format!("{message}\n")).await;
+    let outcome = commit(
+        ctx,
+        &settings,
+        &window.purpose,
+        &format!("{message}\n"),
+        false,
+    )
+    .await;
     if outcome.is_err()
         && let Some(text) = keep(ctx, window, message)
     {
@@ -109,6 +129,11 @@ fn keep(ctx: Context<'_>, window: &MessageWindow, message: &str) -> Option<Strin
         return None;
     }
     let draft = draft(ctx, window).filter(|draft| draft.trim() != message);
+    // The hook has not seen this message.
+    if draft.is_none() {
+        Prepared::forget(window);
+    }
+
     let text = draft.map_or(message.into(), |it| format!("{message}\n\n{it}"));
     window.store(Some(&text));
     Some(text)
@@ -119,16 +144,32 @@ async fn commit_window(ctx: Context<'_>, window: &MessageWindow, buffer: &Buffer
     let mut message = typed.clone();
     window.store(Some(&message));
     let settings = Settings::read(ctx.at).await?;
+
+    let prepared = Prepared::load(window);
+    if let Some(prepared) = &prepared
+        && settings.cleanup().is_none()
+    {
+        message = message::without_hints(prepared, &message);
+    }
     if window.purpose == Purpose::New {
         message = message::without_template(ctx.at, &settings, &message).await?;
     }
     if settings.cleanup() == Some("scissors") {
         message = message::before_scissors(&message);
     }
-    let summary = commit(ctx, &settings, &window.purpose, &message).await?;
+
+    let summary = commit(
+        ctx,
+        &settings,
+        &window.purpose,
+        &message,
+        prepared.is_some(),
+    )
+    .await?;
     // Text that was typed while the hooks ran is not in the commit.
     if draft(ctx, window) == Some(typed) {
         ctx.shared.drafts.borrow_mut().forget(window);
+        Prepared::forget(window);
         for window in session::windows_of(buffer.id) {
             tasks::propose(&[Change::Close(window)]).await?;
         }
@@ -136,17 +177,23 @@ async fn commit_window(ctx: Context<'_>, window: &MessageWindow, buffer: &Buffer
     Ok(summary)
 }
 
-async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: &str) -> Outcome {
+/// If `is_prepared`, the text already has the changes of `prepare-commit-msg`.
+async fn commit(
+    ctx: Context<'_>,
+    settings: &Settings,
+    purpose: &Purpose,
+    text: &str,
+    is_prepared: bool,
+) -> Outcome {
     if text.trim().is_empty() {
         return fail("the message is empty");
     }
-    let git = match settings.cleanup() {
-        Some(_) => ctx.at.hooked("commit --file=-"),
-        // The hook `prepare-commit-msg` may add comments.
-        None => (message::keeping(ctx.at, settings, text).await?)
-            .arguments(&["commit", "--edit", "--file=-"]),
+
+    let git = if is_prepared {
+        message::committing_prepared(ctx.at, settings, text)
+    } else {
+        message::committing(ctx.at, settings, text).await?
     };
-    let git = git.input(text.as_bytes());
     let output = match purpose {
         Purpose::New => {
             let original = original(Operation::read(&ctx.at.root).await?)?;

@@ -5,18 +5,22 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::overlays::Item;
-use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session};
+use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session, tasks};
 
-use super::drafts::Drafts;
+use super::drafts::{Drafts, MessageWindow};
 use super::signing;
 use crate::ask;
 use crate::hooks;
-use crate::output::{self, Ended, Running};
+use crate::output;
 use crate::path::Path;
 use crate::program::{self, Program};
 use crate::recording::{Reach, Recording, Risk};
+use crate::refs::Commit;
 use crate::repository::Repository;
+use crate::running::{Ended, Running};
 use crate::top_row::TopRow;
+
+const INTERRUPTED: &str = "git was stopped; if it has changed files, `Git undo` restores them";
 
 /// The result of a command is a line for the user.
 pub type Outcome<T = String> = Result<T, Stop>;
@@ -36,6 +40,11 @@ impl Stop {
     pub fn is_refusal(&self) -> bool {
         matches!(self, Self::Failed(error) if error.message.starts_with(output::REFUSED))
     }
+
+    /// Returns whether the user has stopped git and its hooks.
+    pub fn is_interruption(&self) -> bool {
+        matches!(self, Self::Failed(error) if error.message == INTERRUPTED)
+    }
 }
 
 impl From<Error> for Stop {
@@ -48,13 +57,18 @@ pub fn fail<T>(message: impl Into<String>) -> Outcome<T> {
     Err(Error::failed(message).into())
 }
 
+/// A running process for each repository, or none once the user has cancelled it.
+pub type Processes = RefCell<BTreeMap<Repository, Option<u64>>>;
+
 /// The state that the commands share.
 #[derive(Default)]
 pub struct Workflow {
     pub top_row: RefCell<TopRow>,
     pub(super) drafts: RefCell<Drafts>,
-    /// The process of each fetch or push, or none once the user has cancelled it.
-    pub(super) transfers: RefCell<BTreeMap<Repository, Option<u64>>>,
+    /// The fetches and pushes.
+    pub(super) transfers: Processes,
+    /// The other commands that may be running hooks.
+    pub(super) hooked: Processes,
     /// The call that is changing each repository, and its operation once that has begun.
     changing: RefCell<BTreeMap<Repository, (u64, Option<Recording>)>>,
 }
@@ -101,21 +115,17 @@ impl From<Program> for Change {
 }
 
 impl Change {
-    /// With `asked`, it can ask that command's user for a passphrase. Keys then no longer wait.
-    async fn run(self, asked: Option<&Call>) -> apex_sdk::Result<Ended> {
-        let mut running = Running::new(&self.git, self.git.start_conversation()?);
-        if let Some(call) = asked {
-            prompts::authenticate(running.process.id(), call.call)?;
-        }
+    /// Gives the started command its input, and waits for its exit.
+    async fn finish(self, mut running: Running<'_>) -> Ended {
         let input = match self.respond {
             Some(respond) => match running.read_request().await {
                 Ok(request) => respond(&String::from_utf8_lossy(&request)).into(),
-                Err(status) => return Ok(running.end(status)),
+                Err(status) => return running.end(status),
             },
             None => self.git.input,
         };
         running.process.finish_input(&input);
-        Ok(running.wait(|_| {}).await)
+        running.wait(|_| {}).await
     }
 }
 
@@ -129,6 +139,9 @@ impl Context<'_> {
             .or_insert((self.call.call, None))
         {
             (call, recording) if *call == self.call.call => Ok(recording.is_some()),
+            _ if self.shared.hooked.borrow().contains_key(self.at) => {
+                fail("another git command is still running; wait for it, or run `Git cancel`")
+            }
             _ => fail("another git command is still running; wait for it"),
         }
     }
@@ -213,13 +226,43 @@ impl Context<'_> {
         if self.skips_hooks {
             git = git.arguments(&["--no-verify"]);
         }
-        let ended = self.attempt(activity, git.into()).await?;
+
+        let head = async || Commit::find(&self.at.root, "HEAD").await.ok();
+        let before = head().await;
+        let attempt = self.attempt(activity, git.into()).await;
+        // The commit exists if the user has only stopped a hook that runs after it.
+        if attempt.as_ref().is_err_and(Stop::is_interruption)
+            && let Some(after) = head().await
+            && before.as_ref() != Some(&after)
+        {
+            return Ok(after.to_string());
+        }
+        let ended = attempt?;
+
         // Git's own refusals have another code, or come with the status on standard output.
         if ended.status == ExitStatus::Code(1) && ended.stdout.is_empty() && !self.skips_hooks {
             let line = format!("no-verify {retry}");
             output::offer(&self.at.root, "Commit without hooks", &line);
         }
         Ok(ended.success()?)
+    }
+
+    /// Runs one hook, and returns none if the repository lacks it. See [`hooks::direct`].
+    pub async fn run_hook(
+        self,
+        name: &str,
+        arguments: &[&str],
+        input: &str,
+    ) -> Outcome<Option<String>> {
+        let Some(hook) = hooks::direct(&self.at.root, name).await else {
+            return Ok(None);
+        };
+        let hook = hook.arguments(arguments).input(input.as_bytes());
+
+        self.lock()?;
+        let running = Running::new(&hook, hook.start_conversation()?);
+        let ended = self.supervise(name, hook.into(), running).await?;
+        Ok(Some(ended.success()?))
     }
 
     /// Has a warning shown with the output of git's last command. A script gets it printed.
@@ -235,17 +278,75 @@ impl Context<'_> {
         self.begin(activity, &Risk::default()).await?;
         let signs =
             program::can_commit(&change.git) && signing::prepare(self.call, self.at).await?;
+        let has_hooks = hooks::may_run(&change.git).await;
 
-        if self.call.is_interactive() && hooks::may_run(&change.git).await {
-            // It fails only for an older UI, which cannot release them.
-            input::release_keys(self.call.call).ok();
+        let running = Running::new(&change.git, change.git.start_conversation()?);
+        let authenticate = || prompts::authenticate(running.process.id(), self.call.call);
+        if signs {
+            authenticate()?;
+        } else if has_hooks {
+            // Only then does `Git cancel` send SIGTERM, on which git removes its lock files.
+            tasks::logged(authenticate());
+        }
+        if has_hooks {
+            self.release_keys();
+            return self.supervise(activity, change, running).await;
         }
 
-        let notice = self.call.is_interactive().then_some(activity);
-        self.shared.top_row.borrow_mut().notify(notice);
-        let ended = change.run(signs.then_some(self.call)).await;
-        self.shared.top_row.borrow_mut().notify(None);
-        Ok(ended?)
+        self.notify(Some(activity));
+        let ended = change.finish(running).await;
+        self.notify(None);
+        Ok(ended)
+    }
+
+    /// Waits for a command that runs hooks. The user sees their output, and can stop them.
+    async fn supervise(
+        self,
+        activity: &str,
+        change: Change,
+        running: Running<'_>,
+    ) -> Outcome<Ended> {
+        let Workflow {
+            top_row, hooked, ..
+        } = self.shared;
+        let process = running.process.id();
+        hooked.borrow_mut().insert(self.at.clone(), Some(process));
+        // The manifest offers `Git cancel` by this text.
+        let progress = format!("{activity} (hooks)");
+        top_row.borrow_mut().set_progress(self.at, Some(progress));
+        self.notify(Some("k in the git menu stops it"));
+
+        // The message's tab would cover the output.
+        let body = self.call.body();
+        let is_in_message = body.is_ok_and(|body| MessageWindow::of(&body).is_some());
+        let mut reveal = output::revealer(self.call, &self.at.root, is_in_message);
+        let mut holds_keys = hooks::is_direct(&change.git);
+        let running = running.on_slow(move |has_output| {
+            if std::mem::take(&mut holds_keys) {
+                self.release_keys();
+            }
+            reveal(has_output);
+        });
+        let ended = change.finish(running).await;
+
+        top_row.borrow_mut().set_progress(self.at, None);
+        self.notify(None);
+        let is_cancelled = hooked.borrow_mut().remove(self.at) == Some(None);
+        if is_cancelled && ended.status != ExitStatus::Code(0) {
+            return fail(INTERRUPTED);
+        }
+        Ok(ended)
+    }
+
+    fn release_keys(self) {
+        // It fails only for a script, and for an older UI, which cannot release them.
+        input::release_keys(self.call.call).ok();
+    }
+
+    fn notify(self, notice: Option<&str>) {
+        if self.call.is_interactive() {
+            self.shared.top_row.borrow_mut().notify(notice);
+        }
     }
 
     /// Has the user pick one of some values. `missing` is the error if there are none.

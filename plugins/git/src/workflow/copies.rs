@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use super::context::{Context, Outcome, fail};
+use super::context::{Context, Outcome, Stop, fail};
 use super::range::Range;
 use super::settings::Settings;
-use super::{rewrite, work_tree};
+use super::{message, rewrite, work_tree};
+use crate::output;
 use crate::refs::Commit;
 use crate::state::State;
 
@@ -17,9 +18,12 @@ pub async fn reword(ctx: Context<'_>, settings: &Settings, hash: &str, message: 
     work_tree::check_no_operation(ctx.at).await?;
     let mut commit = Commit::find(&ctx.at.root, hash).await?;
     let commits = rewrite::since(ctx, &commit).await?;
+    run_pre_rebase(ctx, &commit).await?;
+    let message = run_commit_msg(ctx, message).await?;
+
     let strip = |git| ctx.at.git(git).input(message.as_bytes()).text();
     commit.message = match settings.cleanup() {
-        Some("verbatim") => message.into(),
+        Some("verbatim") => message.clone(),
         Some("strip") => strip("stripspace --strip-comments").await? + "\n",
         _ => strip("stripspace").await? + "\n",
     };
@@ -62,6 +66,7 @@ pub async fn squash_range(ctx: Context<'_>, range: Range, keeps_messages: bool) 
         return fail("together these commits change nothing; drop them instead");
     }
     rewrite::warn_if_pushed(ctx, range.oldest()).await?;
+    run_pre_rebase(ctx, range.oldest()).await?;
 
     let mut joined = range.oldest().clone();
     joined.hash.clone_from(&newest.hash);
@@ -77,6 +82,27 @@ pub async fn squash_range(ctx: Context<'_>, range: Range, keeps_messages: bool) 
         2 => format!("squashed {:.7} into {joined}", newest.hash),
         _ => format!("squashed {count} commits into {joined}"),
     })
+}
+
+/// Lets the hook refuse a rewrite that starts with a commit.
+async fn run_pre_rebase(ctx: Context<'_>, first: &Commit) -> Outcome<()> {
+    let base = first.parents.first().map_or("--root", String::as_str);
+    ctx.run_hook("pre-rebase", &[base], "").await.map(drop)
+}
+
+/// Lets the hook refuse or change a message.
+async fn run_commit_msg(ctx: Context<'_>, message: &str) -> Outcome {
+    if ctx.skips_hooks {
+        return Ok(message.into());
+    }
+
+    let checked = ctx
+        .run_hook("commit-msg", &[], &message::terminated(message))
+        .await;
+    if checked.as_ref().is_err_and(Stop::is_refusal) {
+        output::offer(&ctx.at.root, "Commit without hooks", "no-verify commit");
+    }
+    Ok(checked?.unwrap_or_else(|| message.into()))
 }
 
 /// As in git, a subject that only asks for the squash is dropped.
@@ -145,6 +171,14 @@ async fn finish(ctx: Context<'_>, activity: &str, settings: &Settings, pairs: &s
         if copied.is_err() {
             ctx.remark("the notes were not copied")?;
         }
+    }
+
+    if ctx
+        .run_hook("post-rewrite", &["rebase"], pairs)
+        .await
+        .is_err()
+    {
+        ctx.remark("the commits were rewritten, but the hook post-rewrite failed")?;
     }
     Ok(())
 }

@@ -36,6 +36,13 @@ pub struct MessageWindow {
 }
 
 impl MessageWindow {
+    pub fn for_new_commit(at: &Repository) -> Self {
+        Self {
+            at: at.clone(),
+            purpose: Purpose::New,
+        }
+    }
+
     pub fn of(buffer: &BufferInfo) -> Option<Self> {
         let (root, name) = buffer.name.rsplit_once("/+")?;
         let purpose = match name.split_once('-') {
@@ -111,7 +118,7 @@ impl MessageWindow {
         }
     }
 
-    fn storage_key(&self) -> String {
+    pub fn storage_key(&self) -> String {
         match &self.purpose {
             Purpose::New => "message".into(),
             Purpose::Amend(hash) | Purpose::Reword(hash) => format!("message {hash}"),

@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 
 use apex_sdk::Result;
 
-use super::context::{Outcome, fail};
-use super::drafts;
+use super::context::{Context, Outcome, fail};
+use super::drafts::{self, MessageWindow};
+use super::prepared::Prepared;
 use super::settings::Settings;
 use crate::program::{self, Program};
 use crate::refs::Commit;
@@ -29,28 +30,32 @@ pub struct Start {
     prepared: Option<String>,
     template: Option<String>,
     has_changes: bool,
+    /// The origin of the text, as git names it to `prepare-commit-msg`.
+    pub source: Option<&'static str>,
 }
 
 impl Start {
     pub async fn read(at: &Repository, settings: &Settings, status: &Status) -> Outcome<Self> {
-        let prepared = prepared(at, status).await?;
+        let (mut source, prepared) = prepared(at, status).await?.unzip();
         let mut template = None;
         let path = settings.value("commit.template");
         if prepared.is_none() && path.is_some_and(|it| !it.is_empty()) {
             let output = at.git(PRINT_TEMPLATE).output().await?;
             template = Some(String::from_utf8_lossy(&output.stdout).into());
+            source = Some("template");
         }
         Ok(Self {
             prepared,
             template,
+            source,
             has_changes: !status.section(Section::Staged).is_empty(),
         })
     }
 
-    /// Returns the window's text. A draft that the user has edited is always part of it.
+    /// Returns the window's text. `draft` is one that the user has edited, and is part of it.
     pub fn with_draft(self, at: &Repository, draft: Option<String>) -> Outcome {
         let is_new = self.prepared != drafts::load(at, PREPARED);
-        let text = match (draft.filter(|it| is_edited(at, it)), &self.prepared) {
+        let text = match (draft, &self.prepared) {
             (Some(draft), Some(new)) if is_new => format!("{new}\n\n{draft}"),
             (Some(draft), _) => draft,
             (None, None) if !self.has_changes => return nothing_staged(),
@@ -67,7 +72,89 @@ impl Start {
 /// Returns whether the user has written any of a new message.
 pub fn is_edited(at: &Repository, draft: &str) -> bool {
     let starts = [PREPARED, TEMPLATE].map(|key| drafts::load(at, key));
-    !draft.trim().is_empty() && starts.iter().flatten().all(|it| it != draft)
+    let hooked = Prepared::load(&MessageWindow::for_new_commit(at)).map(|prepared| prepared.text);
+    let is_start = starts
+        .iter()
+        .flatten()
+        .chain(&hooked)
+        .any(|start| start == draft);
+    !draft.trim().is_empty() && !is_start
+}
+
+/// Has `prepare-commit-msg` change the text with which a window has just opened. `source` has the
+/// hook's further arguments. For a script, or if the user starts typing first, the hook takes
+/// effect at the commit instead.
+pub async fn prepare(
+    ctx: Context<'_>,
+    window: &MessageWindow,
+    settings: &Settings,
+    start: &str,
+    source: &[&str],
+) -> Outcome<()> {
+    Prepared::forget(window);
+    if !ctx.call.is_interactive() {
+        return Ok(());
+    }
+
+    let input = terminated(start);
+    let Some(text) = ctx.run_hook("prepare-commit-msg", source, &input).await? else {
+        return Ok(());
+    };
+    // Some hooks act only on a message that has been written.
+    if text == input {
+        return Ok(());
+    }
+
+    let mut comments = comments(ctx.at, &text).await?;
+    comments.retain(|comment| {
+        let is_old = start.lines().any(|line| line.trim_end() == *comment);
+        let is_like_issue = comment.chars().nth(1).is_some_and(char::is_alphanumeric);
+        !is_old && !is_like_issue
+    });
+    let comments = comments.into_iter().map(String::from).collect();
+
+    let shown = window.buffer().and_then(|buffer| buffer.text().ok());
+    if shown.as_deref() == Some(start) {
+        window.show(text.clone(), settings).await?;
+        Prepared { text, comments }.store(window);
+    }
+    Ok(())
+}
+
+/// Returns a message without the comments that `prepare-commit-msg` has added.
+pub fn without_hints(prepared: &Prepared, message: &str) -> String {
+    let comments = Vec::from_iter(prepared.comments.iter().map(String::as_str));
+    without(message, &comments)
+}
+
+/// Adds the line break that hooks expect at the end of a message.
+pub fn terminated(message: &str) -> String {
+    format!("{}\n", message.strip_suffix('\n').unwrap_or(message))
+}
+
+/// Returns the command that commits a message, with any changes by `prepare-commit-msg`.
+pub async fn committing(at: &Repository, settings: &Settings, text: &str) -> Result<Program> {
+    let git = match settings.cleanup() {
+        Some(_) => at.hooked("commit --file=-"),
+        // The hook may add comments.
+        None => (keeping(at, settings, text).await?).arguments(&["commit", "--edit", "--file=-"]),
+    };
+    Ok(git.input(text.as_bytes()))
+}
+
+/// The same without those changes: the editor runs after the hook, and overwrites its result.
+pub fn committing_prepared(at: &Repository, settings: &Settings, text: &str) -> Program {
+    let cleanup = format!(
+        "commit.cleanup={}",
+        settings.cleanup().unwrap_or("whitespace")
+    );
+    let subject = format!(
+        "--message={:.200}",
+        text.trim().lines().next().unwrap_or_default()
+    );
+    program::with_editor("cat >", &at.root)
+        .arguments(&["-c", &cleanup, "commit", "--edit", &subject])
+        .input(terminated(text).as_bytes())
 }
 
 pub fn nothing_staged() -> Outcome {
@@ -102,7 +189,7 @@ pub fn before_scissors(message: &str) -> String {
 
 /// Prepares git for a command that edits messages. Of the lines that look like comments, only those
 /// of `written` stay, unless `commit.cleanup` has git cut them.
-pub async fn keeping(at: &Repository, settings: &Settings, written: &str) -> Result<Program> {
+async fn keeping(at: &Repository, settings: &Settings, written: &str) -> Result<Program> {
     let cleanup = settings.cleanup().unwrap_or("whitespace");
     if matches!(cleanup, "strip" | "scissors") {
         return Ok(program::with_editor(":", &at.root));
@@ -121,24 +208,30 @@ pub async fn keeping_commits(at: &Repository, commits: &[Commit]) -> Result<Prog
     keeping(at, &Settings::read(at).await?, &String::from_iter(messages)).await
 }
 
-/// Returns the message that git has prepared for a merge, a squash or a commit that it applies.
-async fn prepared(at: &Repository, status: &Status) -> Result<Option<String>> {
+/// Returns the message that git has prepared for a merge, a squash or a commit that it applies,
+/// after the name of its source.
+async fn prepared(at: &Repository, status: &Status) -> Result<Option<(&'static str, String)>> {
     let mut text = String::new();
-    for name in ["SQUASH_MSG", "MERGE_MSG"] {
+    let mut source = None;
+    for (name, kind) in [("SQUASH_MSG", "squash"), ("MERGE_MSG", "merge")] {
         let path = at.git("rev-parse --git-path").arguments(&[name]);
         let path = path.text().await?;
         // Apex keeps tools out of git's own files, and git has no command that prints these.
         let cat = Program::new(&["cat", "--", &path], &at.root);
         text += &String::from_utf8_lossy(&cat.output().await?.stdout);
+        if !text.is_empty() {
+            source.get_or_insert(kind);
+        }
     }
-    if text.is_empty() {
+    let Some(source) = source else {
         return Ok(None);
-    }
+    };
+
     let mut comments = comments(at, &text).await?;
     if let Some(commit) = status.operation.as_ref().and_then(|it| it.commit.as_ref()) {
         comments.retain(|comment| !commit.message.lines().any(|it| it == *comment));
     }
-    Ok(Some(without(&text, &comments).trim_end().into()))
+    Ok(Some((source, without(&text, &comments).trim_end().into())))
 }
 
 /// Returns the lines that git takes for comments, which depends on `core.commentChar`.

@@ -59,7 +59,7 @@ const REMOTES: [Entry; 6] = [
     ("push", "upload this branch"),
     ("publish", "upload it under its own name, and follow that"),
     ("force-push", "overwrite the remote branch"),
-    ("cancel", "stop a fetch, pull or push"),
+    ("cancel", "stop a hook, fetch, pull or push"),
 ];
 
 /// Returns whether the text after `Git` lacks only a commit, which a row of the log can supply.

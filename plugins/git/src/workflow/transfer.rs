@@ -2,11 +2,13 @@
 
 use apex_sdk::{process, prompts};
 
-use super::context::{Context, Outcome, Stop, fail};
-use crate::output::{Ended, Running};
+use super::context::{Context, Outcome, Processes, Stop, fail};
 use crate::program::Program;
+use crate::running::{Ended, Running};
+use crate::{hooks, output};
 
 pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ended> {
+    let has_hooks = hooks::may_run(&git).await;
     let transfers = &ctx.shared.transfers;
     if transfers.borrow().contains_key(ctx.at) {
         return fail("a fetch or push is still running; wait for it, or run `Git cancel`");
@@ -22,7 +24,12 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ende
     show(activity.into());
     let hint = Some("k in the git menu cancels").filter(|_| ctx.call.is_interactive());
     top_row.borrow_mut().notify(hint);
-    let output = Running::new(&git, process).wait(|stderr| {
+
+    let mut running = Running::new(&git, process);
+    if has_hooks {
+        running = running.on_slow(output::revealer(ctx.call, &ctx.at.root, false));
+    }
+    let output = running.wait(|stderr| {
         if let Some(percent) = last_percentage(&String::from_utf8_lossy(stderr)) {
             show(format!("{activity} {percent}%"));
         }
@@ -36,11 +43,13 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ende
     }
 }
 
+/// Stops the command that runs hooks, or else the transfer.
 pub fn cancel(ctx: Context<'_>) -> Outcome {
-    let mut transfers = ctx.shared.transfers.borrow_mut();
-    let Some(id) = transfers.get_mut(ctx.at).and_then(Option::take) else {
-        return fail("no fetch or push is running");
+    let take = |processes: &Processes| processes.borrow_mut().get_mut(ctx.at)?.take();
+    let Some(id) = take(&ctx.shared.hooked).or_else(|| take(&ctx.shared.transfers)) else {
+        return fail("no fetch or push is running, and no hook");
     };
+
     process::kill(id);
     Ok("cancelling".into())
 }

@@ -7,11 +7,11 @@ use apex_sdk::{Error, Result};
 use super::context::{Context, Outcome, fail};
 use super::step::{self, Step};
 use super::work_tree;
-use crate::output::{self, change};
 use crate::path::Path;
 use crate::recording::{self, Record, UNDO};
 use crate::refs::{self, short_name};
 use crate::repository::Repository;
+use crate::running::{self, change};
 use crate::state::{self, Entries, INTENDED, Stash, State};
 use crate::{flags, tasks};
 
@@ -377,7 +377,7 @@ async fn tidy(at: &Repository, step: &Step, is_complete: bool) -> Result {
         change(git.input(&paths)).await.ok();
     }
     // This only saves later commands from reading the files again.
-    output::run(at.git("update-index -q --unmerged --refresh"))
+    running::run(at.git("update-index -q --unmerged --refresh"))
         .await
         .map(drop)
 }

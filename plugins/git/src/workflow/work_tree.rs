@@ -13,7 +13,7 @@ use crate::recording::{Reach, Risk};
 use crate::repository::Repository;
 use crate::state::Stash;
 use crate::status::{Section, Status};
-use crate::{ask, output, program, risk, tasks};
+use crate::{ask, program, risk, running, tasks};
 
 /// How long keys wait for a reload. One that fails has no event, and apex reports it.
 const RELOAD_MS: u64 = 3000;
@@ -42,7 +42,8 @@ pub async fn change_saved(
     let change = git.into();
     let is_rebase = program::essence(&change.git)[1] == "rebase";
     let outcome = ctx.change(activity, change).await;
-    if is_rebase && outcome.as_ref().is_err_and(Stop::is_refusal) {
+    let is_unfinished = |stop: &Stop| stop.is_refusal() || stop.is_interruption();
+    if is_rebase && outcome.as_ref().is_err_and(is_unfinished) {
         recover_autostash(ctx.at).await?;
     }
     reload(ctx.at).await;
@@ -60,7 +61,7 @@ async fn recover_autostash(at: &Repository) -> Result {
     if Operation::read(&at.root).await?.is_none()
         && quit(at, "rebase").await.is_ok_and(|stash| stash.is_some())
     {
-        output::change(at.git("stash pop --index --quiet")).await?;
+        running::change(at.git("stash pop --index --quiet")).await?;
     }
     Ok(())
 }
