@@ -6,6 +6,8 @@ mod drafts;
 
 mod prepared;
 
+mod undone;
+
 mod signing;
 
 mod context;
@@ -41,6 +43,8 @@ mod remotes;
 mod pull;
 
 mod push;
+
+mod removal;
 
 mod undo;
 

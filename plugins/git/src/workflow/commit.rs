@@ -82,12 +82,16 @@ async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
     let settings = Settings::read(ctx.at).await?;
     let start = Start::read(ctx.at, &settings, &status).await?;
     let source = start.source;
+    let is_undone = start.is_undone;
 
     let draft = draft(ctx, window).filter(|draft| message::is_edited(ctx.at, draft));
     let is_fresh = draft.is_none();
     let text = start.with_draft(ctx.at, draft)?;
     window.show(text.clone(), &settings).await?;
-    if is_fresh {
+    if is_fresh && is_undone {
+        let comments = Vec::new();
+        Prepared { text, comments }.store(window);
+    } else if is_fresh {
         message::prepare(ctx, window, &settings, &text, source.as_slice()).await?;
     }
     Err(Stop::Message(None))

@@ -11,6 +11,7 @@ use super::context::{Context, Outcome, fail};
 use super::drafts::{self, MessageWindow};
 use super::prepared::Prepared;
 use super::settings::Settings;
+use super::undone;
 use crate::program::{self, Program};
 use crate::refs::Commit;
 use crate::repository::Repository;
@@ -30,13 +31,22 @@ pub struct Start {
     prepared: Option<String>,
     template: Option<String>,
     has_changes: bool,
+    /// Whether the text is that of an undone commit, which the hooks have already seen.
+    pub is_undone: bool,
     /// The origin of the text, as git names it to `prepare-commit-msg`.
     pub source: Option<&'static str>,
 }
 
 impl Start {
     pub async fn read(at: &Repository, settings: &Settings, status: &Status) -> Outcome<Self> {
-        let (mut source, prepared) = prepared(at, status).await?.unzip();
+        let (mut source, mut prepared) = prepared(at, status).await?.unzip();
+        let has_changes = !status.section(Section::Staged).is_empty();
+        let mut is_undone = false;
+        if prepared.is_none() && has_changes {
+            prepared = undone::message(at).await;
+            is_undone = prepared.is_some();
+        }
+
         let mut template = None;
         let path = settings.value("commit.template");
         if prepared.is_none() && path.is_some_and(|it| !it.is_empty()) {
@@ -48,7 +58,8 @@ impl Start {
             prepared,
             template,
             source,
-            has_changes: !status.section(Section::Staged).is_empty(),
+            has_changes,
+            is_undone,
         })
     }
 

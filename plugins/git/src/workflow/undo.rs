@@ -5,8 +5,9 @@ use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result};
 
 use super::context::{Context, Outcome, fail};
+use super::removal::{self, Removal};
 use super::step::{self, Step};
-use super::work_tree;
+use super::{undone, work_tree};
 use crate::path::Path;
 use crate::recording::{self, Record, UNDO};
 use crate::refs::{self, short_name};
@@ -45,14 +46,20 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
     let now = State::read(&at.root).await?;
     let is_forced = manner != "alone";
     let mut chosen = choose(&at.root, id.parse().ok(), manner == "since").await?;
+    if manner != "since" {
+        removal::check_one_operation(&chosen.records)?;
+    }
     for record in &mut chosen.records {
         finish(record, &now, manner == "force")?;
     }
+
     let mut step = combine(at, &chosen.records, manner == "since").await?;
     let paths = Vec::from_iter(step.index.keys().map(|it| Path::parse(it)));
     let index = state::read_index(&at.root, &Vec::from_iter(&paths)).await?;
     step.adjust(&now, &index, is_forced)?;
     check_objects(at, &step).await?;
+    let removal = Removal::find(&at.root, &step, &chosen.records).await?;
+
     let mut reversal = Reversal {
         period: chosen.period,
         paths: Vec::new(),
@@ -68,6 +75,8 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
         },
     };
     tasks::finished(timeline::take_back(&reversal)?).await?;
+    removal.confirm(ctx, &chosen.records, &now).await?;
+
     restore(at, &step, &now).await?;
     reversal.trial = false;
     let restore_files = async {
@@ -87,17 +96,28 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
             chosen.title
         ));
     };
-    tidy(at, &step, done.problems.is_empty()).await?;
-    let has_kept_stash = drop_new_stashes(at, &step, &done.problems).await?;
+
+    if let Some(commit) = removal.uncommitted(&chosen.records) {
+        undone::store(at, commit);
+    }
+    conclude(at, &step, &removal, &done).await
+}
+
+/// Cleans up once the files are back, and returns the report.
+async fn conclude(at: &Repository, step: &Step, removal: &Removal, done: &Operation) -> Outcome {
+    tidy(at, step, done.problems.is_empty()).await?;
+    let has_kept_stash = drop_new_stashes(at, step, &done.problems).await?;
     work_tree::reload(at).await;
+
     let lines = |all: &[Remark], fate: &str| {
         String::from_iter(
             all.iter()
                 .map(|it| format!("; {} {fate}: {}", it.path, it.reason)),
         )
     };
-    let report =
-        done.summary + &lines(&done.problems, "was not restored") + &lines(&done.kept, "was kept");
+    let report = removal.describe(&done.summary)
+        + &lines(&done.problems, "was not restored")
+        + &lines(&done.kept, "was kept");
     if done.problems.is_empty() {
         Ok(report)
     } else if has_kept_stash {
@@ -258,9 +278,7 @@ pub async fn committed(at: &Repository, [before, after]: &[State; 2]) -> Result<
     }
     let empty = empty_tree(at).await?;
     let trees = [before, after].map(|it| it.commit.as_deref().unwrap_or(&empty));
-    let git = at
-        .git("diff-tree -r -z --no-renames --ignore-submodules=none")
-        .arguments(&trees);
+    let git = at.git(step::LIST_DIFFERENCES).arguments(&trees);
     Ok(step::parse_differences(&git.read().await?))
 }
 

@@ -4,9 +4,11 @@ use apex_tests::harness::Editor;
 use apex_tests::harness::history::History;
 use apex_tests::harness::home::program;
 
+use super::hooks::install;
 use super::keyboard::menu;
+use super::log::{SUBJECTS, THREE};
 use super::staging::{refuse, run, write_hook};
-use super::workflow::{answer, sh, start, wait_output};
+use super::workflow::{REMOTE, answer, exec_in, sh, start, wait_output};
 use crate::e2e::timeline::{TREE, last};
 
 /// `topic` has two commits, of which the second conflicts with `main`, and `origin` has a third.
@@ -255,4 +257,84 @@ fn unusual_repositories_are_undone_too() {
         run(&editor, "0", "Git undo");
         assert_eq!(state(&editor), before, "{setup:?}");
     }
+}
+
+#[test]
+fn an_undone_commit_keeps_its_message() {
+    let editor = start(&["echo mine >a; git add a"]);
+    install(&editor, "prepare-commit-msg", r#"sed -i '1s/^/T: /' "$1""#);
+    run(&editor, "0", "Commit one");
+    sh(&editor.home, "echo more >a; git add a");
+    run(&editor, "0", "Commit two");
+
+    for command in ["Git undo", "Git undo", "Commit"] {
+        run(&editor, "0", command);
+    }
+    exec_in(&editor, "+Commit", "Commit");
+    assert_eq!(
+        sh(&editor.home, "git log -1 --format=%B"),
+        "T: one\n\nT: two"
+    );
+
+    sh(&editor.home, "echo next >a; git add a");
+    run(&editor, "0", "Commit");
+    let next = exec_in(&editor, "+Commit", "Commit");
+    assert!(next.stderr.contains("the message is empty"), "{next:?}");
+}
+
+#[test]
+fn undo_asks_before_it_removes_a_pushed_commit() {
+    let mut editor = start(&[REMOTE, "echo mine >a; git add a"]);
+    run(&editor, "0", "Commit one");
+    sh(&editor.home, "git push");
+
+    editor.command("Git undo");
+    editor.ui.wait_for("has been pushed to origin/main");
+    assert_eq!(sh(&editor.home, SUBJECTS), "one base");
+    editor.ui.keys("Undo\r");
+    editor.ui.wait_for("took back");
+    assert_eq!(sh(&editor.home, SUBJECTS), "base");
+
+    run(&editor, "0", "Commit two");
+    sh(&editor.home, "git push --force");
+    editor
+        .home
+        .json(&["history", "undo", &last(&editor.home), "--json"]);
+    assert_eq!(sh(&editor.home, SUBJECTS), "base");
+}
+
+#[test]
+fn a_merge_from_a_shell_is_not_undone_with_an_earlier_operation() {
+    for earlier in ["Git amend other", "Git merge topic"] {
+        let editor = start(&[BRANCHES]);
+        editor.window(&["exec", earlier]);
+        let shell = "git reset --hard; git commit --allow-empty -m shell
+            git merge topic || :; echo both >a; git add a";
+        sh(&editor.home, shell);
+        run(&editor, "0", "Git continue");
+
+        let before = state(&editor);
+        refuse(&editor, "0", "Git undo", "start of that merge");
+        assert_eq!(state(&editor), before);
+    }
+}
+
+#[test]
+fn undo_names_a_commit_that_a_shell_has_added_to_a_rebase() {
+    let editor = start(&[THREE]);
+    run(&editor, "0", "Git edit HEAD~");
+    let added = "git commit -q --allow-empty -m shell; git log -1 --format='%h %s'";
+    let added = sh(&editor.home, added);
+    run(&editor, "0", "Git continue");
+
+    let report = run(&editor, "0", "Git undo");
+
+    assert!(
+        report.starts_with(&format!("warning: this also removes {added}\n")),
+        "{report}"
+    );
+    assert!(
+        report.ends_with(&format!("; removed {added}\n")),
+        "{report}"
+    );
 }
