@@ -10,6 +10,7 @@ use crate::debugger::Debugger;
 use crate::launch;
 use crate::lines::Anchor;
 use crate::outline::Item;
+use crate::protocol::requests::Resume;
 use crate::sources::{CODE_POINTS, FILE_COUNT_MAX, Place};
 use crate::stack;
 use crate::windows::Windows;
@@ -59,10 +60,10 @@ pub async fn run(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
 fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
     let mut resume = |action| push(debugger, action, Some(call)).map(|()| Finish::AtStop);
     match (call.name(), call.arguments()) {
-        ("Continue", "") => return resume(Action::Resume("continue")),
-        ("StepOver", "") => return resume(Action::Resume("next")),
-        ("StepIn", "") => return resume(Action::Resume("stepIn")),
-        ("StepOut", "") => return resume(Action::Resume("stepOut")),
+        ("Continue", "") => return resume(Action::Resume(Resume::Continue)),
+        ("StepOver", "") => return resume(Action::Resume(Resume::Next)),
+        ("StepIn", "") => return resume(Action::Resume(Resume::StepIn)),
+        ("StepOut", "") => return resume(Action::Resume(Resume::StepOut)),
         ("RunToCursor", "") => {
             let (buffer, line) = line_of(call)?;
             let path = buffer.name;

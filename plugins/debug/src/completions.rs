@@ -2,9 +2,9 @@
 
 use apex_sdk::overlays::{self, Completion};
 use apex_sdk::{CompletionRequest, Span, session};
-use serde_json::{Value, json};
 
-use crate::json::{items, text};
+use crate::protocol::requests::Request;
+use crate::protocol::responses::{CompletionItem, Completions};
 
 const ITEM_COUNT_MAX: usize = 4096;
 
@@ -17,28 +17,36 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// Returns none unless the request is about the console, and with it the adapter's arguments.
-    pub fn new(request: &CompletionRequest, console: &str) -> Option<(Self, Value)> {
+    /// Returns none unless the request is about the console.
+    pub fn new(request: &CompletionRequest, console: &str) -> Option<Self> {
         let field = session::buffer(request.buffer).ok()?;
         let is_field = !field.is_file() && field.name == format!("{console}.input");
         let all = field.text().ok().filter(|_| is_field)?;
         let before = String::from_iter(all.chars().take(request.position as usize));
-        let line = before.rsplit('\n').next().unwrap_or_default();
-        let arguments = json!({"text": line, "column": line.encode_utf16().count() + 1});
         let id = request.id;
-        Some((Self { id, before }, arguments))
+        Some(Self { id, before })
     }
 
-    pub fn answer(&self, body: &Value) {
-        let targets = items(&body["targets"]).iter().take(ITEM_COUNT_MAX);
-        let all = Vec::from_iter(targets.map(|it| self.item(it)));
+    pub fn request(&self, frame_id: i64) -> Request {
+        let line = self.before.rsplit('\n').next().unwrap_or_default();
+        Request::Completions {
+            text: line.into(),
+            column: line.encode_utf16().count() + 1,
+            frame_id,
+        }
+    }
+
+    pub fn answer(&self, completions: &Completions) {
+        let targets = completions.targets.iter().take(ITEM_COUNT_MAX);
+        let all = Vec::from_iter(targets.map(|target| self.item(target)));
+
         // The user may have typed on.
         overlays::complete(self.id, &all, false).ok();
     }
 
-    fn item(&self, target: &Value) -> Completion {
-        let label = text(&target["label"]);
-        let inserted = target["text"].as_str().unwrap_or(label);
+    fn item(&self, target: &CompletionItem) -> Completion {
+        let inserted = target.text.as_ref().unwrap_or(&target.label);
+
         // Adapters disagree about `start`, so the text's overlap with what was typed decides.
         let mut starts = self.before.char_indices().map(|it| &self.before[it.0..]);
         let is_word = |it: &str| it.chars().all(|it| it.is_alphanumeric() || it == '_');
@@ -46,9 +54,9 @@ impl Asked {
         let end = self.before.chars().count();
         let replace = overlap.filter(|it| !is_word(it) && it.len() <= 256);
         Completion {
-            label: label.into(),
-            kind: text(&target["type"]).into(),
-            detail: text(&target["detail"]).into(),
+            label: target.label.clone(),
+            kind: target.kind.clone(),
+            detail: target.detail.clone(),
             documentation: String::new(),
             filter: inserted.into(),
             replace: replace.map(|it| Span::from(end - it.chars().count()..end)),

@@ -7,11 +7,11 @@
 use std::collections::VecDeque;
 
 use apex_sdk::{BufferId, Call, Error, Result, input};
-use serde_json::json;
 
 use crate::console::{Console, INPUT, PROBLEM};
 use crate::exceptions;
 use crate::launch::is_test_results;
+use crate::protocol::requests::{Request, Resume};
 use crate::run::{Run, Workspace};
 use crate::session::{Phase, Purpose};
 use crate::sources::Place;
@@ -20,8 +20,7 @@ use crate::stack::{self, Stack};
 const QUEUE_COUNT_MAX: usize = 32;
 
 pub enum Action {
-    /// The name of the request.
-    Resume(&'static str),
+    Resume(Resume),
     RunTo(BufferId, Place),
     Evaluate(String),
 }
@@ -81,7 +80,7 @@ impl Control {
             for session in running.filter(|it| it.phase == Phase::Configured) {
                 session
                     .link
-                    .request("threads", json!({}), Purpose::ThreadsToPause);
+                    .request(Request::Threads {}, Purpose::ThreadsToPause);
             }
         }
         let is_new = run.stack.as_ref().is_some_and(|it| it.selected.is_none());
@@ -89,7 +88,7 @@ impl Control {
         let is_loading = run.awaits(is_for_stop) || run.source_proposal.is_some();
         if is_new && !is_loading && !needs_source(run) {
             match is_unwanted(run, workspace) {
-                true => run.resume("continue"),
+                true => run.resume(Resume::Continue),
                 false => self.arrive(run, workspace),
             }
         }
@@ -131,19 +130,15 @@ impl Control {
         match (action, session.goal_rejection.take().filter(|_| has_goal)) {
             (Action::Evaluate(expression), _) => {
                 workspace.console.line(INPUT, &format!("> {expression}"));
-                let mut arguments = session.evaluation(&expression);
-                if let Some(frame) = frame {
-                    arguments["frameId"] = frame.into();
-                }
-                session
-                    .link
-                    .request("evaluate", arguments, Purpose::Evaluate(expression));
+                let request = session.evaluation(&expression, frame);
+                session.link.request(request, Purpose::Evaluate(expression));
             }
             _ if is_running => refuse(call, "the program is running"),
             (Action::RunTo(buffer, place), _) => {
                 workspace.breakpoints.unsent.insert(place.path.clone());
                 run.goal = Some((buffer, place));
-                self.queue.push_front((Action::Resume("continue"), call));
+                self.queue
+                    .push_front((Action::Resume(Resume::Continue), call));
             }
             (Action::Resume(_), Some(rejection)) => {
                 remove_goal(run, workspace);
@@ -152,7 +147,7 @@ impl Control {
             (Action::Resume(command), None) => {
                 self.finish(Ok(()));
                 self.caller = call;
-                self.is_stepping = command != "continue" || has_goal;
+                self.is_stepping = command.is_step() || has_goal;
                 run.resume(command);
                 if !self.is_stepping {
                     run.show_any_stop();

@@ -1,59 +1,72 @@
 //! Stopping at exceptions and at the failure of a test, and their descriptions.
 
 use runners::{Debugging, plain};
-use serde_json::{Value, json};
 
-use crate::json::{items, text};
 use crate::preferences::Preferences;
+use crate::protocol::events::{StopReason, Stopped};
+use crate::protocol::requests::{FilterOptions, FunctionBreakpoint, Request};
+use crate::protocol::responses::{Capabilities, ExceptionFilter, ExceptionInfo};
 
 /// The name of the filter that apex adds to the adapter's.
 const FAILURE: &str = "apex-test-failure";
 const CAUSE_COUNT_MAX: usize = 8;
 
 /// Returns the kinds of exception that the user can choose to stop on.
-pub fn filters(capabilities: &Value, test: Option<&Debugging>) -> Vec<Value> {
-    let mut all = items(&capabilities["exceptionBreakpointFilters"]).to_vec();
+pub fn filters(capabilities: &Capabilities, test: Option<&Debugging>) -> Vec<ExceptionFilter> {
+    let mut all = capabilities.filters().to_vec();
     if test.is_some_and(|it| !it.stop_in.is_empty() || it.stop_on.is_some()) {
         all.push(failure_filter());
     }
     all
 }
 
-/// Returns the commands and arguments that apply the user's choice.
+/// Returns the requests that apply the user's choice.
 pub fn requests(
-    capabilities: &Value,
+    capabilities: &Capabilities,
     test: Option<&Debugging>,
     preferences: &Preferences,
-) -> Vec<(&'static str, Value)> {
+) -> Vec<Request> {
     let stops = stops_at_failure(preferences);
-    let with_condition = |mut value: Value| {
-        if let Some(condition) = test.and_then(|it| it.stop_if.as_deref()) {
-            value["condition"] = condition.into();
-        }
-        Vec::from_iter(stops.then_some(value))
-    };
     let mut requests = Vec::new();
-    if let Some(test) = test.filter(|it| !it.stop_in.is_empty())
-        && capabilities["supportsFunctionBreakpoints"] == true
+
+    if let Some(test) = test
+        && !test.stop_in.is_empty()
+        && capabilities.supports_function_breakpoints
     {
-        let names = test.stop_in.iter();
-        let all = Vec::from_iter(names.flat_map(|it| with_condition(json!({"name": it}))));
-        let arguments = json!({"breakpoints": all});
-        requests.push(("setFunctionBreakpoints", arguments));
+        let names = if stops { &test.stop_in[..] } else { &[] };
+        let breakpoint = |name: &String| FunctionBreakpoint {
+            name: name.clone(),
+            condition: test.stop_if.clone(),
+        };
+        let breakpoints = names.iter().map(breakpoint).collect();
+        requests.push(Request::SetFunctionBreakpoints { breakpoints });
     }
-    let offered = items(&capabilities["exceptionBreakpointFilters"]);
-    if !offered.is_empty() {
-        let chosen = offered.iter().filter(|it| preferences.stops_on(it));
-        let chosen = Vec::from_iter(chosen.map(|it| text(&it["filter"])));
-        let mut arguments = json!({"filters": chosen});
-        if let Some(filter) = test.and_then(|it| it.stop_on.as_deref())
-            && !chosen.contains(&filter)
-            && capabilities["supportsExceptionFilterOptions"] == true
-        {
-            arguments["filterOptions"] = with_condition(json!({"filterId": filter})).into();
-        }
-        requests.push(("setExceptionBreakpoints", arguments));
+
+    let offered = capabilities.filters();
+    if offered.is_empty() {
+        return requests;
     }
+
+    let chosen = offered.iter().filter(|filter| preferences.stops_on(filter));
+    let filters = Vec::from_iter(chosen.map(|filter| filter.id.clone()));
+
+    let mut filter_options = None;
+    if let Some(test) = test
+        && let Some(filter) = &test.stop_on
+        && !filters.contains(filter)
+        && capabilities.supports_exception_filter_options
+    {
+        let options = FilterOptions {
+            filter_id: filter.clone(),
+            condition: test.stop_if.clone(),
+        };
+        filter_options = Some(Vec::from_iter(stops.then_some(options)));
+    }
+
+    requests.push(Request::SetExceptionBreakpoints {
+        filters,
+        filter_options,
+    });
     requests
 }
 
@@ -61,33 +74,45 @@ pub fn stops_at_failure(preferences: &Preferences) -> bool {
     preferences.stops_on(&failure_filter())
 }
 
-fn failure_filter() -> Value {
-    json!({"filter": FAILURE, "label": "Test failures", "default": true})
-}
-
-/// Takes the body of a `stopped` event.
-pub fn describe_stop(body: &Value) -> Option<String> {
-    let reason = text(&body["reason"]);
-    let parts = ["text", "description"].map(|it| text(&body[it]));
-    ["exception", "signal"]
-        .contains(&reason)
-        .then(|| plain(&pair(parts).unwrap_or(reason.into())))
-}
-
-/// Takes the response to `exceptionInfo`. Returns one line, and then the trace and the causes.
-pub fn describe_info(body: &Value) -> Option<(String, String)> {
-    let details = &body["details"];
-    let message = [&body["description"], &details["message"]].map(text);
-    let message = message.into_iter().find(|it| !it.is_empty());
-    let heading = pair([text(&body["exceptionId"]), message.unwrap_or_default()])?;
-    let trace = text(&details["stackTrace"]).trim_end();
-    let mut lines = vec![trace.trim_end_matches(heading.trim_end()).to_owned()];
-    let first_cause = |it: &'_ Value| items(&it["innerException"]).first().cloned();
-    for cause in std::iter::successors(first_cause(details), first_cause).take(CAUSE_COUNT_MAX) {
-        let name = pair([&cause["typeName"], &cause["message"]].map(text));
-        lines.push(format!("caused by {}", name.unwrap_or_default()));
-        lines.push(text(&cause["stackTrace"]).trim_end().into());
+fn failure_filter() -> ExceptionFilter {
+    ExceptionFilter {
+        id: FAILURE.into(),
+        label: "Test failures".into(),
+        default: true,
     }
+}
+
+pub fn describe_stop(stop: &Stopped) -> Option<String> {
+    let reason = match stop.reason {
+        StopReason::Exception => "exception",
+        StopReason::Signal => "signal",
+        StopReason::Attach | StopReason::Other => return None,
+    };
+
+    let description = pair([&stop.text, &stop.description]);
+    Some(plain(description.as_deref().unwrap_or(reason)))
+}
+
+/// Returns one line, and then the trace and the causes.
+pub fn describe_info(info: &ExceptionInfo) -> Option<(String, String)> {
+    let details = &info.details;
+    let message = if info.description.is_empty() {
+        &details.message
+    } else {
+        &info.description
+    };
+    let heading = pair([&info.exception_id, message])?;
+
+    let trace = details.stack_trace.trim_end();
+    let mut lines = vec![trace.trim_end_matches(heading.trim_end()).to_owned()];
+
+    let causes = std::iter::successors(details.cause(), |exception| exception.cause());
+    for cause in causes.take(CAUSE_COUNT_MAX) {
+        let name = pair([&cause.type_name, &cause.message]);
+        lines.push(format!("caused by {}", name.unwrap_or_default()));
+        lines.push(cause.stack_trace.trim_end().into());
+    }
+
     // The stack has the frames of libraries and of apex's own reporter.
     let foreign = ["node_modules/", "node:internal/", "File \"<string>\""];
     let is_foreign = |line: &str| foreign.iter().any(|it| line.contains(it));
@@ -113,16 +138,20 @@ fn pair(parts: [&str; 2]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
+    use serde_json::json;
+
     use super::*;
 
     #[test]
     fn an_exception_has_its_trace_and_its_causes() {
         let cause = json!({"typeName": "OSError", "message": "gone", "stackTrace": "b.py:2\n"});
         let details = json!({"message": "no", "stackTrace": "a.py:1", "innerException": [cause]});
-        let found = describe_info(&json!({"exceptionId": "KeyError", "details": details}));
+        let info = json!({"exceptionId": "KeyError", "details": details});
+        let found = describe_info(&read(&info));
         let rest = "a.py:1\ncaused by OSError: gone\nb.py:2";
         assert_eq!(found, Some(("KeyError: no".into(), rest.into())));
-        assert_eq!(describe_info(&Value::Null), None);
+        assert_eq!(describe_info(&read(&json!(null))), None);
     }
 
     #[test]
@@ -136,9 +165,16 @@ mod tests {
             stop_if: Some("x".into()),
             ..Debugging::default()
         };
-        let sent = |it| requests(&capabilities(it), Some(&test), &Preferences::default());
-        assert_eq!(sent(true)[0].1, json!({"filters": ["all"]}));
+        let sent = |default| {
+            let capabilities = read(&capabilities(default));
+            json!(requests(
+                &capabilities,
+                Some(&test),
+                &Preferences::default()
+            ))
+        };
+        assert_eq!(sent(true)[0]["arguments"], json!({"filters": ["all"]}));
         let options = json!([{"filterId": "all", "condition": "x"}]);
-        assert_eq!(sent(false)[0].1["filterOptions"], options);
+        assert_eq!(sent(false)[0]["arguments"]["filterOptions"], options);
     }
 }

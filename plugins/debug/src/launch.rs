@@ -7,6 +7,9 @@ mod adapters;
 mod path;
 mod workspace;
 
+mod fields;
+mod generated;
+
 mod configuration;
 mod vscode;
 

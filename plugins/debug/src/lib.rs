@@ -4,7 +4,9 @@
 
 mod launch;
 
-mod json;
+mod protocol;
+
+mod text;
 
 mod lines;
 

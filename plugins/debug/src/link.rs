@@ -3,19 +3,25 @@
 use apex_sdk::frame::{self, Decoder, Frame};
 use apex_sdk::requests::Requests;
 use apex_sdk::{Child, Result};
+use runners::lenient::{self, Lenient};
 use serde_json::{Value, json};
 
-use crate::json::text;
+use crate::protocol::envelope::{Incoming, MessageKind, Outgoing};
+use crate::protocol::events::AdapterEvent;
+use crate::protocol::requests::Request;
+use crate::protocol::responses::ReverseResponse;
 
 /// Parsing a longer message could exhaust the tool's memory.
 const MESSAGE_LEN_MAX: usize = 8 << 20;
 
-pub type Answer = Result<Value, String>;
+/// The body of a response, or its error message.
+pub type Answer<T> = Result<T, String>;
 
 pub enum Message<P> {
-    Response(P, Answer),
-    Event(String, Value),
-    Request(Value),
+    /// The purpose decides the type of the body; see [`typed`].
+    Response(P, Answer<Value>),
+    Event(AdapterEvent),
+    Request(Incoming),
     /// A message that is too large, or is not JSON.
     Unreadable,
     /// Text in place of a header.
@@ -37,25 +43,21 @@ impl<P> Link<P> {
         }
     }
 
-    pub fn request(&mut self, command: &str, arguments: Value, purpose: P) {
-        let number = self.requests.add(purpose);
-        let request = json!({"type": "request", "command": command, "arguments": arguments});
-        self.send(number, request);
+    pub fn request(&mut self, request: Request, purpose: P) {
+        let seq = self.requests.add(purpose);
+        self.send(&Outgoing::Request { seq, request });
     }
 
-    pub fn respond(&mut self, request: &Value, answer: Answer) {
-        let mut response = json!({
-            "type": "response",
-            "request_seq": request["seq"],
-            "command": request["command"],
-            "success": answer.is_ok(),
-        });
-        match answer {
-            Ok(body) => response["body"] = body,
-            Err(message) => response["message"] = message.into(),
-        }
-        let number = self.requests.next_number();
-        self.send(number, response);
+    pub fn respond(&mut self, request: &Incoming, answer: Answer<ReverseResponse>) {
+        let response = Outgoing::Response {
+            seq: self.requests.next_number(),
+            request_seq: &request.seq,
+            command: &request.command.json,
+            success: answer.is_ok(),
+            body: answer.as_ref().ok(),
+            message: answer.as_ref().err(),
+        };
+        self.send(&response);
     }
 
     /// Consumes input up to the end of the next message that matters.
@@ -66,48 +68,37 @@ impl<P> Link<P> {
                 Frame::Message(bytes) if bytes.len() <= MESSAGE_LEN_MAX => parse(&bytes),
                 Frame::Message(_) | Frame::TooLarge(_) => None,
             };
-            let Some(mut message) = parsed else {
+            let Some(message) = parsed else {
                 return Some(Message::Unreadable);
             };
-            if message["type"] == "request" {
+
+            if message.kind == MessageKind::Request {
                 return Some(Message::Request(message));
             }
-            if let Value::String(name) = message["event"].take() {
-                return Some(Message::Event(name, message["body"].take()));
+            if let Some(name) = &message.event {
+                return Some(Message::Event(AdapterEvent::new(name, &message.body)));
             }
-            let number = message["request_seq"].as_u64().unwrap_or_default();
-            if let Some(purpose) = self.requests.pending.remove(&number) {
-                return Some(Message::Response(purpose, answer(message)));
+            if let Some(purpose) = self.requests.pending.remove(&message.request_seq) {
+                return Some(Message::Response(purpose, message.into_result()));
             }
         }
     }
 
-    fn send(&mut self, number: u64, mut message: Value) {
-        message["seq"] = number.into();
-        self.child.write(&frame::encode(&message.to_string()));
+    fn send(&mut self, message: &Outgoing<'_>) {
+        self.child
+            .write(&frame::encode(&json!(message).to_string()));
     }
 }
 
-fn parse(bytes: &[u8]) -> Option<Value> {
+pub fn typed<T: Lenient>(answer: Answer<Value>) -> Answer<T> {
+    answer.map(|body| lenient::read(&body))
+}
+
+fn parse(bytes: &[u8]) -> Option<Incoming> {
     let text = String::from_utf8_lossy(bytes);
     let repaired = |_| serde_json::from_slice(&frame::without_surrogates(&text));
-    let message = serde_json::from_str(&text).or_else(repaired);
-    message.ok().filter(Value::is_object)
-}
-
-fn answer(mut response: Value) -> Answer {
-    if response["success"] == true {
-        return Ok(response["body"].take());
-    }
-    let error = &response["body"]["error"];
-    let mut message = match error["format"].as_str().or(response["message"].as_str()) {
-        Some(message) => message.to_owned(),
-        None => format!("the adapter refused `{}`", text(&response["command"])),
-    };
-    for (name, value) in error["variables"].as_object().into_iter().flatten() {
-        message = message.replace(&format!("{{{name}}}"), text(value));
-    }
-    Err(message)
+    let message: Value = serde_json::from_str(&text).or_else(repaired).ok()?;
+    Incoming::try_read(message)
 }
 
 #[cfg(test)]

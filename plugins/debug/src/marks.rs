@@ -9,9 +9,9 @@ use apex_sdk::{BufferId, Layer, Result, Span, decorations, session};
 
 use crate::breakpoints::{Breakpoint, Breakpoints};
 use crate::console::{NOTE, PROBLEM};
-use crate::json::brief;
 use crate::run::Run;
 use crate::sources::CODE_POINTS;
+use crate::text::brief;
 use crate::variables::Variables;
 
 /// Both are above the signs of diagnostics and tests.

@@ -1,14 +1,18 @@
 //! Takes the events of a run's processes, and the responses, events and requests of its adapters.
 
 use apex_sdk::{ChildEvent, Event, ExitStatus, Result, show_output, terminal};
-use serde_json::{Value, json};
+use runners::lenient;
+use serde_json::Value;
 
-use crate::console::{NOTE, PROBLEM};
+use crate::console::{Console, NOTE, PROBLEM};
 use crate::exceptions;
-use crate::json::{items, text};
-use crate::link::{Answer, Message};
+use crate::link::{Answer, Message, typed};
+use crate::protocol::envelope::Incoming;
+use crate::protocol::events::{AdapterEvent, Area, Category, ChangeReason, StopReason, Stopped};
+use crate::protocol::requests::{Request, Resume, ReverseCommand};
+use crate::protocol::responses::{ReverseResponse, SourceContent, ThreadList, Variable};
 use crate::run::{Run, Workspace};
-use crate::session::{Phase, Purpose};
+use crate::session::{Phase, Purpose, Session};
 use crate::stack::{self, Stack};
 
 pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
@@ -32,7 +36,9 @@ pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
     }
     if let Some((session, request)) = run.opening.remove(id) {
         let answer = match (event, terminal::started(*id)) {
-            (ChildEvent::Writable, Some(it)) => Ok(json!({"processId": it.pid})),
+            (ChildEvent::Writable, Some(started)) => Ok(ReverseResponse::RunInTerminal {
+                process_id: started.pid,
+            }),
             _ => Err("the program's terminal did not open".into()),
         };
         respond(run, session, &request, answer);
@@ -85,7 +91,7 @@ fn read(run: &mut Run, id: u64, mut input: &[u8], workspace: &mut Workspace) {
     {
         match message {
             Message::Response(purpose, answer) => receive(run, id, purpose, answer, workspace),
-            Message::Event(name, body) => receive_event(run, id, &name, &body, workspace),
+            Message::Event(event) => receive_event(run, id, event, workspace),
             Message::Request(request) => {
                 if let Err(error) = serve(run, id, &request) {
                     workspace.console.line(PROBLEM, &error.message);
@@ -112,7 +118,13 @@ fn read(run: &mut Run, id: u64, mut input: &[u8], workspace: &mut Workspace) {
     }
 }
 
-fn receive(run: &mut Run, id: u64, purpose: Purpose, answer: Answer, workspace: &mut Workspace) {
+fn receive(
+    run: &mut Run,
+    id: u64,
+    purpose: Purpose,
+    answer: Answer<Value>,
+    workspace: &mut Workspace,
+) {
     let has_children = id == run.main && run.sessions.len() > 1;
     let Some(session) = run.sessions.get_mut(&id) else {
         return;
@@ -129,19 +141,24 @@ fn receive(run: &mut Run, id: u64, purpose: Purpose, answer: Answer, workspace: 
         (Purpose::Launch, Err(why)) if why == "notStopped" => {}
         (Purpose::Initialize | Purpose::Launch, Err(why)) => run.fail(id, why, workspace),
         (Purpose::Breakpoints(sent), answer) => {
-            session.receive_breakpoints(&mut workspace.breakpoints, sent, &answer);
+            session.receive_breakpoints(&mut workspace.breakpoints, sent, &typed(answer));
         }
-        (Purpose::Threads, answer) => session.threads.receive(&answer.unwrap_or_default()),
+        (Purpose::Threads, answer) => session.threads.receive(&typed(answer).unwrap_or_default()),
         (Purpose::ThreadsToPause, answer) => {
-            let thread = answer.unwrap_or_default()["threads"][0]["id"].as_i64();
+            let ThreadList { threads } = typed(answer).unwrap_or_default();
+            let thread = threads.first().and_then(|thread| thread.id);
+
             // js-debug's first session only starts the others.
             if thread.is_some() || !has_children {
-                let arguments = json!({"threadId": thread.unwrap_or(session.threads.last)});
+                let thread_id = thread.unwrap_or(session.threads.last);
                 session.is_pausing = true;
-                session.link.request("pause", arguments, Purpose::Other);
+                session
+                    .link
+                    .request(Request::Pause { thread_id }, Purpose::Other);
             }
         }
         (Purpose::Resume(resumed), answer) => {
+            let answer = typed(answer);
             session.threads.confirm(&resumed, answer.as_ref().ok());
             if answer
                 .inspect_err(|why| console.line(PROBLEM, why))
@@ -151,40 +168,49 @@ fn receive(run: &mut Run, id: u64, purpose: Purpose, answer: Answer, workspace: 
                 follow_threads(run);
             }
         }
-        (Purpose::Frames, Ok(body)) => run.stack.iter_mut().for_each(|it| it.receive(&body)),
+        (Purpose::Frames, Ok(body)) => {
+            if let Some(stack) = &mut run.stack {
+                stack.receive(&lenient::read(&body));
+            }
+        }
         (Purpose::Source(reference), Ok(body)) => {
-            if let Err(error) = show_source(run, &reference, text(&body["content"])) {
+            let SourceContent { content } = lenient::read(&body);
+            if let Err(error) = show_source(run, reference, &content) {
                 console.line(PROBLEM, &error.message);
             }
         }
-        (purpose @ (Purpose::Exception | Purpose::Signal), answer) => {
-            let body = answer.unwrap_or_default();
-            let (heading, rest) = match purpose {
-                Purpose::Exception => exceptions::describe_info(&body).unzip(),
-                _ => (exceptions::describe_signal(text(&body["result"])), None),
-            };
-            session.exception = heading.or(session.exception.take());
-            rest.filter(|it| !it.is_empty())
-                .inspect(|it| console.line(NOTE, it));
-            session
-                .exception
-                .iter()
-                .for_each(|it| console.line(PROBLEM, it));
+        (Purpose::Exception, answer) => {
+            let info = typed(answer).unwrap_or_default();
+            let (heading, trace) = exceptions::describe_info(&info).unzip();
+
+            if let Some(trace) = trace
+                && !trace.is_empty()
+            {
+                console.line(NOTE, &trace);
+            }
+            report_exception(session, heading, console);
         }
-        (Purpose::Children(node), answer) => workspace.variables.receive(node, &answer),
-        (Purpose::Watch(node), answer) => workspace.variables.receive_watch(node, &answer),
+        (Purpose::Signal, answer) => {
+            let Variable { result, .. } = typed(answer).unwrap_or_default();
+            let heading = result.as_deref().and_then(exceptions::describe_signal);
+            report_exception(session, heading, console);
+        }
+        (Purpose::Children(node), answer) => workspace.variables.receive(node, &typed(answer)),
+        (Purpose::Watch(node), answer) => workspace.variables.receive_watch(node, &typed(answer)),
         (Purpose::Evaluate(expression), Ok(body)) => {
             // It may have been an assignment.
             run.forget_variables(&mut workspace.variables);
-            let value = text(&body["result"]);
-            if run.stack.is_some() && workspace.variables.add_result(&expression, &body) {
+
+            let evaluated: Variable = lenient::read(&body);
+            let value = evaluated.result.as_deref().unwrap_or_default();
+            if run.stack.is_some() && workspace.variables.add_result(&expression, &evaluated) {
                 console.line("", &format!("▸ {value}"));
                 console.line(NOTE, "F7 expands it among the variables");
             } else if !value.is_empty() {
                 console.line("", value);
             }
         }
-        (Purpose::Completions(asked), answer) => asked.answer(&answer.unwrap_or_default()),
+        (Purpose::Completions(asked), answer) => asked.answer(&typed(answer).unwrap_or_default()),
         (Purpose::Terminate, Err(_)) => run.disconnect(),
         (Purpose::Disconnect, _) => run.close(id, workspace),
         (Purpose::Launch | Purpose::Terminate | Purpose::Other, Ok(_)) => {}
@@ -192,7 +218,15 @@ fn receive(run: &mut Run, id: u64, purpose: Purpose, answer: Answer, workspace: 
     }
 }
 
-fn show_source(run: &mut Run, reference: &Value, content: &str) -> Result {
+/// Without a heading, the description from the `stopped` event stays.
+fn report_exception(session: &mut Session, heading: Option<String>, console: &Console) {
+    session.exception = heading.or(session.exception.take());
+    if let Some(exception) = &session.exception {
+        console.line(PROBLEM, exception);
+    }
+}
+
+fn show_source(run: &mut Run, reference: u64, content: &str) -> Result {
     let name = format!("{}/+Source", run.processes.plan.directory);
     run.source_proposal = Some(show_output(&name, content.into())?);
     run.stack
@@ -201,84 +235,97 @@ fn show_source(run: &mut Run, reference: &Value, content: &str) -> Result {
     Ok(())
 }
 
-fn receive_event(run: &mut Run, id: u64, name: &str, body: &Value, workspace: &mut Workspace) {
+fn receive_event(run: &mut Run, id: u64, event: AdapterEvent, workspace: &mut Workspace) {
     let Some(session) = run.sessions.get_mut(&id) else {
         return;
     };
-    let thread = body["threadId"].as_i64().unwrap_or(session.threads.last);
+    let last_thread = session.threads.last;
     let is_stopped = session.threads.any_stopped().is_some();
-    match name {
-        "output" if body["category"] != "telemetry" => {
-            let style = if body["category"] == "stderr" {
-                PROBLEM
-            } else {
-                ""
+
+    match event {
+        AdapterEvent::Output(output) => {
+            let style = match output.category {
+                Category::Telemetry => return,
+                Category::Stderr => PROBLEM,
+                Category::Other => "",
             };
-            let output = runners::plain(text(&body["output"]));
-            return workspace.console.write(style, &output);
+            return workspace
+                .console
+                .write(style, &runners::plain(&output.output));
         }
-        "exited" if id == run.main => {
-            run.exit_code = body["exitCode"].as_i64();
+        AdapterEvent::Exited(exit) if id == run.main => {
+            run.exit_code = exit.exit_code;
             run.processes.report_exit(run.exit_code.unwrap_or_default());
         }
-        "terminated" if id == run.main => {
+        AdapterEvent::Terminated if id == run.main => {
             run.has_terminated = true;
             run.end();
             run.disconnect();
         }
-        "terminated" => session.disconnect(false),
+        AdapterEvent::Terminated => session.disconnect(false),
         _ if session.phase >= Phase::Terminating => return,
-        "initialized" => session.is_ready = true,
-        "capabilities" => {
-            session.add_capabilities(&body["capabilities"]);
-            if !body["capabilities"]["exceptionBreakpointFilters"].is_null() {
+        AdapterEvent::Initialized => session.is_ready = true,
+        AdapterEvent::Capabilities(change) => {
+            let changed = change.capabilities;
+            session.add_capabilities(&changed.json);
+
+            if changed.known.exception_breakpoint_filters.is_some() {
                 workspace.filters = session.filters();
                 session.send_exceptions(&workspace.preferences);
             }
         }
-        "breakpoint" if body["reason"] == "changed" => {
-            session.update_breakpoint(&mut workspace.breakpoints, &body["breakpoint"]);
+        AdapterEvent::Breakpoint(change) if change.reason == ChangeReason::Changed => {
+            session.update_breakpoint(&mut workspace.breakpoints, &change.breakpoint);
         }
         // Unlike the others, gdb leaves a program stopped after attaching.
-        "stopped" if body["reason"] == "attach" => session.resume("continue", thread),
-        // lldb reports each thread that has reached a breakpoint.
-        "stopped" if is_stopped && body["preserveFocusHint"] == true => {
-            let last = session.threads.last;
-            session.threads.stop(thread, false);
-            session.threads.last = last;
+        AdapterEvent::Stopped(stop) if stop.reason == StopReason::Attach => {
+            session.resume(Resume::Continue, stop.thread_id.unwrap_or(last_thread));
         }
-        "stopped" => stopped(run, id, body, workspace),
-        "continued" => {
-            match body["allThreadsContinued"] == false {
-                true => session.threads.release(thread),
-                false => session.threads.release_all(),
+        // lldb reports each thread that has reached a breakpoint.
+        AdapterEvent::Stopped(stop) if is_stopped && stop.preserve_focus_hint => {
+            let thread = stop.thread_id.unwrap_or(last_thread);
+            session.threads.stop(thread, false);
+            session.threads.last = last_thread;
+        }
+        AdapterEvent::Stopped(stop) => stopped(run, id, &stop, workspace),
+        AdapterEvent::Continued(continued) => {
+            let thread = continued.thread_id.unwrap_or(last_thread);
+            if continued.is_for_all_threads() {
+                session.threads.release_all();
+            } else {
+                session.threads.release(thread);
             }
             leave_if_running(run);
         }
-        "thread" if is_stopped => {
-            if body["reason"] == "exited" {
+        AdapterEvent::Thread(change) if is_stopped => {
+            let thread = change.thread_id.unwrap_or(last_thread);
+            let has_exited = change.reason == ChangeReason::Exited;
+
+            if has_exited {
                 session.threads.release(thread);
             }
-            if !session.awaits(|it| *it == Purpose::Threads) || body["reason"] == "exited" {
+            if has_exited || !session.awaits(|purpose| *purpose == Purpose::Threads) {
                 session.request_threads();
             }
             follow_threads(run);
         }
-        "invalidated" if is_stopped => invalidate(run, id, body, workspace),
+        AdapterEvent::Invalidated(invalidated) if is_stopped => {
+            invalidate(run, id, &invalidated.areas, workspace);
+        }
         _ => return,
     }
     workspace.needs_drawing = true;
 }
 
-fn stopped(run: &mut Run, id: u64, body: &Value, workspace: &Workspace) {
+fn stopped(run: &mut Run, id: u64, stop: &Stopped, workspace: &Workspace) {
     let Some(session) = run.sessions.get_mut(&id) else {
         return;
     };
-    session.stop(body);
+    session.stop(stop);
     let thread = session.threads.last;
     // A thread that stops by itself does not take the user away from another.
     let is_affected =
-        |it: &Stack| it.session == id && (it.thread == thread || body["allThreadsStopped"] == true);
+        |stack: &Stack| stack.session == id && (stack.thread == thread || stop.all_threads_stopped);
     if run.stack.as_ref().is_none_or(is_affected) {
         run.select_thread(id, thread);
     }
@@ -291,9 +338,8 @@ fn stopped(run: &mut Run, id: u64, body: &Value, workspace: &Workspace) {
 }
 
 /// Takes an `invalidated` event. Without areas, or with unknown ones, it is about everything.
-fn invalidate(run: &mut Run, id: u64, body: &Value, workspace: &mut Workspace) {
-    let areas = items(&body["areas"]);
-    let is_about_stack = areas.is_empty() || areas.iter().any(|it| it != "variables");
+fn invalidate(run: &mut Run, id: u64, areas: &[Area], workspace: &mut Workspace) {
+    let is_about_stack = areas.is_empty() || areas.contains(&Area::Other);
     if let Some(session) = run.sessions.get_mut(&id).filter(|_| is_about_stack) {
         session.request_threads();
     }
@@ -320,23 +366,31 @@ fn follow_threads(run: &mut Run) {
     run.show_any_stop();
 }
 
-fn serve(run: &mut Run, id: u64, request: &Value) -> Result {
-    let arguments = &request["arguments"];
-    let answer = match text(&request["command"]) {
-        _ if run.is_ending() => Err("debugging has ended".into()),
-        "runInTerminal" => {
-            let terminal = run.processes.open_terminal(arguments)?;
+fn serve(run: &mut Run, id: u64, request: &Incoming) -> Result {
+    if run.is_ending() {
+        respond(run, id, request, Err("debugging has ended".into()));
+        return Ok(());
+    }
+
+    let arguments = &request.arguments;
+    let answer = match request.command.known {
+        ReverseCommand::RunInTerminal => {
+            let terminal = run.processes.open_terminal(lenient::read(arguments))?;
             run.opening.insert(terminal, (id, request.clone()));
             return Ok(());
         }
-        "startDebugging" => run.add_session(arguments).map(|_| Ok(json!({})))?,
-        _ => Err("apex does not support this request".into()),
+        ReverseCommand::StartDebugging => {
+            run.add_session(lenient::read(arguments))?;
+            Ok(ReverseResponse::StartDebugging {})
+        }
+        ReverseCommand::Other => Err("apex does not support this request".into()),
     };
+
     respond(run, id, request, answer);
     Ok(())
 }
 
-fn respond(run: &mut Run, id: u64, request: &Value, answer: Answer) {
+fn respond(run: &mut Run, id: u64, request: &Incoming, answer: Answer<ReverseResponse>) {
     if let Some(session) = run.sessions.get_mut(&id) {
         session.link.respond(request, answer);
     }

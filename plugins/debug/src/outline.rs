@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::console::NOTE;
-use crate::json::{brief, text};
 use crate::marks::{CURRENT, appearance};
 use crate::run::{Run, Workspace};
 use crate::sources::{Place, Sources};
 use crate::stack::Stack;
+use crate::text::brief;
 
 /// The meaning of a row. Its JSON is the row's id.
 #[derive(Serialize, Deserialize)]
@@ -47,7 +47,7 @@ pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<Row> {
         } else {
             ' '
         };
-        let label = format!("[{mark}] {}", brief(text(&filter["label"]), 80));
+        let label = format!("[{mark}] {}", brief(&filter.label, 80));
         rows.push(Row::new(Item::Filter(index).id(), 1).text(label, ""));
     }
     rows

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use apex_sdk::{Result, storage};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use crate::json::text;
+use crate::protocol::responses::ExceptionFilter;
 
 const KEY: &str = "preferences";
 
@@ -30,14 +29,13 @@ impl Preferences {
         storage::store(Some(root), KEY, bytes.as_deref())
     }
 
-    /// Takes one of an adapter's `exceptionBreakpointFilters`.
-    pub fn stops_on(&self, filter: &Value) -> bool {
-        let chosen = self.exceptions.get(text(&filter["filter"]));
-        chosen.copied().unwrap_or(filter["default"] == true)
+    pub fn stops_on(&self, filter: &ExceptionFilter) -> bool {
+        let chosen = self.exceptions.get(&filter.id);
+        chosen.copied().unwrap_or(filter.default)
     }
 
-    pub fn toggle(&mut self, filter: &Value) {
-        let name = text(&filter["filter"]);
+    pub fn toggle(&mut self, filter: &ExceptionFilter) {
+        let name = &filter.id;
         let is_on = !self.stops_on(filter);
         self.exceptions.remove(name);
         if self.stops_on(filter) != is_on {
@@ -55,6 +53,8 @@ mod tests {
         let stored = include_str!("../fixtures/preferences-1.json");
         let read: Preferences = serde_json::from_str(stored).unwrap();
         assert_eq!(read.watches, ["total * 2"]);
-        assert!(read.stops_on(&serde_json::json!({"filter": "raised"})));
+
+        let filter = runners::lenient::read(&serde_json::json!({"filter": "raised"}));
+        assert!(read.stops_on(&filter));
     }
 }

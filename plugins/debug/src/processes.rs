@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use apex_sdk::program::Program;
 use apex_sdk::{ChildEvent, Error, Result, files, process, programs, streams, terminal};
-use serde_json::Value;
 
-use crate::json::{items, text};
 use crate::launch::{Plan, Transport};
+use crate::protocol::requests::RunInTerminal;
 
 const LISTEN_DEADLINE_MS: u32 = 60_000;
 
@@ -66,11 +65,9 @@ impl Processes {
         Ok(*self.adapter.insert(id))
     }
 
-    /// Takes the arguments of `runInTerminal`.
-    pub fn open_terminal(&mut self, arguments: &Value) -> Result<u64> {
-        let words = items(&arguments["args"]).iter();
-        let mut command = Vec::from_iter(words.map(|it| text(it).to_owned()));
-        let directory = match text(&arguments["cwd"]) {
+    pub fn open_terminal(&mut self, request: RunInTerminal) -> Result<u64> {
+        let mut command = request.args;
+        let directory = match request.cwd.as_str() {
             "" => &self.plan.directory,
             inside if files::root(inside) == files::root(&self.plan.directory) => inside,
             // The code is the trusted project's, even if it works in a build directory or in /tmp.
@@ -80,9 +77,9 @@ impl Processes {
                 &self.plan.directory
             }
         };
-        let variables = arguments["env"].as_object().into_iter().flatten();
-        let variables =
-            variables.filter_map(|(name, it)| Some((name.clone(), it.as_str()?.into())));
+
+        let variables = request.env.into_iter();
+        let variables = variables.filter_map(|(name, value)| Some((name, value?)));
         let id = terminal::open(&command, directory, &Vec::from_iter(variables), None)
             .map_err(|it| Error::failed(format!("cannot open a terminal: {}", it.message)))?;
         self.running.insert(id);

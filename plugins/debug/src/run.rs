@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::{BufferId, BufferInfo, Event, Result, tasks};
-use serde_json::{Value, json};
 
 use crate::breakpoints::Breakpoints;
 use crate::console::{Console, PROBLEM};
 use crate::launch::Plan;
 use crate::preferences::Preferences;
 use crate::processes::Processes;
+use crate::protocol::envelope::Incoming;
+use crate::protocol::requests::{Request, Resume, StartDebugging, StartKind};
+use crate::protocol::responses::ExceptionFilter;
 use crate::session::{Phase, Purpose, Session};
 use crate::sources::{Place, Sources, Texts};
 use crate::stack::{Frame, Stack};
@@ -27,7 +29,7 @@ pub struct Workspace {
     pub variables: Variables,
     pub console: Console,
     /// The kinds of exception that the last adapter can stop on.
-    pub filters: Vec<Value>,
+    pub filters: Vec<ExceptionFilter>,
     /// Whether the panels and the marks of the stop are out of date.
     pub needs_drawing: bool,
 }
@@ -46,7 +48,7 @@ pub struct Run {
     /// Whether that has said that its program has ended.
     pub has_terminated: bool,
     /// The session and the request that wait for each terminal to open.
-    pub opening: BTreeMap<u64, (u64, Value)>,
+    pub opening: BTreeMap<u64, (u64, Incoming)>,
     pub deadline: Option<Event>,
     /// The undecided proposal to show a source that only the adapter has.
     pub source_proposal: Option<u64>,
@@ -55,8 +57,15 @@ pub struct Run {
 
 impl Run {
     pub fn start(plan: Plan) -> Result<Self> {
-        let kind = if plan.is_attach { "attach" } else { "launch" };
-        let request = json!({"request": kind, "configuration": plan.arguments});
+        let start = StartDebugging {
+            request: if plan.is_attach {
+                StartKind::Attach
+            } else {
+                StartKind::Launch
+            },
+            configuration: plan.arguments.clone().into(),
+        };
+
         let mut run = Self {
             processes: Processes::new(plan),
             sessions: BTreeMap::new(),
@@ -71,16 +80,17 @@ impl Run {
             source_proposal: None,
             texts: Texts::default(),
         };
-        run.main = run.add_session(&request)?;
+        run.main = run.add_session(start)?;
         Ok(run)
     }
 
-    /// Takes the arguments of `startDebugging`, and returns the new session's id.
-    pub fn add_session(&mut self, request: &Value) -> Result<u64> {
+    /// Returns the new session's id.
+    pub fn add_session(&mut self, start: StartDebugging) -> Result<u64> {
         let sources = Sources::new(&mut self.texts)?;
-        let port = request["configuration"]["connect"]["port"].as_u64();
-        let id = (self.processes).connect(port.and_then(|it| it.try_into().ok()))?;
-        let session = Session::new(id, &self.processes.plan, request, sources);
+        let port = start.configuration.known.connect.port;
+        let id = self.processes.connect(port)?;
+
+        let session = Session::new(id, &self.processes.plan, start, sources);
         self.sessions.insert(id, session);
         Ok(id)
     }
@@ -138,13 +148,15 @@ impl Run {
         let kills = !self.processes.plan.is_attach;
         self.stack = None;
         let can_ask = self.sessions.get(&self.main).is_some_and(|it| {
-            it.phase == Phase::Configured && it.capabilities["supportsTerminateRequest"] == true
+            it.phase == Phase::Configured && it.capabilities.supports_terminate_request
         });
         if kills && can_ask && !self.has_terminated && self.failure.is_none() {
             for (id, session) in &mut self.sessions {
                 session.begin_ending(Phase::Terminating);
                 if *id == self.main {
-                    (session.link).request("terminate", json!({}), Purpose::Terminate);
+                    session
+                        .link
+                        .request(Request::Terminate {}, Purpose::Terminate);
                 }
             }
         } else {
@@ -179,7 +191,7 @@ impl Run {
             && !self.awaits(|it| *it == Purpose::Frames)
             && let Some(session) = self.session()
         {
-            session.link.request("stackTrace", page, Purpose::Frames);
+            session.link.request(page, Purpose::Frames);
         }
     }
 
@@ -192,9 +204,13 @@ impl Run {
         else {
             return false;
         };
-        let reference = source["sourceReference"].clone();
-        let arguments = json!({"source": source, "sourceReference": reference});
-        (session.link).request("source", arguments, Purpose::Source(reference));
+
+        let reference = source.known.source_reference;
+        let request = Request::Source {
+            source: source.json,
+            source_reference: reference,
+        };
+        session.link.request(request, Purpose::Source(reference));
         true
     }
 
@@ -210,7 +226,7 @@ impl Run {
         }
     }
 
-    pub fn resume(&mut self, command: &str) {
+    pub fn resume(&mut self, command: Resume) {
         if let Some(thread) = self.stack.as_ref().map(|it| it.thread)
             && let Some(session) = self.session()
         {
@@ -248,12 +264,12 @@ impl Run {
             && let Some(session) = self.session()
         {
             let watches = &workspace.preferences.watches;
-            for (command, arguments, id) in workspace.variables.queries(frame, watches) {
-                let purpose = match command {
-                    "evaluate" => Purpose::Watch(id),
+            for (request, id) in workspace.variables.queries(frame, watches) {
+                let purpose = match request {
+                    Request::Evaluate { .. } => Purpose::Watch(id),
                     _ => Purpose::Children(id),
                 };
-                session.link.request(command, arguments, purpose);
+                session.link.request(request, purpose);
             }
         }
     }

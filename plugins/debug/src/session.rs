@@ -2,17 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use runners::Debugging;
-use serde_json::{Value, json};
+use runners::{Debugging, lenient};
+use serde_json::{Map, Value, json};
 
 use crate::breakpoints::{Breakpoint, Breakpoints, Verdict};
 use crate::completions::Asked;
 use crate::exceptions;
-use crate::json::{self, brief};
 use crate::launch::Plan;
 use crate::link::{Answer, Link};
 use crate::preferences::Preferences;
+use crate::protocol::events::Stopped;
+use crate::protocol::requests::{
+    Context, Initialize, Request, Resume, SourceBreakpoint, SourceFile, StartDebugging, StartKind,
+};
+use crate::protocol::responses::{BreakpointStatus, Capabilities, ExceptionFilter, SetBreakpoints};
 use crate::sources::{Place, Sources};
+use crate::text::brief;
 use crate::threads::{Resumed, Threads};
 
 /// The id of the breakpoint of `RunToCursor`. The user's start at 1.
@@ -30,7 +35,7 @@ pub enum Purpose {
     Resume(Resumed),
     Frames,
     /// It has the reference.
-    Source(Value),
+    Source(u64),
     Exception,
     Signal,
     /// These two have the id of a node.
@@ -62,7 +67,7 @@ impl Purpose {
 pub struct Sent {
     line: usize,
     ids: Vec<u64>,
-    description: Value,
+    description: SourceBreakpoint,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,7 +84,9 @@ pub enum Phase {
 pub struct Session {
     pub name: String,
     pub link: Link<Purpose>,
-    pub capabilities: Value,
+    pub capabilities: Capabilities,
+    /// The capabilities as JSON, in which a later event replaces single keys.
+    announced: Map<String, Value>,
     pub phase: Phase,
     /// Whether the adapter has sent `initialized`, which some do before their capabilities.
     pub is_ready: bool,
@@ -92,11 +99,10 @@ pub struct Session {
     pub is_pausing: bool,
     /// Why the adapter cannot stop at the line of `RunToCursor`.
     pub goal_rejection: Option<String>,
-    is_attach: bool,
     is_gdb: bool,
     test: Option<Debugging>,
-    /// The arguments of `launch` or `attach`, until they are sent.
-    arguments: Option<Value>,
+    /// The request `launch` or `attach`, until it is sent.
+    launch: Option<Request>,
     /// The last request's breakpoints, by the program's name for the file.
     requested: BTreeMap<String, Vec<Sent>>,
     /// By the adapter's id.
@@ -104,28 +110,33 @@ pub struct Session {
 }
 
 impl Session {
-    /// `request` has the form of the arguments of `startDebugging`.
-    pub fn new(id: u64, plan: &Plan, request: &Value, sources: Sources) -> Self {
-        let arguments = &request["configuration"];
-        let adapter = &plan.adapter_id;
-        let client = json!({
-            "clientID": "apex",
-            "clientName": "apex",
-            "adapterID": adapter,
-            "pathFormat": "path",
-            "linesStartAt1": true,
-            "columnsStartAt1": true,
-            "supportsVariablePaging": true,
-            "supportsInvalidatedEvent": true,
-            "supportsRunInTerminalRequest": true,
-            "supportsStartDebuggingRequest": true,
-        });
+    pub fn new(id: u64, plan: &Plan, start: StartDebugging, sources: Sources) -> Self {
+        let client = Initialize {
+            client_id: "apex",
+            client_name: "apex",
+            adapter_id: plan.adapter_id.clone(),
+            path_format: "path",
+            lines_start_at_1: true,
+            columns_start_at_1: true,
+            supports_variable_paging: true,
+            supports_invalidated_event: true,
+            supports_run_in_terminal_request: true,
+            supports_start_debugging_request: true,
+        };
         let mut link = Link::new(id);
-        link.request("initialize", client, Purpose::Initialize);
+        link.request(Request::Initialize(client), Purpose::Initialize);
+
+        let configuration = start.configuration;
+        let launch = match start.request {
+            StartKind::Launch => Request::Launch(configuration.json),
+            StartKind::Attach => Request::Attach(configuration.json),
+        };
+
         Self {
-            name: brief(arguments["name"].as_str().unwrap_or(&plan.name), 60),
+            name: brief(configuration.known.name.as_ref().unwrap_or(&plan.name), 60),
             link,
-            capabilities: json!({}),
+            capabilities: Capabilities::default(),
+            announced: Map::new(),
             phase: Phase::Initializing,
             is_ready: false,
             sources,
@@ -134,19 +145,17 @@ impl Session {
             is_pausing: false,
             exception: None,
             goal_rejection: None,
-            is_attach: request["request"] == "attach",
             test: plan.test.clone(),
-            is_gdb: adapter == "gdb",
-            arguments: Some(arguments.clone()),
+            is_gdb: plan.adapter_id == "gdb",
+            launch: Some(launch),
             requested: BTreeMap::new(),
             sent: BTreeMap::new(),
         }
     }
 
     pub fn add_capabilities(&mut self, more: &Value) {
-        for (key, value) in more.as_object().into_iter().flatten() {
-            self.capabilities[key] = value.clone();
-        }
+        self.announced.append(&mut lenient::read(more));
+        self.capabilities = lenient::read(&json!(self.announced));
     }
 
     pub fn launch(&mut self) {
@@ -158,19 +167,24 @@ impl Session {
     }
 
     fn send_launch(&mut self) {
-        let command = if self.is_attach { "attach" } else { "launch" };
-        if let Some(arguments) = self.arguments.take() {
-            self.link.request(command, arguments, Purpose::Launch);
+        if let Some(request) = self.launch.take() {
+            self.link.request(request, Purpose::Launch);
         }
     }
 
-    /// Returns the arguments of `evaluate` for a line of the console.
-    pub fn evaluation(&self, line: &str) -> Value {
+    /// Returns the request for a line of the console.
+    pub fn evaluation(&self, line: &str, frame_id: Option<i64>) -> Request {
         // gdb's `repl` takes only commands. As with lldb, the user starts those with a backquote.
-        match line.strip_prefix('`') {
-            _ if !self.is_gdb => json!({"expression": line, "context": "repl"}),
-            Some(command) => json!({"expression": command, "context": "repl"}),
-            None => json!({"expression": line, "context": "watch"}),
+        let (expression, context) = match (self.is_gdb, line.strip_prefix('`')) {
+            (false, _) => (line, Context::Repl),
+            (true, Some(command)) => (command, Context::Repl),
+            (true, None) => (line, Context::Watch),
+        };
+
+        Request::Evaluate {
+            expression: expression.into(),
+            context,
+            frame_id,
         }
     }
 
@@ -205,22 +219,22 @@ impl Session {
         if self.phase == Phase::Configuring && !self.awaits_breakpoints() {
             self.phase = Phase::Configured;
             self.send_launch();
-            if self.capabilities["supportsConfigurationDoneRequest"] == true {
+            if self.capabilities.supports_configuration_done_request {
                 self.link
-                    .request("configurationDone", json!({}), Purpose::Launch);
+                    .request(Request::ConfigurationDone {}, Purpose::Launch);
             }
         }
     }
 
-    pub fn filters(&self) -> Vec<Value> {
+    pub fn filters(&self) -> Vec<ExceptionFilter> {
         exceptions::filters(&self.capabilities, self.test.as_ref())
     }
 
     pub fn send_exceptions(&mut self, preferences: &Preferences) {
         if self.phase >= Phase::Configuring {
             let all = exceptions::requests(&self.capabilities, self.test.as_ref(), preferences);
-            for (command, arguments) in all {
-                self.link.request(command, arguments, Purpose::Other);
+            for request in all {
+                self.link.request(request, Purpose::Other);
             }
         }
     }
@@ -257,60 +271,76 @@ impl Session {
         }
         // Most edits change nothing, and some adapters interrupt the program for this request.
         if previous.as_ref() != Some(&sent) {
-            let source = json!({"path": path, "name": path.rsplit('/').next()});
-            let list = Vec::from_iter(sent.iter().map(|it| &it.description));
-            let arguments = json!({"source": source, "breakpoints": list});
+            let source = SourceFile {
+                path: path.clone(),
+                name: path.rsplit('/').next().unwrap_or_default().into(),
+            };
+            let breakpoints = sent.iter().map(|line| line.description.clone()).collect();
+            let request = Request::SetBreakpoints {
+                source,
+                breakpoints,
+            };
+
             let purpose = Purpose::Breakpoints(sent.clone());
-            self.link.request("setBreakpoints", arguments, purpose);
+            self.link.request(request, purpose);
         }
         self.requested.insert(path, sent);
     }
 
-    fn describe(&self, point: &Breakpoint, line: usize) -> Result<Value, &'static str> {
-        let mut description = json!({"line": line + 1});
-        let options = [
-            (
-                "condition",
+    fn describe(&self, point: &Breakpoint, line: usize) -> Result<SourceBreakpoint, &'static str> {
+        let option = |value: &str, is_supported| match (value, is_supported) {
+            ("", _) => Ok(None),
+            (_, true) => Ok(Some(value.to_owned())),
+            (_, false) => Err("the adapter does not support this kind of breakpoint"),
+        };
+
+        Ok(SourceBreakpoint {
+            line: line + 1,
+            condition: option(
                 &point.condition,
-                "supportsConditionalBreakpoints",
-            ),
-            ("logMessage", &point.message, "supportsLogPoints"),
-        ];
-        for (key, value, capability) in options.into_iter().filter(|it| !it.1.is_empty()) {
-            if self.capabilities[capability] != true {
-                return Err("the adapter does not support this kind of breakpoint");
-            }
-            description[key] = value.as_str().into();
-        }
-        Ok(description)
+                self.capabilities.supports_conditional_breakpoints,
+            )?,
+            log_message: option(&point.message, self.capabilities.supports_log_points)?,
+        })
     }
 
-    pub fn receive_breakpoints(&mut self, all: &mut Breakpoints, sent: Vec<Sent>, answer: &Answer) {
-        for (index, sent) in sent.into_iter().enumerate() {
-            match answer {
-                Ok(body) => self.receive_verdict(all, sent, &body["breakpoints"][index]),
-                Err(message) => self.receive_verdict(all, sent, &json!({"message": message})),
-            }
+    pub fn receive_breakpoints(
+        &mut self,
+        all: &mut Breakpoints,
+        sent: Vec<Sent>,
+        answer: &Answer<SetBreakpoints>,
+    ) {
+        let rejection = BreakpointStatus {
+            message: answer.as_ref().err().cloned(),
+            ..BreakpointStatus::default()
+        };
+        let mut reports = answer.iter().flat_map(|body| &body.breakpoints);
+
+        for line in sent {
+            self.receive_verdict(all, line, reports.next().unwrap_or(&rejection));
         }
     }
 
     /// Takes a later verdict, such as when a library has been loaded.
-    pub fn update_breakpoint(&mut self, all: &mut Breakpoints, report: &Value) {
-        if let Some(sent) = report["id"].as_i64().and_then(|id| self.sent.remove(&id)) {
+    pub fn update_breakpoint(&mut self, all: &mut Breakpoints, report: &BreakpointStatus) {
+        if let Some(sent) = report.id.and_then(|id| self.sent.remove(&id)) {
             self.receive_verdict(all, sent, report);
         }
     }
 
-    fn receive_verdict(&mut self, all: &mut Breakpoints, sent: Sent, report: &Value) {
+    fn receive_verdict(&mut self, all: &mut Breakpoints, sent: Sent, report: &BreakpointStatus) {
         // A later request may have withdrawn it.
         if !self.requested.values().any(|it| it.contains(&sent)) {
             return;
         }
-        let verdict = if report["verified"] == true {
-            Ok(json::line(&report["line"]).map_or(0, |it| it as isize - sent.line as isize))
+
+        let verdict = if report.verified {
+            let actual = report.line.index();
+            Ok(actual.map_or(0, |line| line as isize - sent.line as isize))
         } else {
             // js-debug sends the key of a translation.
-            let reason = (report["message"].as_str()).filter(|it| !it.starts_with("breakpoint."));
+            let message = report.message.as_deref();
+            let reason = message.filter(|message| !message.starts_with("breakpoint."));
             Err(brief(
                 reason.unwrap_or("no code is loaded for this line"),
                 200,
@@ -319,7 +349,7 @@ impl Session {
         for id in &sent.ids {
             self.judge(all, *id, verdict.clone());
         }
-        self.sent.extend(report["id"].as_i64().map(|id| (id, sent)));
+        self.sent.extend(report.id.map(|id| (id, sent)));
     }
 
     fn judge(&mut self, all: &mut Breakpoints, id: u64, verdict: Verdict) {
@@ -329,11 +359,11 @@ impl Session {
         }
     }
 
-    /// Takes the body of a `stopped` event.
-    pub fn stop(&mut self, body: &Value) {
-        let thread = body["threadId"].as_i64().unwrap_or(self.threads.last);
-        self.threads.stop(thread, body["allThreadsStopped"] == true);
-        self.exception = exceptions::describe_stop(body);
+    pub fn stop(&mut self, stop: &Stopped) {
+        let thread = stop.thread_id.unwrap_or(self.threads.last);
+        self.threads.stop(thread, stop.all_threads_stopped);
+
+        self.exception = exceptions::describe_stop(stop);
         self.is_interrupted = std::mem::take(&mut self.is_pausing) || self.exception.is_some();
         self.request_threads();
     }
@@ -341,11 +371,17 @@ impl Session {
     /// Asks for more about the exception of the last stop. Returns false if there is no more.
     pub fn request_exception(&mut self) -> bool {
         if self.is_gdb {
-            let arguments = json!({"expression": "info program", "context": "repl"});
-            self.link.request("evaluate", arguments, Purpose::Signal);
-        } else if self.capabilities["supportsExceptionInfoRequest"] == true {
-            let arguments = json!({"threadId": self.threads.last});
-            (self.link).request("exceptionInfo", arguments, Purpose::Exception);
+            let request = Request::Evaluate {
+                expression: "info program".into(),
+                context: Context::Repl,
+                frame_id: None,
+            };
+            self.link.request(request, Purpose::Signal);
+        } else if self.capabilities.supports_exception_info_request {
+            let request = Request::ExceptionInfo {
+                thread_id: self.threads.last,
+            };
+            self.link.request(request, Purpose::Exception);
         } else {
             return false;
         }
@@ -353,13 +389,13 @@ impl Session {
     }
 
     pub fn request_threads(&mut self) {
-        self.link.request("threads", json!({}), Purpose::Threads);
+        self.link.request(Request::Threads {}, Purpose::Threads);
     }
 
-    pub fn resume(&mut self, command: &str, thread: i64) {
-        let resumed = self.threads.resume(thread, command != "continue");
-        let arguments = json!({"threadId": thread});
-        (self.link).request(command, arguments, Purpose::Resume(resumed));
+    pub fn resume(&mut self, command: Resume, thread: i64) {
+        let resumed = self.threads.resume(thread, command.is_step());
+        self.link
+            .request(command.request(thread), Purpose::Resume(resumed));
     }
 
     /// Ignores the program from now on.
@@ -373,9 +409,10 @@ impl Session {
     pub fn disconnect(&mut self, kills: bool) {
         if self.phase != Phase::Disconnecting {
             self.begin_ending(Phase::Disconnecting);
-            let arguments = json!({"terminateDebuggee": kills});
-            self.link
-                .request("disconnect", arguments, Purpose::Disconnect);
+            let request = Request::Disconnect {
+                terminate_debuggee: kills,
+            };
+            self.link.request(request, Purpose::Disconnect);
         }
     }
 }

@@ -2,11 +2,13 @@
 
 use apex_sdk::proposals::{self, Change, JumpOptions};
 use apex_sdk::{Result, session};
+use runners::lenient::Preserved;
 use runners::{Debugging, disk};
-use serde_json::{Value, json};
 
-use crate::json::{self, brief, count, items, text};
+use crate::protocol::requests::Request;
+use crate::protocol::responses::{Count, Source, StackFrame, StackTrace};
 use crate::sources::Place;
+use crate::text::brief;
 
 const FIRST_PAGE_COUNT: usize = 20;
 /// More would not fit into a panel.
@@ -18,7 +20,7 @@ pub struct Frame {
     /// In the program's lines.
     pub place: Option<Place>,
     /// The description of a source that only the adapter has, such as evaluated code.
-    pub source: Option<Value>,
+    pub source: Option<Preserved<Source>>,
     line: usize,
 }
 
@@ -46,17 +48,22 @@ impl Stack {
         test.is_some_and(|it| it.stop_in.iter().any(has_name))
     }
 
-    /// Returns the arguments of the request for more frames.
-    pub fn next_page(&self) -> Value {
-        let start = self.frames.len();
-        json!({"threadId": self.thread, "startFrame": start, "levels": self.page_count()})
+    /// Returns the request for more frames.
+    pub fn next_page(&self) -> Request {
+        Request::StackTrace {
+            thread_id: self.thread,
+            start_frame: self.frames.len(),
+            levels: self.page_count(),
+        }
     }
 
-    pub fn receive(&mut self, body: &Value) {
-        let page = items(&body["stackFrames"]);
-        let (total, asked) = (count(&body["totalFrames"]), self.page_count());
+    pub fn receive(&mut self, trace: &StackTrace) {
+        let page = &trace.stack_frames;
+        let Count(total) = trace.total_frames;
+        let asked = self.page_count();
+
         // Paging is optional, and an adapter without it sends the whole stack every time.
-        let first = page.first().and_then(|it| it["id"].as_i64());
+        let first = page.first().and_then(|frame| frame.id);
         if first.is_some() && first == self.frames.first().map(|it| it.id) {
             self.frames.clear();
         }
@@ -68,10 +75,10 @@ impl Stack {
     }
 
     /// Takes note that a window now has the text of one of the adapter's sources.
-    pub fn locate(&mut self, reference: &Value, window: &str) {
+    pub fn locate(&mut self, reference: u64, window: &str) {
         for frame in &mut self.frames {
             if let Some(source) = &frame.source {
-                frame.place = (source["sourceReference"] == *reference).then(|| Place {
+                frame.place = (source.known.source_reference == reference).then(|| Place {
                     path: window.into(),
                     line: frame.line,
                 });
@@ -97,22 +104,23 @@ impl Frame {
 
     /// Returns the name of a source that only the adapter has, and the line in it.
     pub fn source_label(&self) -> Option<String> {
-        let source = self.source.as_ref()?;
-        let name = source["name"].as_str().unwrap_or(text(&source["path"]));
+        let source = &self.source.as_ref()?.known;
+        let name = source.name.as_ref().unwrap_or(&source.path);
         Some(format!("{}:{}", name.rsplit('/').next()?, self.line + 1))
     }
 
-    fn new(frame: &Value) -> Self {
+    fn new(frame: &StackFrame) -> Self {
         // Compilers record paths such as `/src/build/../a.c`. A relative one is a system library's.
-        let path = text(&frame["source"]["path"]);
+        let path = &frame.source.known.path;
         let path = path.starts_with('/').then(|| disk::join("", path));
-        let line = json::line(&frame["line"]);
-        let is_remote = count(&frame["source"]["sourceReference"]) > 0 && line.is_some();
+
+        let line = frame.line.index();
+        let is_remote = frame.source.known.source_reference > 0 && line.is_some();
         let place = path.filter(|it| !is_remote || disk::is_file(it)).zip(line);
         Self {
-            id: frame["id"].as_i64().unwrap_or_default(),
-            name: brief(text(&frame["name"]), 80),
-            source: (is_remote && place.is_none()).then(|| frame["source"].clone()),
+            id: frame.id.unwrap_or_default(),
+            name: brief(&frame.name, 80),
+            source: (is_remote && place.is_none()).then(|| frame.source.clone()),
             line: line.unwrap_or_default(),
             place: place.map(|(path, line)| Place { path, line }),
         }
@@ -134,6 +142,9 @@ pub fn show(place: &Place, takes_focus: bool) -> Result {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
+    use serde_json::json;
+
     use super::*;
 
     #[test]
@@ -141,8 +152,9 @@ mod tests {
         let frame = json!({"line": 3, "source": {"path": "/src/build/.././a.c"}});
         let mut stack = Stack::default();
         let more = [(); 5].map(|()| {
-            let levels = count(&stack.next_page()["levels"]).min(10_000 - stack.frames.len());
-            stack.receive(&json!({"stackFrames": vec![&frame; levels]}));
+            let Count(asked) = read(&json!(stack.next_page())["arguments"]["levels"]);
+            let levels = asked.min(10_000 - stack.frames.len());
+            stack.receive(&read(&json!({"stackFrames": vec![&frame; levels]})));
             stack.has_more
         });
         assert_eq!(more, [true, true, true, true, false]);
@@ -154,9 +166,9 @@ mod tests {
         for len in [FIRST_PAGE_COUNT, 30] {
             let frames = Vec::from_iter((0..len).map(|id| json!({"id": id})));
             let mut stack = Stack::default();
-            stack.receive(&json!({"stackFrames": frames}));
+            stack.receive(&read(&json!({"stackFrames": frames})));
             assert_eq!(stack.has_more, len == FIRST_PAGE_COUNT);
-            stack.receive(&json!({"stackFrames": frames}));
+            stack.receive(&read(&json!({"stackFrames": frames})));
             assert_eq!((stack.frames.len(), stack.has_more), (len, false));
         }
     }

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::Value;
-
-use crate::json::{brief, items, text};
+use crate::protocol::responses::{Continued, Thread, ThreadList};
+use crate::text::brief;
 
 const THREAD_COUNT_MAX: usize = 2000;
 
@@ -31,9 +30,9 @@ pub struct Resumed {
 }
 
 impl Threads {
-    pub fn receive(&mut self, body: &Value) {
-        let thread = |it: &Value| Some((it["id"].as_i64()?, brief(text(&it["name"]), 80)));
-        let unique = BTreeMap::from_iter(items(&body["threads"]).iter().filter_map(thread));
+    pub fn receive(&mut self, list: &ThreadList) {
+        let entry = |thread: &Thread| Some((thread.id?, brief(&thread.name, 80)));
+        let unique = BTreeMap::from_iter(list.threads.iter().filter_map(entry));
         self.names = unique.into_iter().take(THREAD_COUNT_MAX).collect();
     }
 
@@ -87,13 +86,13 @@ impl Threads {
     }
 
     /// Corrects that assumption by the response, which is none for a refusal.
-    pub fn confirm(&mut self, resumed: &Resumed, body: Option<&Value>) {
+    pub fn confirm(&mut self, resumed: &Resumed, body: Option<&Continued>) {
         let is_latest = self.stop_count == resumed.stop_count;
         match body {
             None if is_latest => self.stop(resumed.thread, resumed.was_general),
             None => {}
             Some(_) if resumed.is_step => {}
-            Some(body) if body["allThreadsContinued"] != false => {
+            Some(body) if body.is_for_all_threads() => {
                 self.release_until(resumed.stop_count);
             }
             Some(_) if is_latest && resumed.was_general => {
@@ -112,6 +111,7 @@ impl Threads {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
     use serde_json::json;
 
     use super::*;
@@ -126,12 +126,18 @@ mod tests {
         threads.stop(1, false);
         threads.stop(2, false);
         let resumed = threads.resume(2, false);
-        threads.confirm(&resumed, Some(&json!({"allThreadsContinued": false})));
+        threads.confirm(
+            &resumed,
+            Some(&read(&json!({"allThreadsContinued": false}))),
+        );
         assert_eq!(threads.any_stopped(), Some(1));
         threads.stop(3, true);
         let resumed = threads.resume(3, false);
         assert_eq!(threads.any_stopped(), None);
-        threads.confirm(&resumed, Some(&json!({"allThreadsContinued": false})));
+        threads.confirm(
+            &resumed,
+            Some(&read(&json!({"allThreadsContinued": false}))),
+        );
         assert_eq!(stopped(&threads), [1, 2]);
         let resumed = threads.resume(1, true);
         threads.confirm(&resumed, None);
@@ -145,7 +151,7 @@ mod tests {
         threads.stop(2, false);
         let resumed = threads.resume(1, false);
         threads.stop(1, false);
-        threads.confirm(&resumed, Some(&Value::Null));
+        threads.confirm(&resumed, Some(&read(&json!(null))));
         assert_eq!(stopped(&threads), [1]);
     }
 }

@@ -162,11 +162,11 @@ fn complete(debugger: &mut Debugger, request: &CompletionRequest) {
         .as_ref()
         .and_then(|it| Some(it.stack.as_ref()?.frame()?.id));
     match (asked, run.and_then(Run::session), frame) {
-        (Some((asked, mut arguments)), Some(session), Some(frame))
-            if session.capabilities["supportsCompletionsRequest"] == true =>
+        (Some(asked), Some(session), Some(frame))
+            if session.capabilities.supports_completions_request =>
         {
-            arguments["frameId"] = frame.into();
-            (session.link).request("completions", arguments, Purpose::Completions(asked));
+            let request = asked.request(frame);
+            session.link.request(request, Purpose::Completions(asked));
         }
         _ => drop(overlays::complete(request.id, &[], false)),
     }

@@ -7,11 +7,12 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::Range;
 
 use apex_sdk::panels::Row;
-use serde_json::{Value, json};
 
 use crate::console::{NOTE, PROBLEM};
-use crate::json::{brief, count, items, text};
 use crate::link::Answer;
+use crate::protocol::requests::{Context, Page, Request, VariableFilter};
+use crate::protocol::responses::{Children, Count, Variable};
+use crate::text::brief;
 
 /// The most elements or ranges under one row.
 const PAGE_COUNT: usize = 100;
@@ -51,8 +52,8 @@ pub struct Variables {
     children: BTreeMap<u64, Vec<Node>>,
 }
 
-/// A command, its arguments, and the id to pass to [`Variables::receive`].
-pub type Query = (&'static str, Value, u64);
+/// A request, and the id to pass to [`Variables::receive`].
+pub type Query = (Request, u64);
 
 impl Variables {
     pub fn clear(&mut self) {
@@ -65,13 +66,13 @@ impl Variables {
     }
 
     /// Adds an expanded row for a result from the console. Returns false if it has no parts.
-    pub fn add_result(&mut self, expression: &str, body: &Value) -> bool {
+    pub fn add_result(&mut self, expression: &str, result: &Variable) -> bool {
         let name = format!("> {expression}");
         let node = Node {
             id: child_id(RESULTS, &name, 0),
             name,
             is_local: true,
-            ..Node::new(body)
+            ..Node::new(result)
         };
         if !node.is_branch() {
             return false;
@@ -96,29 +97,20 @@ impl Variables {
         if !self.children.contains_key(&SCOPES) {
             self.insert(SCOPES, []);
             self.list_watches(watches);
-            queries.push(("scopes", json!({"frameId": frame}), SCOPES));
+            queries.push((Request::Scopes { frame_id: frame }, SCOPES));
             for watch in self.below(WATCHES) {
-                let query = json!({"expression": watch.name, "frameId": frame, "context": "watch"});
-                queries.push(("evaluate", query, watch.id));
+                let request = Request::Evaluate {
+                    expression: watch.name.clone(),
+                    context: Context::Watch,
+                    frame_id: Some(frame),
+                };
+                queries.push((request, watch.id));
             }
         }
+
         while let Some(node) = self.first_unrequested() {
-            let mut query = json!({"variablesReference": node.reference});
             self.insert(node.id, node.ranges());
-            if node.elements.len() > PAGE_COUNT {
-                if !node.has_fields {
-                    continue;
-                }
-                query["filter"] = "named".into();
-            } else if node.is_range {
-                query["filter"] = "indexed".into();
-                query["start"] = node.elements.start.into();
-                query["count"] = node.elements.len().into();
-            } else if let Some(start) = node.uncounted_from {
-                query["start"] = start.into();
-                query["count"] = BATCH_COUNT.into();
-            }
-            queries.push(("variables", query, node.id));
+            queries.extend(node.request().map(|request| (request, node.id)));
         }
         queries
     }
@@ -128,14 +120,14 @@ impl Variables {
         self.insert(WATCHES, watches.iter().map(|it| Node::named(it)));
     }
 
-    pub fn receive(&mut self, id: u64, answer: &Answer) {
+    pub fn receive(&mut self, id: u64, answer: &Answer<Children>) {
         let body = match answer {
             Ok(body) => body,
             Err(message) => return self.insert(id, [Node::error(message)]),
         };
-        let scopes = items(&body["scopes"]).iter().enumerate();
+        let scopes = body.scopes.iter().enumerate();
         self.insert(id, scopes.map(|(index, it)| Node::scope(index, it)));
-        let variables = items(&body["variables"]);
+        let variables = &body.variables;
         if variables.len() <= BATCH_COUNT {
             let rest = self
                 .find(id)
@@ -155,7 +147,7 @@ impl Variables {
         }
     }
 
-    pub fn receive_watch(&mut self, id: u64, answer: &Answer) {
+    pub fn receive_watch(&mut self, id: u64, answer: &Answer<Variable>) {
         let mut watches = self.children.get_mut(&WATCHES).into_iter().flatten();
         if let Some(watch) = watches.find(|it| it.id == id) {
             let new = answer.as_ref().map_or_else(|it| Node::error(it), Node::new);
@@ -243,15 +235,19 @@ impl Variables {
 }
 
 impl Node {
-    fn new(variable: &Value) -> Self {
-        let counts = ["indexedVariables", "namedVariables"].map(|it| &variable[it]);
+    fn new(variable: &Variable) -> Self {
+        let Count(element_count) = variable.indexed_variables.unwrap_or_default();
+        let Count(field_count) = variable.named_variables.unwrap_or_default();
+        let is_uncounted =
+            variable.indexed_variables.is_none() && variable.named_variables.is_none();
+
         Self {
-            value: text(variable.get("result").unwrap_or(&variable["value"])).into(),
-            reference: variable["variablesReference"].as_i64().unwrap_or_default(),
-            elements: 0..count(counts[0]),
-            uncounted_from: counts.iter().all(|it| it.is_null()).then_some(0),
-            has_fields: count(counts[1]) > 0,
-            ..Self::named(text(&variable["name"]))
+            value: variable.result.as_ref().unwrap_or(&variable.value).clone(),
+            reference: variable.variables_reference,
+            elements: 0..element_count,
+            uncounted_from: is_uncounted.then_some(0),
+            has_fields: field_count > 0,
+            ..Self::named(&variable.name)
         }
     }
 
@@ -262,9 +258,9 @@ impl Node {
         }
     }
 
-    fn scope(index: usize, scope: &Value) -> Self {
-        let is_local = match text(&scope["presentationHint"]) {
-            "" => index == 0 && scope["expensive"] != true,
+    fn scope(index: usize, scope: &Variable) -> Self {
+        let is_local = match scope.presentation_hint.as_str() {
+            "" => index == 0 && !scope.expensive,
             hint => hint != "registers" && hint != "globals",
         };
         Self {
@@ -289,6 +285,34 @@ impl Node {
             is_range: true,
             ..Self::default()
         }
+    }
+
+    /// Returns the request for the children, unless they are all in its ranges.
+    fn request(&self) -> Option<Request> {
+        let request = |filter, page| Request::Variables {
+            variables_reference: self.reference,
+            filter,
+            page,
+        };
+
+        if self.elements.len() > PAGE_COUNT {
+            let fields = request(Some(VariableFilter::Named), None);
+            return self.has_fields.then_some(fields);
+        }
+
+        if self.is_range {
+            let page = Page {
+                start: self.elements.start,
+                count: self.elements.len(),
+            };
+            return Some(request(Some(VariableFilter::Indexed), Some(page)));
+        }
+
+        let batch = self.uncounted_from.map(|start| Page {
+            start,
+            count: BATCH_COUNT,
+        });
+        Some(request(None, batch))
     }
 
     /// Returns the node for the children after a full batch.
@@ -325,15 +349,18 @@ fn child_id(parent: u64, name: &str, occurrence: usize) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
+    use serde_json::{Value, json};
+
     use super::*;
 
     fn stop(tree: &mut Variables, locals: &Value) {
         tree.clear();
         tree.queries(1, &[]);
         let scopes = json!({"scopes": [{"name": "Locals", "variablesReference": 1}]});
-        tree.receive(SCOPES, &Ok(scopes));
-        let id = tree.queries(1, &[])[0].2;
-        tree.receive(id, &Ok(json!({"variables": locals})));
+        tree.receive(SCOPES, &Ok(read(&scopes)));
+        let id = tree.queries(1, &[])[0].1;
+        tree.receive(id, &Ok(read(&json!({"variables": locals}))));
     }
 
     fn expand_last(tree: &mut Variables) -> Vec<Query> {
@@ -349,8 +376,8 @@ mod tests {
         assert_eq!(expand_last(&mut tree), []);
         assert_eq!(expand_last(&mut tree), []);
         let queries = expand_last(&mut tree);
-        assert_eq!(queries[0].1["start"], 999_900);
-        assert_eq!(queries[0].1["count"], 100);
+        assert_eq!(json!(queries[0].0)["arguments"]["start"], 999_900);
+        assert_eq!(json!(queries[0].0)["arguments"]["count"], 100);
         stop(&mut tree, &locals);
         assert_eq!(tree.queries(1, &[]), queries);
     }
@@ -360,7 +387,7 @@ mod tests {
         let mut tree = Variables::default();
         stop(&mut tree, &vec![json!({"name": "x"}); BATCH_COUNT].into());
         let expected = json!({"variablesReference": 1, "start": 500, "count": 500});
-        assert_eq!(expand_last(&mut tree)[0].1, expected);
+        assert_eq!(json!(expand_last(&mut tree)[0].0)["arguments"], expected);
     }
 
     #[test]

@@ -5,6 +5,8 @@
 
 pub mod disk;
 
+pub mod lenient;
+
 mod colour;
 
 mod lines;

@@ -3,9 +3,10 @@
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, files};
 use runners::{Naming, Runners, cargo};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::adapters::Adapter;
+use super::generated::{CargoBuild, Generated};
 use super::testing::Chosen;
 use super::variables::Variables;
 use super::workspace::Workspace;
@@ -14,7 +15,11 @@ use super::{c, path};
 const C_EXTENSIONS: [&str; 6] = [".c", ".C", ".cc", ".cpp", ".cxx", ".c++"];
 
 pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
-    let name = path::name(file);
+    let configuration = program(workspace, file).await?;
+    Ok(configuration.launch(path::name(file)).into())
+}
+
+async fn program(workspace: &Workspace<'_>, file: &str) -> Result<Generated> {
     let directory = path::parent(file);
     let is_below = |name| {
         path::having(name, &directory, &workspace.folder)
@@ -32,18 +37,33 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
             let top = path::having("__init__.py", &directory, &workspace.folder).last();
             let cwd = path::parent(&top.unwrap_or(directory));
             let module = file[cwd.len()..].trim_matches('/').trim_end_matches(".py");
-            json!({"type": "debugpy", "module": module.replace('/', "."), "cwd": cwd})
+            Generated {
+                module: Some(module.replace('/', ".")),
+                cwd: Some(cwd),
+                ..Generated::of_type("debugpy")
+            }
         }
-        extension if extension == ".py" || is_script => json!({"type": "debugpy", "program": file}),
+        extension if extension == ".py" || is_script => Generated {
+            program: Some(file.into()),
+            ..Generated::of_type("debugpy")
+        },
         ".go" => {
             let is_package = is_below("go.mod") && !text.contains("//go:build ignore");
             let program = if is_package { &directory } else { file };
-            json!({"type": "go", "mode": "auto", "program": program})
+            Generated {
+                mode: Some("auto"),
+                program: Some(program.into()),
+                ..Generated::of_type("go")
+            }
         }
         ".rs" => rust(workspace, file).await?,
         _ if is_c(file) => {
             let (program, cwd) = c::build(workspace, file).await?;
-            json!({"type": "lldb", "program": program, "cwd": cwd})
+            Generated {
+                program: Some(program),
+                cwd: Some(cwd),
+                ..Generated::of_type("lldb")
+            }
         }
         _ => {
             return Err(Error::failed(
@@ -52,7 +72,7 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
             ));
         }
     };
-    Ok(launch(name, configuration))
+    Ok(configuration)
 }
 
 /// Returns the tests of a file whose name shows that it has some.
@@ -81,25 +101,31 @@ pub fn is_c(file: &str) -> bool {
 }
 
 pub async fn c_test(workspace: &Workspace<'_>, at: &Variables, text: &str) -> Result<Value> {
-    let mut configuration = file(workspace, &at.file).await?;
+    let mut configuration = program(workspace, &at.file).await?;
+
     // Other frameworks with a TEST macro would refuse the flag, but ignore the variable.
     if let Some(name) = c::google_test(text, at.line) {
-        configuration["env"] = json!({"GTEST_FILTER": name});
+        configuration.env = Some([("GTEST_FILTER".into(), name)].into());
     }
-    Ok(configuration)
+    Ok(configuration.launch(path::name(&at.file)).into())
 }
 
 /// Returns the configuration for a file that an adapter's definition names.
 pub fn defined(workspace: &Workspace<'_>, adapter: &Adapter, file: &str) -> Value {
-    let mut configuration = json!({"type": adapter.types[0], "program": file});
+    let configuration = Generated {
+        program: Some(file.into()),
+        ..Generated::of_type(&adapter.types[0])
+    };
+    let mut keys = configuration.launch(path::name(file));
+
     // Node runs only some TypeScript by itself, and only since version 22.18.
     let is_typed = [".ts", ".mts", ".cts", ".tsx", ".jsx"].contains(&path::extension(file));
     if adapter.types[0] == "node" && is_typed {
         let local = workspace.local_program("tsx", &path::parent(file));
         let tsx = local.or_else(|| workspace.is_installed("tsx").then(|| "tsx".into()));
-        configuration["runtimeExecutable"] = tsx.into();
+        keys.insert("runtimeExecutable".into(), tsx.into());
     }
-    launch(path::name(file), configuration)
+    keys.into()
 }
 
 /// A process's name shows whether it is Python. Only the current file suggests that it is Go.
@@ -114,32 +140,32 @@ pub async fn process(workspace: &Workspace<'_>, file: &str, pid: u32) -> Result<
     }
     let line = line?;
     let name = path::name(line.split(' ').next().unwrap_or_default());
-    let mut configuration = match path::extension(file) {
-        _ if name.to_lowercase().starts_with("python") => json!({"type": "debugpy"}),
-        ".go" => json!({"type": "go"}),
-        ".rs" => json!({"type": "lldb", "sourceLanguages": ["rust"]}),
-        _ => json!({"type": "lldb"}),
+    let is_python = name.to_lowercase().starts_with("python");
+
+    let configuration = match (is_python, path::extension(file)) {
+        (true, _) => Generated::of_type("debugpy"),
+        (false, ".go") => Generated::of_type("go"),
+        (false, ".rs") => Generated {
+            source_languages: Some(&["rust"]),
+            ..Generated::of_type("lldb")
+        },
+        (false, _) => Generated::of_type("lldb"),
     };
-    configuration["name"] = format!("{name} ({pid})").into();
-    configuration["request"] = "attach".into();
-    configuration["processId"] = pid.into();
-    Ok(configuration)
+    Ok(configuration.attach(&format!("{name} ({pid})"), pid).into())
 }
 
-fn launch(name: &str, mut configuration: Value) -> Value {
-    configuration["name"] = name.into();
-    configuration["request"] = "launch".into();
-    configuration
-}
-
-async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
+async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Generated> {
     let Some(target) = cargo::target_of(file) else {
         let program = workspace.build_directory(&workspace.folder).await? + "/program";
         let words = ["rustc", "-g", "--edition=2021", "-o", &program, file];
         workspace
             .build(&Program::new(&words, &workspace.folder))
             .await?;
-        return Ok(json!({"type": "lldb", "program": program, "sourceLanguages": ["rust"]}));
+        return Ok(Generated {
+            program: Some(program),
+            source_languages: Some(&["rust"]),
+            ..Generated::of_type("lldb")
+        });
     };
     Ok(match target.kind {
         "lib" => cargo_build(&target.directory, vec!["--bins".into()]),
@@ -147,9 +173,18 @@ async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
     })
 }
 
-fn cargo_build(cwd: &str, mut args: Vec<String>) -> Value {
+fn cargo_build(cwd: &str, mut args: Vec<String>) -> Generated {
     args.insert(0, "build".into());
     // This is cargo's default, so only a project that has changed it is built again.
-    let env = json!({"CARGO_PROFILE_DEV_DEBUG": "true"});
-    json!({"type": "lldb", "cargo": {"args": args, "cwd": cwd, "env": env}, "cwd": cwd})
+    let env = [("CARGO_PROFILE_DEV_DEBUG".into(), "true".into())].into();
+
+    Generated {
+        cargo: Some(CargoBuild {
+            args,
+            cwd: cwd.into(),
+            env,
+        }),
+        cwd: Some(cwd.into()),
+        ..Generated::of_type("lldb")
+    }
 }

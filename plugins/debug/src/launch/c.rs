@@ -2,11 +2,41 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
-use runners::vscode::{list, text};
+use runners::{lenient, lenient_types};
 use serde_json::{Deserializer, Value};
 
 use super::path;
 use super::workspace::Workspace;
+
+lenient_types! {
+    /// A reply of CMake's file API.
+    pub struct CmakeTarget {
+        name: String,
+        #[serde(rename = "type")]
+        kind: String,
+        sources: Vec<CmakeFile>,
+        artifacts: Vec<CmakeFile>,
+    }
+
+    struct CmakeFile {
+        path: String,
+    }
+
+    /// The output of `ctest --show-only=json-v1`.
+    struct CtestListing {
+        tests: Vec<CtestTest>,
+    }
+
+    struct CtestTest {
+        command: Vec<String>,
+        properties: Vec<CtestProperty>,
+    }
+
+    struct CtestProperty {
+        name: String,
+        value: String,
+    }
+}
 
 /// Returns the program, and the directory to run it in.
 pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, String)> {
@@ -60,15 +90,11 @@ async fn build_with_cmake(
     let Some(target) = executable(&targets, source, file)? else {
         return Ok(None);
     };
-    let compile = [
-        "cmake",
-        "--build",
-        &build,
-        "--target",
-        &text(&target["name"]),
-    ];
+    let compile = ["cmake", "--build", &build, "--target", &target.name];
     workspace.build(&Program::new(&compile, source)).await?;
-    let program = path::join(&build, &text(&target["artifacts"][0]["path"]));
+
+    let artifact = target.artifacts.into_iter().next().unwrap_or_default();
+    let program = path::join(&build, &artifact.path);
     let tests = workspace
         .output(&["ctest", "--show-only=json-v1", "--test-dir", &build])
         .await;
@@ -78,27 +104,27 @@ async fn build_with_cmake(
 
 /// Returns where CTest runs a program, because tests read their data from there.
 fn test_directory(tests: &str, program: &str) -> Option<String> {
-    let tests: Value = serde_json::from_str(tests).ok()?;
-    let test = list(&tests["tests"])
-        .iter()
-        .find(|it| it["command"][0] == program)?;
-    let property = list(&test["properties"])
-        .iter()
-        .find(|it| it["name"] == "WORKING_DIRECTORY")?;
-    Some(text(&property["value"]))
+    let CtestListing { tests } = lenient::read(&serde_json::from_str(tests).ok()?);
+    let runs_program = |test: &CtestTest| test.command.first().is_some_and(|word| word == program);
+
+    let mut properties = tests.into_iter().find(runs_program)?.properties.into_iter();
+    let directory = properties.find(|property| property.name == "WORKING_DIRECTORY")?;
+    Some(directory.value)
 }
 
 /// Finds the program that has the file or, for a library's file, the only program.
-pub fn executable(targets: &str, source: &str, file: &str) -> Result<Option<Value>> {
+pub fn executable(targets: &str, source: &str, file: &str) -> Result<Option<CmakeTarget>> {
     let targets = Deserializer::from_str(targets)
         .into_iter::<Value>()
-        .map_while(Result::ok);
+        .map_while(Result::ok)
+        .map(|json| lenient::read::<CmakeTarget>(&json));
     let (mut programs, others): (Vec<_>, Vec<_>) =
-        targets.partition(|it| it["type"] == "EXECUTABLE");
-    programs.sort_by_key(|it| text(&it["name"]));
-    let has_file = |target: &Value| {
-        let mut sources = list(&target["sources"]).iter();
-        sources.any(|it| path::join(source, &text(&it["path"])) == file)
+        targets.partition(|target| target.kind == "EXECUTABLE");
+    programs.sort_by(|one, other| one.name.cmp(&other.name));
+
+    let has_file = |target: &CmakeTarget| {
+        let mut sources = target.sources.iter();
+        sources.any(|listed| path::join(source, &listed.path) == file)
     };
     match programs.iter().position(has_file) {
         Some(index) => Ok(Some(programs.remove(index))),

@@ -1,10 +1,13 @@
 //! Builds what the `cargo` key of a configuration names.
 
+use std::collections::BTreeMap;
+
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
-use runners::vscode::{list, text};
+use runners::{lenient, lenient_types};
 use serde_json::Value;
 
+use super::fields::{OneOrMany, Text};
 use super::path;
 use super::workspace::Workspace;
 
@@ -16,25 +19,83 @@ pub struct Artifact {
     pub arguments: Vec<String>,
 }
 
-pub async fn build(workspace: &Workspace<'_>, cargo: &Value) -> Result<Artifact> {
+lenient_types! {
+    /// The `cargo` key of a configuration.
+    pub struct Cargo {
+        args: OneOrMany<Text>,
+        cwd: Text,
+        env: BTreeMap<String, Text>,
+        filter: Filter,
+    }
+
+    pub struct Filter {
+        name: Option<Text>,
+        kind: Text,
+    }
+
+    /// A line of cargo's JSON output.
+    pub struct CargoMessage {
+        executable: Option<String>,
+        #[serde(rename = "manifest_path")]
+        manifest_path: String,
+        target: CargoTarget,
+        profile: Profile,
+    }
+
+    struct CargoTarget {
+        name: String,
+        /// The text of a list, so that a filter for `lib` also matches `cdylib`.
+        kind: Text,
+    }
+
+    struct Profile {
+        #[serde(rename = "opt_level")]
+        opt_level: String,
+        test: bool,
+    }
+}
+
+impl Cargo {
+    /// Reads an object, or only the arguments.
+    pub fn new(json: &Value) -> Self {
+        let mut cargo: Self = lenient::read(json);
+        if json.get("args").is_none() {
+            cargo.args = lenient::read(json);
+        }
+        cargo
+    }
+}
+
+impl Filter {
+    fn matches(&self, target: &CargoTarget) -> bool {
+        let crate_name = target.name.replace('-', "_");
+        let is_its_name = |name: &Text| name.as_str().replace('-', "_") == crate_name;
+        let has_kind = target.kind.as_str().contains(self.kind.as_str());
+
+        has_kind && self.name.as_ref().is_none_or(is_its_name)
+    }
+}
+
+pub async fn build(workspace: &Workspace<'_>, cargo: &Cargo) -> Result<Artifact> {
     let (command, arguments) = command(cargo, &workspace.folder);
     let report = workspace.build_with_report(&command).await?;
     let is_test = command.words.iter().any(|it| it == "--no-run");
-    let artifact = select(&report, &cargo["filter"], is_test)?;
-    if artifact["profile"]["opt_level"] != "0" {
+    let artifact = select(&report, &cargo.filter, is_test)?;
+    if artifact.profile.opt_level != "0" {
         (workspace.say)("This build is optimized, so some lines and variables are missing.\n");
     }
     Ok(Artifact {
-        program: text(&artifact["executable"]),
-        package: path::parent(&text(&artifact["manifest_path"])),
+        program: artifact.executable.unwrap_or_default(),
+        package: path::parent(&artifact.manifest_path),
         arguments,
     })
 }
 
 /// Returns a command that only builds, and the arguments for the program.
-pub fn command(cargo: &Value, folder: &str) -> (Program, Vec<String>) {
-    let mut command = Program::new(&["cargo"], &path::join(folder, &text(&cargo["cwd"])));
-    let mut given = list(cargo.get("args").unwrap_or(cargo)).iter().map(text);
+pub fn command(cargo: &Cargo, folder: &str) -> (Program, Vec<String>) {
+    let mut command = Program::new(&["cargo"], &path::join(folder, cargo.cwd.as_str()));
+    let mut given = cargo.args.iter().map(|word| word.as_str().to_owned());
+
     let words = &mut command.words;
     words.extend(
         given
@@ -51,24 +112,26 @@ pub fn command(cargo: &Value, folder: &str) -> (Program, Vec<String>) {
         _ => {}
     }
     words.push("--message-format=json-render-diagnostics".into());
-    let set = cargo["env"].as_object().into_iter().flatten();
-    command
-        .environment
-        .extend(set.map(|(name, value)| (name.clone(), text(value))));
+
+    for (name, value) in &cargo.env {
+        command
+            .environment
+            .push((name.clone(), value.as_str().into()));
+    }
     (command, given.collect())
 }
 
 /// Returns the message about the only program that matches.
-pub fn select(report: &str, filter: &Value, is_test: bool) -> Result<Value> {
-    let name = |it: &Value| text(&it["name"]).replace('-', "_");
-    let messages = report
-        .lines()
-        .filter_map(|it| serde_json::from_str::<Value>(it).ok());
-    let mut found: Vec<Value> = messages
-        .filter(|it| it["executable"].is_string() && (!is_test || it["profile"]["test"] == true))
-        .filter(|it| filter["name"].is_null() || name(filter) == name(&it["target"]))
-        .filter(|it| text(&it["target"]["kind"]).contains(&text(&filter["kind"])))
-        .collect();
+pub fn select(report: &str, filter: &Filter, is_test: bool) -> Result<CargoMessage> {
+    let mut found = Vec::new();
+    for line in report.lines() {
+        let message: CargoMessage = lenient::read(&serde_json::from_str(line).unwrap_or_default());
+        let is_candidate = message.executable.is_some() && (!is_test || message.profile.test);
+        if is_candidate && filter.matches(&message.target) {
+            found.push(message);
+        }
+    }
+
     match found.len() {
         1 => Ok(found.remove(0)),
         count => Err(Error::failed(format!(

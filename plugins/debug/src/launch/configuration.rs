@@ -3,6 +3,7 @@
 use apex_sdk::{Error, Result, files};
 use runners::environment::{self, Environment};
 use runners::vscode::{is_blank, list, text};
+use runners::{lenient, lenient_types};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
@@ -28,6 +29,14 @@ pub struct Configuration {
     /// The variables that its own replace.
     pub environment: Environment,
     pub keys: Map<String, Value>,
+}
+
+lenient_types! {
+    /// An item of cppdbg's `environment`.
+    struct EnvironmentEntry {
+        name: Option<String>,
+        value: Option<String>,
+    }
 }
 
 impl Configuration {
@@ -169,7 +178,9 @@ impl Configuration {
                 all => {
                     for item in list(&all) {
                         let pair = item.as_str().and_then(|it| it.split_once('='));
-                        let pair = pair.or(item["name"].as_str().zip(item["value"].as_str()));
+                        let entry: EnvironmentEntry = lenient::read(item);
+                        let pair = pair.or(entry.name.as_deref().zip(entry.value.as_deref()));
+
                         let error = || self.error(&format!("{key:?} needs names with values"));
                         let (name, value) = pair.ok_or_else(error)?;
                         set.insert(name.into(), value.into());

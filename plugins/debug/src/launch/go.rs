@@ -2,8 +2,9 @@
 
 use apex_sdk::Result;
 use apex_sdk::program::Program;
+use runners::environment::Environment;
 use runners::vscode::{Settings, is_blank, list};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
@@ -14,6 +15,25 @@ use super::{path, remote};
 /// The flags with which a build has all its lines and variables.
 pub const BUILD_FLAGS: [&str; 2] = ["-gcflags=all=-N -l", "-trimpath=false"];
 
+#[derive(Serialize)]
+#[serde(
+    tag = "mode",
+    rename_all = "camelCase",
+    rename_all_fields = "camelCase"
+)]
+enum DelveArguments {
+    Remote,
+    Local {
+        process_id: Option<u32>,
+    },
+    Exec {
+        program: String,
+        args: Vec<String>,
+        cwd: String,
+        env: Environment,
+    },
+}
+
 pub async fn plan(
     workspace: &Workspace<'_>,
     adapter: &Adapter,
@@ -22,7 +42,7 @@ pub async fn plan(
 ) -> Result<Plan> {
     if let Some(address) = remote::endpoint(&configuration) {
         let python = Program::new(&["python3"], &workspace.folder);
-        let arguments = json!({"mode": "remote"});
+        let arguments = DelveArguments::Remote;
         return Ok(remote::plan(
             adapter,
             python,
@@ -35,7 +55,9 @@ pub async fn plan(
     let command = find_delve(workspace, adapter).await;
     let mut command = command.ok_or_else(|| adapter.missing())?;
     let arguments = if configuration.is_attach {
-        json!({"mode": "local", "processId": configuration.take_pid(workspace).await?})
+        DelveArguments::Local {
+            process_id: configuration.take_pid(workspace).await?,
+        }
     } else {
         launch(workspace, &mut configuration, &mode, file).await?
     };
@@ -88,7 +110,7 @@ async fn launch(
     configuration: &mut Configuration,
     mode: &str,
     file: &str,
-) -> Result<Value> {
+) -> Result<DelveArguments> {
     let folder = &workspace.folder;
     let mut program = path::join(folder, &configuration.require::<String>("program")?);
     let env = configuration.take_environment(folder, &workspace.environment)?;
@@ -135,8 +157,11 @@ async fn launch(
         }
         program = output;
     }
-    Ok(json!({
-        "mode": "exec", "program": program, "args": configuration.take_words("args")?,
-        "cwd": configuration.take_path("cwd", folder)?.unwrap_or(package), "env": env,
-    }))
+
+    Ok(DelveArguments::Exec {
+        program,
+        args: configuration.take_words("args")?,
+        cwd: configuration.take_path("cwd", folder)?.unwrap_or(package),
+        env,
+    })
 }

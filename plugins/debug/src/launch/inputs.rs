@@ -2,8 +2,9 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Call, Error, Result, ask};
-use runners::vscode::{list, text};
-use serde_json::Value;
+
+use super::fields::Word;
+use super::vscode::{Input, InputKind};
 
 /// Offers rows of a label, a detail and the value to return.
 pub async fn pick<T>(
@@ -35,30 +36,31 @@ pub async fn process(call: &Call, folder: &str) -> Result<Option<u32>> {
 }
 
 /// Asks for one of the `inputs` of `launch.json`. A script gets its default.
-pub async fn input(call: &Call, input: &Value) -> Result<Option<String>> {
-    let title = text(input.get("description").unwrap_or(&input["id"]));
-    let default = text(&input["default"]);
-    if !call.is_interactive() && input.get("default").is_some() {
-        return Ok(Some(default));
+pub async fn input(call: &Call, input: &Input) -> Result<Option<String>> {
+    let title = input.description.given().unwrap_or(input.id.as_str());
+    let default = input.default.as_str();
+    if !call.is_interactive() && input.default.given().is_some() {
+        return Ok(Some(default.into()));
     }
-    if input["type"] == "pickString" {
-        let row = |option: &Value| {
-            let value = option.get("value").unwrap_or(option);
-            (
-                text(option.get("label").unwrap_or(value)),
-                String::new(),
-                text(value),
-            )
-        };
-        let mut rows: Vec<_> = list(&input["options"]).iter().map(row).collect();
-        rows.sort_by_key(|(_, _, value)| *value != default);
-        return pick(call, &title, rows).await;
+
+    if input.kind == InputKind::PickString {
+        let row = |option: &Word| (option.label.clone(), String::new(), option.value.clone());
+        let mut rows = Vec::from_iter(input.options.iter().map(row));
+        rows.sort_by_key(|(_, _, value)| value != default);
+        return pick(call, title, rows).await;
     }
+
     check_interactive(call)?;
-    if input["password"] == true {
-        return ask::secret(call, &title).await;
+    if input.password {
+        return ask::secret(call, title).await;
     }
-    ask::line(call, &title, &default).await
+    ask::line(call, title, default).await
+}
+
+/// Asks for the program's arguments.
+pub async fn arguments(call: &Call) -> Result<Option<String>> {
+    check_interactive(call)?;
+    ask::line(call, "Arguments", "").await
 }
 
 fn check_interactive(call: &Call) -> Result {

@@ -4,13 +4,17 @@ use apex_sdk::program::{Process, Program};
 use apex_sdk::{ChildEvent, Error, Result, terminal};
 use runners::environment::Environment;
 use runners::vscode::{list, text};
+use runners::{lenient, lenient_types};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::adapters::{Adapter, Adapters};
+use super::cargo::{self, Cargo};
 use super::configuration::Configuration;
+use super::fields::{Text, debugger_command};
+use super::path;
 use super::plan::{IdleTerminal, Plan};
 use super::workspace::{self, Workspace};
-use super::{cargo, path};
 
 /// The fields that the four types of configuration have in common.
 #[derive(Default)]
@@ -26,6 +30,46 @@ struct Debuggee {
     source_map: Vec<(String, String)>,
     /// The directory of Rust's pretty printers.
     printers: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct LldbArguments {
+    program: Option<String>,
+    args: Vec<String>,
+    cwd: String,
+    /// Each is `NAME=VALUE`.
+    env: Vec<String>,
+    pid: Option<u32>,
+    init_commands: Vec<String>,
+    attach_commands: Option<[String; 1]>,
+    stop_on_entry: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    source_map: Vec<(String, String)>,
+    run_in_terminal: bool,
+}
+
+#[derive(Serialize)]
+#[serde(untagged, rename_all_fields = "camelCase")]
+enum GdbArguments {
+    Attach {
+        pid: Option<u32>,
+        target: Option<String>,
+    },
+    Launch {
+        program: Option<String>,
+        args: Vec<String>,
+        cwd: String,
+        env: Environment,
+        stop_at_beginning_of_main_subprogram: bool,
+    },
+}
+
+lenient_types! {
+    /// A value of cppdbg's `sourceFileMap`.
+    struct SourceMapping {
+        editor_path: Text,
+    }
 }
 
 pub async fn plan(
@@ -75,7 +119,7 @@ impl Debuggee {
             program.printers = sysroot.ok().map(|it| it + "/lib/rustlib/etc");
         }
         if let Some(cargo) = configuration.take("cargo")? {
-            let artifact = cargo::build(workspace, &cargo).await?;
+            let artifact = cargo::build(workspace, &Cargo::new(&cargo)).await?;
             program.path.take_if(|it| it.ends_with("${cargo:program}"));
             program.path.get_or_insert(artifact.program);
             program.arguments.splice(..0, artifact.arguments);
@@ -117,11 +161,14 @@ impl Debuggee {
         configuration.is_attach |= program.server.is_some();
         program.source_map = match configuration.take_or_default("sourceMap sourceFileMap")? {
             Value::Object(map) => (map.into_iter())
-                .map(|(from, to)| (from, text(to.get("editorPath").unwrap_or(&to))))
+                .map(|(from, to)| {
+                    let SourceMapping { editor_path } = lenient::read(&to);
+                    (from, editor_path.or_shorthand(&to))
+                })
                 .collect(),
             pairs => list(&pairs)
                 .iter()
-                .map(|it| (text(&it[0]), text(&it[1])))
+                .map(|pair| (text(&pair[0]), text(&pair[1])))
                 .collect(),
         };
         Ok(program)
@@ -148,14 +195,21 @@ fn with_lldb(
         .environment
         .iter()
         .map(|(name, value)| format!("{name}={value}"));
-    let arguments = json!({
-        "program": program.path, "args": program.arguments, "cwd": program.cwd,
-        "env": env.collect::<Value>(), "pid": program.pid, "initCommands": commands,
-        "attachCommands": program.server.map(|it| [format!("gdb-remote {it}")]),
-        "stopOnEntry": program.stops_at_entry,
-        "sourceMap": Some(program.source_map).filter(|it| !it.is_empty()),
-        "runInTerminal": !configuration.is_attach && !configuration.has("launchCommands"),
-    });
+
+    let arguments = LldbArguments {
+        program: program.path,
+        args: program.arguments,
+        cwd: program.cwd,
+        env: env.collect(),
+        pid: program.pid,
+        init_commands: commands,
+        attach_commands: program
+            .server
+            .map(|address| [format!("gdb-remote {address}")]),
+        stop_on_entry: program.stops_at_entry,
+        source_map: program.source_map,
+        run_in_terminal: !configuration.is_attach && !configuration.has("launchCommands"),
+    };
     Ok(Plan::new(adapter, command, arguments, configuration))
 }
 
@@ -179,7 +233,7 @@ async fn with_gdb(
         commands.push(format!("set substitute-path {from:?} {to:?}"));
     }
     for command in list(&configuration.take_or_default("setupCommands autorun")?) {
-        match text(command.get("text").unwrap_or(command)).replace("-gdb-set ", "set ") {
+        match debugger_command(command).replace("-gdb-set ", "set ") {
             it if it == "-enable-pretty-printing" => {}
             it if it.starts_with('-') => configuration
                 .warnings
@@ -189,7 +243,10 @@ async fn with_gdb(
     }
     let mut terminal = None;
     let arguments = if configuration.is_attach {
-        json!({"pid": program.pid, "target": program.server})
+        GdbArguments::Attach {
+            pid: program.pid,
+            target: program.server,
+        }
     } else {
         let (idle, tty) = open_terminal(workspace).await?;
         terminal = Some(idle);
@@ -201,12 +258,15 @@ async fn with_gdb(
         let mut env = workspace.environment.clone();
         env.extend(program.environment);
         let quoted = program.path.as_ref().map(|it| format!("{it:?}"));
-        json!({
+
+        GdbArguments::Launch {
             // Only gdb 14 needs the name again, and in quotes.
-            "program": quoted.filter(|_| version == "14"),
-            "args": program.arguments, "cwd": program.cwd, "env": env,
-            "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
-        })
+            program: if version == "14" { quoted } else { None },
+            args: program.arguments,
+            cwd: program.cwd,
+            env,
+            stop_at_beginning_of_main_subprogram: program.stops_at_entry,
+        }
     };
     command
         .words

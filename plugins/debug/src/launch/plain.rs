@@ -2,12 +2,25 @@
 
 use apex_sdk::Result;
 use runners::disk;
-use serde_json::{Value, json};
+use runners::environment::Environment;
+use serde::Serialize;
+use serde_json::Value;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
 use super::plan::Plan;
 use super::workspace::Workspace;
+
+#[derive(Serialize)]
+struct PlainArguments {
+    name: String,
+    #[serde(rename = "type")]
+    kind: String,
+    request: &'static str,
+    cwd: Option<String>,
+    #[serde(skip_serializing_if = "Environment::is_empty")]
+    env: Environment,
+}
 
 pub async fn plan(
     workspace: &Workspace<'_>,
@@ -27,10 +40,13 @@ pub async fn plan(
     } else {
         "launch"
     };
-    let arguments = json!({
-        "name": configuration.name, "type": configuration.kind, "request": request,
-        "cwd": cwd, "env": Some(env).filter(|it| !it.is_empty()),
-    });
+    let arguments = PlainArguments {
+        name: configuration.name.clone(),
+        kind: configuration.kind.clone(),
+        request,
+        cwd,
+        env,
+    };
     Ok(Plan::new(adapter, command, arguments, configuration))
 }
 

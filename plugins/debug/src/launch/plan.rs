@@ -4,7 +4,8 @@ use std::hash::{BuildHasher, RandomState};
 
 use apex_sdk::program::Program;
 use runners::Debugging;
-use serde_json::Value;
+use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
@@ -49,9 +50,10 @@ impl Plan {
     pub(super) fn new(
         adapter: &Adapter,
         command: Program,
-        mut arguments: Value,
+        arguments: impl Serialize,
         mut configuration: Configuration,
     ) -> Self {
+        let mut arguments = json!(arguments);
         if let Some(arguments) = arguments.as_object_mut() {
             arguments.extend(configuration.take_options(adapter));
             arguments.retain(|_, value| !value.is_null());

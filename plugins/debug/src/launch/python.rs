@@ -3,8 +3,9 @@
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use runners::disk;
+use runners::environment::Environment;
 use runners::vscode::{Settings, list, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
@@ -16,6 +17,32 @@ use super::{path, remote};
 /// Prints a package's directory. The project's own modules must not hide the standard ones.
 const LOCATE: &str = "import sys; sys.path = [it for it in sys.path if it]; \
     import importlib.util as it; print(it.find_spec(sys.argv[1]).submodule_search_locations[0])";
+
+#[derive(Serialize)]
+#[serde(untagged, rename_all_fields = "camelCase")]
+enum DebugpyArguments<'a> {
+    Remote {
+        connect: Address,
+    },
+    Attach {
+        process_id: Option<u32>,
+    },
+    Launch {
+        program: Option<String>,
+        args: Vec<String>,
+        cwd: String,
+        env: Environment,
+        python: &'a [String],
+        debug_launcher_python: &'a str,
+        console: &'a str,
+    },
+}
+
+#[derive(Serialize)]
+struct Address {
+    host: String,
+    port: Option<u16>,
+}
 
 pub async fn plan(
     workspace: &Workspace<'_>,
@@ -39,7 +66,11 @@ pub async fn plan(
     // Several words are a wrapper, such as `poetry run python`, which only the program needs.
     let python = if words.len() == 1 { &words[0] } else { &usual };
     if let Some((host, port)) = remote::endpoint(&configuration) {
-        let arguments = json!({"connect": {"host": host, "port": port.parse::<u16>().ok()}});
+        let connect = Address {
+            host: host.clone(),
+            port: port.parse().ok(),
+        };
+        let arguments = DebugpyArguments::Remote { connect };
         let python = Program::new(&[python], folder);
         return Ok(remote::plan(
             adapter,
@@ -50,7 +81,9 @@ pub async fn plan(
         ));
     }
     let arguments = if configuration.is_attach {
-        json!({"processId": configuration.take_pid(workspace).await?})
+        DebugpyArguments::Attach {
+            process_id: configuration.take_pid(workspace).await?,
+        }
     } else {
         let is_test = configuration.environment.contains_key("APEX_DEBUG_TEST");
         let mut env = configuration.take_environment(folder, &workspace.environment)?;
@@ -60,10 +93,16 @@ pub async fn plan(
         {
             env.entry("PATH".into()).or_insert(format!("{bin}:{rest}"));
         }
-        json!({
-            "program": program, "args": configuration.take_words("args")?, "cwd": cwd, "env": env,
-            "python": words, "debugLauncherPython": python, "console": "integratedTerminal",
-        })
+
+        DebugpyArguments::Launch {
+            program,
+            args: configuration.take_words("args")?,
+            cwd,
+            env,
+            python: &words,
+            debug_launcher_python: python,
+            console: "integratedTerminal",
+        }
     };
     let command = command(workspace, adapter, python).await?;
     Ok(Plan::new(adapter, command, arguments, configuration))

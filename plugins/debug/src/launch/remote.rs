@@ -8,10 +8,13 @@ use apex_sdk::ask::Question;
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, tasks};
 use runners::vscode::{list, text};
+use runners::{lenient, lenient_types};
+use serde::Serialize;
 use serde_json::Value;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
+use super::fields::{Text, debugger_command};
 use super::plan::{Plan, Transport};
 
 /// A later answer must not start what the user has forgotten about.
@@ -42,6 +45,19 @@ const COMMANDS: [&str; 8] = [
     "platform connect ",
     "process connect ",
 ];
+
+lenient_types! {
+    /// The keys that need more than a look-up in the tables above.
+    struct RemoteKeys {
+        mode: String,
+        target: Text,
+        port: Option<Text>,
+        websocket_address: Option<Text>,
+        /// These two have any of [`HOST_KEYS`] and [`PORT_KEYS`].
+        connect: Value,
+        listen: Value,
+    }
+}
 
 /// The addresses that the user has allowed for a target and its restarts.
 #[derive(Clone, Default)]
@@ -80,15 +96,17 @@ impl Consent {
 /// Returns what the adapter would do with each address.
 pub fn addresses(configuration: &Configuration) -> Vec<(&'static str, String)> {
     let keys = Value::from(configuration.keys.clone());
+    let remote: RemoteKeys = lenient::read(&keys);
+
     let mut all = Vec::from_iter(endpoint(configuration).map(|it| format!("{}:{}", it.0, it.1)));
     all.extend(ADDRESS_KEYS.iter().map(|it| text(&keys[it])));
     // In the type gdb, `target` is a program, a process or an address.
-    let target = text(&keys["target"]);
+    let target = remote.target.as_str();
     if configuration.is_attach && target.parse::<u32>().is_err() {
-        all.push(target);
+        all.push(target.into());
     }
     for command in configuration.keys.values().flat_map(list) {
-        for line in text(command.get("text").unwrap_or(command)).lines() {
+        for line in debugger_command(command).lines() {
             let line = Vec::from_iter(line.split_whitespace()).join(" ");
             let line = line.trim_start_matches(['-', '?', '!']);
             all.extend(
@@ -101,7 +119,7 @@ pub fn addresses(configuration: &Configuration) -> Vec<(&'static str, String)> {
     all.retain(|it| !it.is_empty());
     let mut all = Vec::from_iter(all.into_iter().map(|it| ("connect to", it)));
     // Only this machine can reach a loopback address.
-    let exposed = host_and_port(&keys["listen"]).filter(|it| !is_loopback(&it.0));
+    let exposed = host_and_port(&remote.listen).filter(|it| !is_loopback(&it.0));
     all.extend(exposed.map(|(host, port)| ("listen on", format!("{host}:{port}"))));
     all
 }
@@ -109,17 +127,19 @@ pub fn addresses(configuration: &Configuration) -> Vec<(&'static str, String)> {
 /// Returns the host and the port of a running program, with the defaults of Go and Node.
 pub fn endpoint(configuration: &Configuration) -> Option<(String, String)> {
     let mut keys = Value::from(configuration.keys.clone());
+    let remote: RemoteKeys = lenient::read(&keys);
+
     let default = match configuration.kind.as_str() {
-        "go" if keys["mode"] == "remote" => Some(2345),
+        "go" if remote.mode == "remote" => Some(2345),
         "go" => return None,
         "debugpy" | "python" if !configuration.is_attach => return None,
         "node" | "pwa-node" if configuration.is_attach => Some(9229),
         _ => None,
     };
-    if keys["port"].is_null() && keys["websocketAddress"].is_null() {
+    if remote.port.is_none() && remote.websocket_address.is_none() {
         keys["port"] = default.into();
     }
-    host_and_port(&keys["connect"]).or_else(|| host_and_port(&keys))
+    host_and_port(&remote.connect).or_else(|| host_and_port(&keys))
 }
 
 fn host_and_port(keys: &Value) -> Option<(String, String)> {
@@ -140,7 +160,7 @@ pub fn plan(
     adapter: &Adapter,
     python: Program,
     (host, port): (String, String),
-    arguments: Value,
+    arguments: impl Serialize,
     mut configuration: Configuration,
 ) -> Plan {
     configuration.take_all("connect host hostName mode port");

@@ -7,15 +7,15 @@ use apex_sdk::program::Program;
 use apex_sdk::{
     BufferInfo, Call, Error, Result, Span, permissions, positions, services, session, tasks,
 };
-use runners::Row;
-use runners::vscode::{list, text};
+use runners::{Row, lenient};
 use serde_json::{Value, json};
 
 use super::adapters::Adapters;
 use super::configuration::Configuration;
 use super::remote::Consent;
 use super::variables::Variables;
-use super::{inputs, path, vscode};
+use super::vscode::{self, LaunchFile, Summary};
+use super::{inputs, path};
 
 const ROW_SERVICE: &str = "test.row";
 const SELECTION_LEN_MAX: u64 = 64 << 10;
@@ -120,7 +120,7 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let root = variables.folder.clone();
     let nearest = path::having(".vscode/launch.json", &path::parent(&variables.file), &root).next();
     let folder = nearest.unwrap_or(root);
-    let file = vscode::read(&folder, "launch.json")?;
+    let file = LaunchFile::load(&folder)?;
     let adapters = Adapters::load()?;
     let mut rows = offers(&file, name, &adapters)?;
     let subject = if rows.len() > 1 {
@@ -136,32 +136,36 @@ async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Resul
     let configuration = find(variables, name, *index)?;
     // An unsupported configuration is refused before any question.
     Configuration::new(configuration.clone(), &adapters)?;
-    let is_answered = ask_variables(call, &configuration, &file["inputs"], variables).await?;
+    let is_answered = ask_variables(call, &configuration, &file, variables).await?;
     Ok(subject.filter(|_| is_answered))
 }
 
 /// Returns the picker's rows for the configurations with a name, or for all if it is empty.
 pub fn offers(
-    file: &Value,
+    file: &LaunchFile,
     name: &str,
     adapters: &Adapters,
 ) -> Result<Vec<(String, String, Subject)>> {
-    let all = vscode::configurations(file);
     let mut rows = Vec::new();
-    for (index, it) in all.iter().enumerate() {
-        let has_program = !it["program"].is_null() || !it["module"].is_null();
-        if it["name"] == name || name.is_empty() && (has_program || !vscode::is_for_tests(it)) {
-            let detail = Configuration::new((*it).clone(), adapters).map(|it| it.0.kind);
-            let subject = Subject::Configured(text(&it["name"]), index);
-            rows.push((
-                text(&it["name"]),
-                detail.unwrap_or("not supported".into()),
-                subject,
-            ));
+    for (index, entry) in file.entries().enumerate() {
+        let summary = &entry.known;
+        let is_runnable = summary.has_program() || !summary.is_for_tests();
+        let is_offered = summary.name.json == name || name.is_empty() && is_runnable;
+        if !is_offered {
+            continue;
         }
+
+        let detail = match Configuration::new(entry.json.clone(), adapters) {
+            Ok((configuration, _)) => configuration.kind,
+            Err(_) => "not supported".into(),
+        };
+        let subject = Subject::Configured(summary.name().into(), index);
+        rows.push((summary.name().into(), detail, subject));
     }
+
     if rows.is_empty() && !name.is_empty() {
-        let names: String = all.iter().map(|it| format!("{}, ", it["name"])).collect();
+        let names = file.entries().map(|entry| &entry.known.name.json);
+        let names = String::from_iter(names.map(|name| format!("{name}, ")));
         return Err(Error::failed(format!(
             "there is no configuration {name:?}; Debug takes {names}`file` or `attach [PID]`"
         )));
@@ -171,17 +175,15 @@ pub fn offers(
 
 /// Reads a configuration. The index decides between equal names.
 pub fn find(variables: &Variables, name: &str, index: usize) -> Result<Value> {
-    let file = vscode::read(&variables.folder, "launch.json")?;
-    let all = vscode::configurations(&file);
-    let found = all
-        .get(index)
-        .into_iter()
-        .chain(&all)
-        .find(|it| text(&it["name"]) == name);
+    let file = LaunchFile::load(&variables.folder)?;
+    let mut candidates = file.entries().nth(index).into_iter().chain(file.entries());
+    let found = candidates.find(|entry| entry.known.name() == name);
+
     let missing = || Error::failed(format!("launch.json no longer has {name:?}; run Debug"));
-    let mut found = vscode::for_platform(found.ok_or_else(missing)?, variables.platform);
+    let mut found = vscode::for_platform(&found.ok_or_else(missing)?.json, variables.platform);
+
     // This is how Go's template asks for a picker.
-    if found["processId"] == 0 {
+    if lenient::read::<Summary>(&found).process_id == Some(0) {
         found["processId"] = "${command:pickProcess}".into();
     }
     Ok(found)
@@ -191,7 +193,7 @@ pub fn find(variables: &Variables, name: &str, index: usize) -> Result<Value> {
 async fn ask_variables(
     call: &Call,
     configuration: &Value,
-    inputs: &Value,
+    file: &LaunchFile,
     variables: &mut Variables,
 ) -> Result<bool> {
     let source = configuration.to_string();
@@ -208,20 +210,15 @@ async fn ask_variables(
             )) => inputs::process(call, &variables.folder)
                 .await?
                 .map(|pid| pid.to_string()),
-            Some(("command", "pickArgs")) => {
-                inputs::input(call, &json!({"id": "Arguments"})).await?
-            }
+            Some(("command", "pickArgs")) => inputs::arguments(call).await?,
             Some(("input", id)) => {
-                match list(inputs)
-                    .iter()
-                    .find(|it| it["id"] == id && it["type"] != "command")
-                {
-                    Some(input) => {
-                        variables.has_password |= input["password"] == true;
-                        inputs::input(call, &variables.expand(input)?).await?
-                    }
-                    None => continue,
-                }
+                let Some(input) = file.input(id) else {
+                    continue;
+                };
+
+                variables.has_password |= input.known.password;
+                let expanded = lenient::read(&variables.expand(&input.json)?);
+                inputs::input(call, &expanded).await?
             }
             _ => continue,
         };

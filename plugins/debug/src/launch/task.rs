@@ -1,17 +1,64 @@
 //! Runs a configuration's `preLaunchTask` from `tasks.json`.
 
+use std::collections::BTreeMap;
+
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use runners::environment::substitute;
-use runners::vscode::{list, text};
+use runners::lenient::{self, Preserved};
+use runners::lenient_types;
 use serde_json::Value;
 
+use super::fields::{OneOrMany, Text, Word};
 use super::variables::Variables;
 use super::workspace::Workspace;
 use super::{path, vscode};
 
+lenient_types! {
+    pub struct TasksFile {
+        tasks: OneOrMany<Preserved<Task>>,
+        /// All `options` are read as [`Options`] once their variables are expanded.
+        options: Value,
+        linux: PlatformSection,
+        osx: PlatformSection,
+    }
+
+    struct PlatformSection {
+        options: Value,
+    }
+
+    struct Task {
+        label: Option<String>,
+        #[serde(rename = "type")]
+        kind: Option<String>,
+        group: Group,
+        is_background: bool,
+        depends_on: OneOrMany<Text>,
+        command: OneOrMany<Word>,
+        args: OneOrMany<Word>,
+        options: Value,
+    }
+
+    struct Group {
+        kind: String,
+        is_default: bool,
+    }
+
+    struct Options {
+        cwd: Option<String>,
+        env: BTreeMap<String, Text>,
+    }
+}
+
+impl Task {
+    fn matches(&self, label: &str) -> bool {
+        let is_default = self.group.kind == "build" && self.group.is_default;
+        self.label.as_deref() == Some(label) || is_default && label == "${defaultBuildTask}"
+    }
+}
+
 pub async fn run(workspace: &Workspace<'_>, variables: &Variables, label: &str) -> Result {
-    let file = vscode::read(&variables.folder, "tasks.json")?;
+    let file = lenient::read(&vscode::read(&variables.folder, "tasks.json")?);
     let shell = if workspace.is_installed("bash") {
         "bash"
     } else {
@@ -30,7 +77,7 @@ pub async fn run(workspace: &Workspace<'_>, variables: &Variables, label: &str) 
 }
 
 pub struct Tasks<'a> {
-    pub file: Value,
+    pub file: TasksFile,
     pub variables: &'a Variables,
     pub shell: &'a str,
     pub seen: Vec<String>,
@@ -44,25 +91,27 @@ impl Tasks<'_> {
             return Ok(commands);
         }
         self.seen.push(label.into());
+
         let error = |why: &str| Error::failed(format!("the task {label:?} {why}"));
-        let task = list(&self.file["tasks"]).iter().find(|it| {
-            let is_default = it["group"]["kind"] == "build" && it["group"]["isDefault"] == true;
-            it["label"] == label || is_default && label == "${defaultBuildTask}"
-        });
+        let task = self
+            .file
+            .tasks
+            .iter()
+            .find(|task| task.known.matches(label));
         let task = task.ok_or_else(|| error("is not in .vscode/tasks.json; define it there"))?;
-        let task = vscode::for_platform(task, self.variables.platform);
-        if task["isBackground"] == true {
+        let task: Task = lenient::read(&vscode::for_platform(&task.json, self.variables.platform));
+        if task.is_background {
             return Err(error("runs in the background, which is not supported"));
         }
-        for dependency in list(&task["dependsOn"]) {
-            commands.extend(self.commands(&text(dependency))?);
+
+        for dependency in task.depends_on.iter() {
+            commands.extend(self.commands(dependency.as_str())?);
         }
-        let mut words = list(&task["command"])
-            .iter()
-            .chain(list(&task["args"]))
-            .map(|it| text(it.get("value").unwrap_or(it)));
+
+        let words = task.command.iter().chain(task.args.iter());
+        let mut words = words.map(|word| word.value.clone());
         let expand = |word: String| self.variables.expand_text(&word);
-        let words = match task["type"].as_str().unwrap_or("process") {
+        let words = match task.kind.as_deref().unwrap_or("process") {
             "process" => words.map(expand).collect::<Result<_>>()?,
             "cargo" => ["cargo".into()]
                 .into_iter()
@@ -94,21 +143,25 @@ impl Tasks<'_> {
         Ok(commands)
     }
 
-    fn command(&self, words: Vec<String>, task: &Value) -> Result<Program> {
+    fn command(&self, words: Vec<String>, task: &Task) -> Result<Program> {
         let folder = &self.variables.folder;
         let mut command = Program {
             words,
             ..Program::new(&[], folder)
         };
-        for level in [&self.file, &self.file[self.variables.platform], task] {
-            let options = self.variables.expand(&level["options"])?;
-            if let Some(directory) = options["cwd"].as_str() {
-                command.directory = path::join(folder, directory);
+        let platform = match self.variables.platform {
+            "osx" => &self.file.osx,
+            _ => &self.file.linux,
+        };
+
+        for options in [&self.file.options, &platform.options, &task.options] {
+            let Options { cwd, env } = lenient::read(&self.variables.expand(options)?);
+            if let Some(directory) = cwd {
+                command.directory = path::join(folder, &directory);
             }
-            let set = options["env"].as_object().into_iter().flatten();
-            command
-                .environment
-                .extend(set.map(|(name, value)| (name.clone(), text(value))));
+            for (name, value) in env {
+                command.environment.push((name, value.as_str().into()));
+            }
         }
         Ok(command)
     }

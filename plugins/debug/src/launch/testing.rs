@@ -3,15 +3,16 @@
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, config};
 use runners::environment::{self, Environment};
-use runners::vscode::text;
-use runners::{Debugging, NOTE, Naming, Package, Runners, Setup, Test, cargo};
-use serde_json::{Value, json};
+use runners::{Debugging, NOTE, Naming, Package, Runners, Setup, Test, cargo, lenient};
+use serde_json::{Map, Value, json};
 
 use super::adapters::{Adapter, Adapters, Prepare};
 use super::configuration::Configuration;
+use super::generated::Generated;
 use super::variables::Variables;
+use super::vscode::{self, LaunchFile, Summary};
 use super::workspace::{PROBE_MARK, Workspace};
-use super::{go, path, vscode};
+use super::{go, path};
 
 /// The keys of a configuration for tests that the runner decides.
 const RUNNERS_KEYS: [&str; 7] = [
@@ -63,30 +64,30 @@ pub async fn configuration<'a>(
         return Err(Error::failed("a documentation test cannot be debugged"));
     }
     let mut setup = Setup::load(package).await;
-    let mut value = settings_for_tests(adapters, adapter, variables, &mut setup)?;
+    let mut keys = settings_for_tests(adapters, adapter, variables, &mut setup)?;
     setup.options.retain(|it| !debugging.remove.contains(it));
     setup.options.extend_from_slice(&debugging.add);
     let arguments = setup.arguments(&invocation.arguments);
     let names = tests.first().map_or(&[][..], |it| &it.names);
-    let keys = match adapter.prepare {
+
+    let mut generated = match adapter.prepare {
         Some(Prepare::Python) => python(&mut setup, arguments, names)?,
         Some(Prepare::Go) => go(workspace, &mut setup, &arguments).await?,
         _ if runner.naming == Naming::Cargo => rust(workspace, &mut setup, &arguments).await?,
         _ => plain(workspace, debugging, &mut setup, arguments),
     };
-    for (key, it) in keys.as_object().into_iter().flatten() {
-        value[key] = it.clone();
-    }
+
     let name = match tests.as_slice() {
         [test] if !test.names.is_empty() => package.name(test).replace(NOTE, ""),
         _ => path::name(&path::join(&package.directory, &invocation.unit)).into(),
     };
-    value["name"] = name.into();
-    value["type"] = debugging.kind.clone().into();
-    value["request"] = "launch".into();
+
     (setup.environment).insert("PWD".into(), setup.directory.clone());
-    value["cwd"] = setup.directory.into();
-    let (mut configuration, _) = Configuration::new(value, adapters)?;
+    generated.kind = Some(debugging.kind.clone());
+    generated.cwd = Some(setup.directory);
+    keys.extend(generated.launch(&name));
+
+    let (mut configuration, _) = Configuration::new(keys.into(), adapters)?;
     configuration.environment = setup.environment;
     configuration.warnings = setup.notes;
     Ok((configuration, adapter))
@@ -98,39 +99,41 @@ fn settings_for_tests(
     adapter: &Adapter,
     variables: &Variables,
     setup: &mut Setup,
-) -> Result<Value> {
-    let file = vscode::read(&variables.folder, "launch.json").unwrap_or_else(|error| {
+) -> Result<Map<String, Value>> {
+    let file = LaunchFile::load(&variables.folder).unwrap_or_else(|error| {
         (setup.notes).push(format!("{}, so it is ignored", error.message));
-        Value::Null
+        LaunchFile::default()
     });
-    let found = vscode::configurations(&file).into_iter().find(|it| {
-        let own = adapters.for_type(&text(&it["type"]));
-        vscode::is_for_tests(it) && own.is_ok_and(|own| own.name == adapter.name)
+
+    let found = file.entries().find(|entry| {
+        let own = adapters.for_type(entry.known.kind.as_str());
+        entry.known.is_for_tests() && own.is_ok_and(|own| own.name == adapter.name)
     });
     let Some(found) = found else {
-        return Ok(json!({}));
+        return Ok(Map::new());
     };
-    let mut keys = vscode::for_platform(found, variables.platform);
+
+    let mut keys = vscode::for_platform(&found.json, variables.platform);
     for key in RUNNERS_KEYS {
         let old = keys.as_object_mut().and_then(|it| it.remove(key));
         if old.is_some() && matches!(key, "args" | "python") {
-            let name = &found["name"];
+            let name = &found.known.name.json;
             (setup.notes).push(format!("{key:?} in {name} has no effect on a test"));
         }
     }
     let keys = variables.expand(&keys)?;
-    match keys["cwd"].as_str() {
+    match &lenient::read::<Summary>(&keys).cwd {
         Some(cwd) if setup.package.runner.naming == Naming::Pytest => {
             setup.directory = path::join(&variables.folder, cwd);
         }
         Some(_) => (setup.notes).push("\"cwd\" has no effect on a test".into()),
         None => {}
     }
-    Ok(keys)
+    Ok(lenient::read_owned(keys))
 }
 
 /// debugpy takes the place of Python's `-c` or `-m`.
-fn python(setup: &mut Setup, arguments: Vec<String>, names: &[String]) -> Result<Value> {
+fn python(setup: &mut Setup, arguments: Vec<String>, names: &[String]) -> Result<Generated> {
     let words = [&setup.command[..], &setup.options, &arguments].concat();
     let at = words
         .windows(2)
@@ -149,21 +152,44 @@ fn python(setup: &mut Setup, arguments: Vec<String>, names: &[String]) -> Result
     // The reporter trims it, and an empty variable would not arrive.
     let value = format!("{} ", subtest.unwrap_or_default());
     setup.environment.insert("APEX_DEBUG_TEST".into(), value);
-    let key = if words[at] == "-c" { "code" } else { "module" };
+
     let (python, rest) = words.split_at(at);
-    Ok(json!({"python": python, key: rest.get(1), "args": rest.get(2..)}))
+    let mut generated = Generated {
+        python: Some(python.into()),
+        args: rest.get(2..).map(Vec::from),
+        ..Generated::default()
+    };
+    if words[at] == "-c" {
+        generated.code = rest.get(1).cloned();
+    } else {
+        generated.module = rest.get(1).cloned();
+    }
+    Ok(generated)
 }
 
-async fn go(workspace: &Workspace<'_>, setup: &mut Setup, arguments: &[String]) -> Result<Value> {
+async fn go(
+    workspace: &Workspace<'_>,
+    setup: &mut Setup,
+    arguments: &[String],
+) -> Result<Generated> {
     let program = workspace.build_directory(&workspace.folder).await? + "/program";
     let exec = format!("-exec=sh -c '{}' sh", probe());
     let flags = [&go::BUILD_FLAGS[..], &["-o", &program, &exec]].concat();
     let words = ask_runner(workspace, setup, &flags, arguments).await?;
     // Go has deleted its own copy.
-    Ok(json!({"mode": "exec", "program": program, "args": words[1..]}))
+    Ok(Generated {
+        mode: Some("exec"),
+        program: Some(program),
+        args: Some(words[1..].into()),
+        ..Generated::default()
+    })
 }
 
-async fn rust(workspace: &Workspace<'_>, setup: &mut Setup, arguments: &[String]) -> Result<Value> {
+async fn rust(
+    workspace: &Workspace<'_>,
+    setup: &mut Setup,
+    arguments: &[String],
+) -> Result<Generated> {
     let runner = json!(["sh", "-c", probe(), "sh"]);
     let runner = format!("--config=target.'cfg(all())'.runner={runner}");
     // These are cargo's defaults, so only a project that has changed them is built again.
@@ -177,7 +203,12 @@ async fn rust(workspace: &Workspace<'_>, setup: &mut Setup, arguments: &[String]
     if words.iter().any(|it| it == "--show-output") {
         words.push("--nocapture".into());
     }
-    Ok(json!({"program": program, "args": words, "sourceLanguages": ["rust"]}))
+    Ok(Generated {
+        program: Some(program),
+        args: Some(words),
+        source_languages: Some(&["rust"]),
+        ..Generated::default()
+    })
 }
 
 fn plain(
@@ -185,15 +216,24 @@ fn plain(
     debugging: &Debugging,
     setup: &mut Setup,
     arguments: Vec<String>,
-) -> Value {
+) -> Generated {
     let name = &setup.command[0];
     let program = workspace.local_program(name, &setup.directory);
     let program = program.as_ref().unwrap_or(name);
     let rest = [&setup.command[1..], &setup.options, &arguments].concat();
     if !debugging.kind.ends_with("node") {
-        return json!({"program": program, "args": rest});
+        return Generated {
+            program: Some(program.clone()),
+            args: Some(rest),
+            ..Generated::default()
+        };
     }
-    let keys = json!({"runtimeExecutable": program, "args": rest});
+    let keys = Generated {
+        runtime_executable: Some(program.clone()),
+        args: Some(rest),
+        ..Generated::default()
+    };
+
     // This silences vitest's reporter.
     if setup
         .options

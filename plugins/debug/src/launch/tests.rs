@@ -2,6 +2,7 @@
 
 use apex_sdk::program::Program;
 use runners::environment::{self, Environment};
+use runners::lenient::read;
 use runners::vscode::parse;
 use serde_json::{Value, json};
 
@@ -45,7 +46,8 @@ fn files_may_have_comments_trailing_commas_and_a_byte_order_mark() {
 fn configurations_are_offered_or_found_by_name() {
     let file = json!({"configurations": [{"name": "a"}], "compounds": [{"name": "b"}]});
     let offers = |name| {
-        target::offers(&file, name, &adapters()).map(|it| it.into_iter().map(|it| it.0).collect())
+        target::offers(&read(&file), name, &adapters())
+            .map(|it| it.into_iter().map(|it| it.0).collect())
     };
     assert_eq!(offers(""), Ok("ab".to_owned()));
     assert_eq!(offers("b"), Ok("b".to_owned()));
@@ -166,7 +168,7 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
     ]});
     let variables = &variables(name);
     let mut tasks = task::Tasks {
-        file,
+        file: read(&file),
         variables,
         shell: "sh",
         seen: Vec::new(),
@@ -185,6 +187,45 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
 }
 
 #[test]
+fn a_task_has_several_forms_and_runs_beside_bad_ones() {
+    let file = json!({"options": 1, "linux": {"options": {"env": {"JOBS": 2}}}, "tasks": [
+        null,
+        {"label": 7, "group": "build"},
+        {"label": "a", "type": null, "isBackground": "no", "linux": {"command": "make"},
+            "args": [1, {"value": "b c", "quoting": "strong"}]},
+    ]});
+    let mut tasks = task::Tasks {
+        file: read(&file),
+        variables: &variables(""),
+        shell: "sh",
+        seen: Vec::new(),
+    };
+
+    let commands = tasks.commands("a").unwrap();
+    assert_eq!(commands[0].words, ["make", "1", "b c"]);
+    assert_eq!(commands[0].environment, [("JOBS".into(), "2".into())]);
+}
+
+#[test]
+fn unknown_keys_reach_the_adapter_unchanged() {
+    let own = json!({"a": [1.5, null, {"b": false}]});
+    let entry = json!({"name": "Run", "type": "toy", "request": "launch", "own": own});
+    let file: vscode::LaunchFile = read(&json!({"configurations": [3, entry], "inputs": 1}));
+    let adapters = Adapters::with(include_str!("../../fixtures/config-1.toml")).unwrap();
+
+    let found = file.entries().nth(1).unwrap();
+    let (configuration, adapter) = Configuration::new(found.json.clone(), &adapters).unwrap();
+    let plan = Plan::new(
+        adapter,
+        Program::new(&["toy"], "/p"),
+        json!({}),
+        configuration,
+    );
+
+    assert_eq!(plan.arguments, json!({"own": own}));
+}
+
+#[test]
 fn cargo_only_builds() {
     for (given, expected) in [
         (
@@ -196,7 +237,7 @@ fn cargo_only_builds() {
             "cargo test --lib --no-run",
         ),
     ] {
-        let (command, arguments) = cargo::command(&given, "/p");
+        let (command, arguments) = cargo::command(&cargo::Cargo::new(&given), "/p");
         assert_eq!(command.words[..4].join(" "), expected);
         assert_eq!(arguments, ["a"]);
     }
@@ -209,10 +250,16 @@ fn cargo_must_build_one_matching_program() {
         json!({"executable": kind, "target": target, "profile": {"test": kind == "test"}})
     };
     let report = format!("{}\nnoise\n{}", line("bin"), line("test"));
-    assert_eq!(cargo::select(&report, &Value::Null, true), Ok(line("test")));
+    assert_eq!(
+        cargo::select(&report, &read(&Value::Null), true),
+        Ok(read(&line("test")))
+    );
     let filter = json!({"name": "a-b", "kind": "bin"});
-    assert_eq!(cargo::select(&report, &filter, false), Ok(line("bin")));
-    assert!(cargo::select(&report, &Value::Null, false).is_err());
+    assert_eq!(
+        cargo::select(&report, &read(&filter), false),
+        Ok(read(&line("bin")))
+    );
+    assert!(cargo::select(&report, &read(&Value::Null), false).is_err());
 }
 
 #[test]
@@ -223,9 +270,9 @@ fn a_c_file_leads_to_its_program_and_its_test() {
     let two = format!("{}{one}", target("EXECUTABLE", "test.c"));
     assert_eq!(
         c::executable(&two, "/p", "/p/main.c"),
-        Ok(Some(main.clone()))
+        Ok(Some(read(&main)))
     );
-    assert_eq!(c::executable(&one, "/p", "/p/lib.c"), Ok(Some(main)));
+    assert_eq!(c::executable(&one, "/p", "/p/lib.c"), Ok(Some(read(&main))));
     assert_eq!(c::executable(&two, "/p", "/p/other.c"), Ok(None));
     assert!(c::executable(&two, "/p", "/p/lib.c").is_err());
     let text = "TEST(A, B) {}\nTEST_F(C, D) {\n  f(a, b);\n}\nTEST(E, F) {}";
