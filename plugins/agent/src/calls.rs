@@ -3,10 +3,10 @@
 use apex_sdk::comparisons;
 use apex_sdk::panels::Segment;
 use runners::disk;
-use serde_json::Value;
 
-use crate::json::{block, clip, items, one_line, text};
+use crate::json::{clip, one_line};
 use crate::markdown::push;
+use crate::protocol::updates::{CallContent, CallUpdate, Location, Status, ToolKind};
 
 const DETAIL_LEN_MAX: usize = 28_000;
 /// The most bytes on each side of a change that is kept for a comparison.
@@ -19,8 +19,8 @@ const LOCATION_COUNT_MAX: usize = 20;
 pub struct ToolCall {
     pub id: String,
     pub title: String,
-    pub status: String,
-    kind: String,
+    status: Status,
+    kind: ToolKind,
     pub input: String,
     pub content: String,
     /// Each is `PATH` or `PATH:LINE`.
@@ -39,61 +39,68 @@ pub struct Change {
 
 impl ToolCall {
     /// Takes an update, which has only the fields that change.
-    pub fn update(&mut self, update: &Value) {
-        for (key, field) in [
-            ("title", &mut self.title),
-            ("status", &mut self.status),
-            ("kind", &mut self.kind),
-        ] {
-            if let Some(value) = update[key].as_str() {
-                *field = clip(value, DETAIL_LEN_MAX);
-            }
+    pub fn update(&mut self, update: &CallUpdate) {
+        self.status = update.status.unwrap_or(self.status);
+        self.kind = update.kind.unwrap_or(self.kind);
+        if let Some(title) = &update.title {
+            self.title = clip(title, DETAIL_LEN_MAX);
         }
-        if !update["rawInput"].is_null() {
-            self.input = clip(&format!("{:#}", update["rawInput"]), DETAIL_LEN_MAX);
+        if let Some(input) = &update.raw_input {
+            self.input = clip(&format!("{input:#}"), DETAIL_LEN_MAX);
         }
-        let parts = items(&update["content"]);
-        let output = Some(parts).filter(|it| !it.is_empty());
-        let output = output.map(|it| String::from_iter(it.iter().map(content)));
-        if let Some(output) = output.or_else(|| raw_output(&update["rawOutput"])) {
+
+        let parts = &update.content;
+        let output = if parts.is_empty() {
+            update.raw_output.text().cloned()
+        } else {
+            Some(parts.iter().map(content).collect())
+        };
+        if let Some(output) = output {
             self.content = keep_ends(&runners::plain(&output));
         }
-        let diff = parts.iter().find(|it| it["type"] == "diff");
+
+        let diff = parts.iter().find(|part| part.is_diff());
         if let Some(diff) = diff {
-            self.change = Change::new(text(&diff["path"]), parts);
+            self.change = Change::new(&diff.path, parts);
         }
-        let named = items(&update["locations"]).iter().chain(diff);
+
+        let changed = diff.map(CallContent::location);
+        let named = update.locations.iter().chain(&changed);
         for location in named.take(LOCATION_COUNT_MAX) {
-            let path = one_line(text(&location["path"]));
-            let line = location["line"]
-                .as_u64()
-                .map(|it| format!(":{}", it.max(1)));
-            let mut rests = self
-                .locations
-                .iter()
-                .filter_map(|it| it.strip_prefix(&path));
-            let is_known = rests.any(|it| it.is_empty() || it.starts_with(':'));
-            if !is_known && self.locations.len() < LOCATION_COUNT_MAX {
-                self.locations.push(path + &line.unwrap_or_default());
-            }
+            self.add_location(location);
         }
+
         if self.has_ended() {
             self.change = None;
             self.input.clear();
         }
     }
 
+    fn add_location(&mut self, location: &Location) {
+        let path = one_line(&location.path);
+        let mut rests = self
+            .locations
+            .iter()
+            .filter_map(|known| known.strip_prefix(&path));
+        let is_known = rests.any(|rest| rest.is_empty() || rest.starts_with(':'));
+
+        if !is_known && self.locations.len() < LOCATION_COUNT_MAX {
+            let suffix = location.line.map(|line| format!(":{}", line.max(1)));
+            self.locations.push(path + &suffix.unwrap_or_default());
+        }
+    }
+
     pub fn has_ended(&self) -> bool {
-        matches!(self.status.as_str(), "completed" | "failed" | "cancelled")
+        !matches!(self.status, Status::Pending | Status::InProgress)
     }
 
     /// Returns its row, and then a line for each location and its output if it is expanded.
     pub fn render(&self, root: &str) -> Vec<Segment> {
-        let (sign, style) = match self.status.as_str() {
-            "completed" => ("✓", "diff.plus"),
-            "failed" => ("✗", "diff.minus"),
-            "cancelled" => ("-", "ui.virtual"),
-            _ => ("•", "function"),
+        let (sign, style) = match self.status {
+            Status::Completed => ("✓", "diff.plus"),
+            Status::Failed => ("✗", "diff.minus"),
+            Status::Cancelled => ("-", "ui.virtual"),
+            Status::Pending | Status::InProgress => ("•", "function"),
         };
         let expander = match self.is_expanded {
             _ if self.content.is_empty() && self.locations.is_empty() => "  ",
@@ -105,13 +112,15 @@ impl ToolCall {
         push(&mut row, sign, style);
         let title = one_line(&self.title.replace(&format!("{root}/"), ""));
         push(&mut row, &format!(" {title}\n"), "function");
+
+        let is_ended_command = self.kind == ToolKind::Execute && self.has_ended();
         let mut lines = Vec::from_iter(self.content.lines());
         if self.is_expanded {
             for location in &self.locations {
                 let shown = disk::inside(root, location).unwrap_or(location);
                 push(&mut row, &format!("    {shown}\n"), "markup.link.text");
             }
-        } else if self.kind == "execute" && self.has_ended() || self.status == "failed" {
+        } else if is_ended_command || self.status == Status::Failed {
             lines.drain(..lines.len().saturating_sub(TAIL_COUNT));
         } else {
             lines.clear();
@@ -123,8 +132,8 @@ impl ToolCall {
                 &clip(line, 200)
             };
             let style = match line.as_bytes().first() {
-                Some(b'+') if self.kind == "edit" => "diff.plus",
-                Some(b'-') if self.kind == "edit" => "diff.minus",
+                Some(b'+') if self.kind == ToolKind::Edit => "diff.plus",
+                Some(b'-') if self.kind == ToolKind::Edit => "diff.minus",
                 _ => "ui.virtual",
             };
             push(&mut row, &format!("    {shown}\n"), style);
@@ -134,17 +143,14 @@ impl ToolCall {
 }
 
 impl Change {
-    fn new(path: &str, content: &[Value]) -> Option<Self> {
+    fn new(path: &str, content: &[CallContent]) -> Option<Self> {
         let own = content
             .iter()
-            .filter(|it| it["type"] == "diff" && it["path"] == path);
-        let plain = |it: &str| it.replace("\r\n", "\n");
-        let part = |it: &Value| {
-            (
-                it["oldText"].as_str().map(plain),
-                plain(text(&it["newText"])),
-            )
-        };
+            .filter(|item| item.is_diff() && item.path == path);
+        let plain = |text: &str| text.replace("\r\n", "\n");
+        let part =
+            |diff: &CallContent| (diff.old_text.as_deref().map(plain), plain(&diff.new_text));
+
         let change = Self {
             path: path.into(),
             parts: own.map(part).collect(),
@@ -184,9 +190,9 @@ impl Change {
     }
 }
 
-fn content(item: &Value) -> String {
-    if item["type"] != "diff" {
-        let all = block(&item["content"]);
+fn content(item: &CallContent) -> String {
+    if !item.is_diff() {
+        let all = item.content.to_text();
         // Agents fence a command's output.
         let fenced = all
             .strip_prefix("```")
@@ -194,9 +200,10 @@ fn content(item: &Value) -> String {
         let inner = fenced.and_then(|it| Some(it.split_once('\n')?.1));
         return format!("{}\n", inner.unwrap_or(&all).trim_end());
     }
-    let texts = ["oldText", "newText"].map(|it| text(&item[it]));
+
+    let texts = [item.old_text.as_deref().unwrap_or_default(), &item.new_text];
     let [old, new] = texts.map(|it| Vec::from_iter(it.lines()));
-    let mut diff = one_line(text(&item["path"])) + "\n";
+    let mut diff = one_line(&item.path) + "\n";
     let Ok(changes) = comparisons::changes(texts[0], texts[1]) else {
         return diff + "The change is too large to show.\n";
     };
@@ -211,12 +218,6 @@ fn content(item: &Value) -> String {
     diff
 }
 
-/// Some agents report a command's output only in their own format.
-fn raw_output(raw: &Value) -> Option<String> {
-    let named = ["formatted_output", "aggregated_output", "output"].map(|it| &raw[it]);
-    named.into_iter().find_map(Value::as_str).map(Into::into)
-}
-
 /// A command says at its end how it went.
 fn keep_ends(text: &str) -> String {
     if text.len() <= DETAIL_LEN_MAX {
@@ -229,7 +230,8 @@ fn keep_ends(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use runners::lenient::read;
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -238,11 +240,13 @@ mod tests {
         let shown =
             |it: &ToolCall| String::from_iter(it.render("/p").into_iter().map(|it| it.text));
         let mut call = ToolCall::default();
-        call.update(&json!({"title": "make\n/p/a", "kind": "execute"}));
+        call.update(&read(&json!({"title": "make\n/p/a", "kind": "execute"})));
         assert_eq!(shown(&call), "  • make␊a\n");
         let output = json!([{"content": {"text": "```sh\n1\n2\n3\n\u{1b}[1m4\n```"}}]);
         let locations = json!([{"path": "/p/a", "line": 7}]);
-        call.update(&json!({"status": "completed", "content": output, "locations": locations}));
+        call.update(&read(
+            &json!({"status": "completed", "content": output, "locations": locations}),
+        ));
         assert_eq!(shown(&call), "▸ ✓ make␊a\n    2\n    3\n    4\n");
         call.is_expanded = true;
         assert!(shown(&call).starts_with("▾ ✓ make␊a\n    a:7\n    1\n"));
@@ -253,7 +257,7 @@ mod tests {
         let diff =
             |path, old, new| json!({"type": "diff", "path": path, "oldText": old, "newText": new});
         let after = |content: Value| {
-            let change = Change::new("f", items(&content)).unwrap();
+            let change = Change::new("f", &read::<Vec<_>>(&content)).unwrap();
             let [before, after] = change.applied_to("a\nb\nc\n".into())?;
             assert_eq!(before, "a\nb\nc\n");
             Some(after)
@@ -272,7 +276,7 @@ mod tests {
     fn a_file_is_listed_once_also_if_its_name_starts_another() {
         let mut call = ToolCall::default();
         let locations = json!([{"path": "a.cpp"}, {"path": "a.c", "line": 2}, {"path": "a.c"}]);
-        call.update(&json!({"locations": locations}));
+        call.update(&read(&json!({"locations": locations})));
         assert_eq!(call.locations, ["a.cpp", "a.c:2"]);
     }
 }

@@ -2,12 +2,12 @@
 
 use apex_sdk::ask;
 use apex_sdk::{Call, Error, Result};
-use serde_json::json;
 
 use crate::config::Agents;
 use crate::connection::request;
 use crate::dialogue::{Agent, Dialogue};
-use crate::json::{items, one_line, text};
+use crate::json::one_line;
+use crate::protocol::agent::ListSessions;
 use crate::session::Session;
 use crate::settings::Setting;
 use crate::transcript::Voice;
@@ -65,15 +65,15 @@ pub async fn switch(dialogue: &Dialogue, call: &Call, category: &str, value: &st
     let Some((setting, choice)) = index.map(|it| rows[it]) else {
         return Ok(());
     };
-    let (method, params) = setting.request(&session.id, &choice.id);
-    let response = request(&agent, method, params).await?;
+    let change = setting.request(&session.id, &choice.id);
+    let response = request(&agent, &change).await?;
     let updates = &mut agent.borrow_mut().updates;
     let old = updates
         .settings
         .find(&setting.category)
         .map(Setting::describe);
     // The older methods answer with nothing.
-    if response["configOptions"].is_null() {
+    if response.config_options.is_none() {
         updates.settings.set(&setting.category, &choice.id);
     }
     let new = updates
@@ -89,28 +89,36 @@ pub async fn switch(dialogue: &Dialogue, call: &Call, category: &str, value: &st
 /// Returns the id of an earlier conversation. Without an argument, a script gets the list.
 pub async fn conversation(dialogue: &Dialogue, call: &Call, id: &str) -> Result<Option<String>> {
     let (agent, session) = running(dialogue)?;
-    let abilities = agent.borrow().about["agentCapabilities"].clone();
-    if abilities["loadSession"] != true || abilities["sessionCapabilities"]["list"].is_null() {
+    let abilities = agent.borrow().about.agent_capabilities.clone();
+    if !abilities.load_session || abilities.session_capabilities.list.is_none() {
         return Err(Error::failed("this agent does not list its conversations"));
     }
-    let mut params = json!({"cwd": dialogue.root});
+
+    let mut query = ListSessions {
+        cwd: &dialogue.root,
+        cursor: None,
+    };
     let mut all = Vec::new();
     loop {
-        let page = request(&agent, "session/list", params.clone()).await?;
-        all.extend_from_slice(items(&page["sessions"]));
-        params["cursor"] = page["nextCursor"].clone();
-        let is_last = params["cursor"].is_null() || items(&page["sessions"]).is_empty();
+        let page = request(&agent, &query).await?;
+        let is_last = page.next_cursor.is_none() || page.sessions.is_empty();
+
+        all.extend(page.sessions);
+        query.cursor = page.next_cursor;
         if is_last || all.len() >= CONVERSATION_COUNT_MAX {
             break;
         }
     }
-    all.retain(|it| it["sessionId"] != session.id);
-    all.sort_by(|one, other| text(&other["updatedAt"]).cmp(text(&one["updatedAt"])));
-    let ids = Vec::from_iter(all.iter().map(|it| text(&it["sessionId"])));
-    let items = Vec::from_iter(all.iter().zip(&ids).map(|(it, id)| {
-        let time = format!("{:.16}", text(&it["updatedAt"]).replace('T', " "));
-        ask::item(&one_line(it["title"].as_str().unwrap_or(id)), &time)
+    all.retain(|listed| listed.session_id != session.id);
+    all.sort_by(|one, other| other.updated_at.cmp(&one.updated_at));
+
+    let ids = Vec::from_iter(all.iter().map(|listed| listed.session_id.as_str()));
+    let items = Vec::from_iter(all.iter().map(|listed| {
+        let title = listed.title.as_ref().unwrap_or(&listed.session_id);
+        let time = format!("{:.16}", listed.updated_at.replace('T', " "));
+        ask::item(&one_line(title), &time)
     }));
+
     match id {
         _ if ids.is_empty() => Err(Error::failed("there is no earlier conversation")),
         "" if call.is_interactive() => {

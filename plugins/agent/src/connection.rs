@@ -7,13 +7,20 @@ use std::rc::Rc;
 use apex_sdk::program::Program as Command;
 use apex_sdk::tasks::Task;
 use apex_sdk::{Error, ErrorKind, Event, Result};
-use serde_json::{Value, json};
+use runners::lenient;
+use serde_json::Value;
 
 use crate::config::Program;
 use crate::files::Files;
-use crate::json::{clip, text};
+use crate::json::clip;
 use crate::peer::{ERRORS_LEN_MAX, Peer};
 use crate::permission::{self, Permission};
+use crate::protocol::agent::{AgentInfo, Cancel, LOAD, PROMPT};
+use crate::protocol::client::{
+    READ_FILE, REQUEST_PERMISSION, RequestPermission, UPDATE, WRITE_FILE,
+};
+use crate::protocol::rpc::{Incoming, Outgoing, Request, RpcError};
+use crate::protocol::updates::{SessionNotification, Status, Update};
 use crate::transcript::{Transcript, Voice};
 use crate::updates::Updates;
 
@@ -21,15 +28,13 @@ const METHOD_NOT_FOUND: i64 = -32601;
 const INTERNAL_ERROR: i64 = -32603;
 const LOGIN_REQUIRED: i64 = -32000;
 const NOT_FOUND: i64 = -32002;
-const PROMPT: &str = "session/prompt";
-const LOAD: &str = "session/load";
 const FILE_REQUEST_COUNT_MAX: usize = 256;
 
 pub struct Connection {
     pub program: Program,
     pub peer: Peer,
     /// Its response to `initialize`.
-    pub about: Value,
+    pub about: AgentInfo,
     pub updates: Updates,
     pub permissions: Vec<Permission>,
     /// Whether it has finished a tool call outside of a turn.
@@ -42,32 +47,22 @@ pub struct Connection {
     is_cancelled: bool,
     files: Rc<Files>,
     /// They are served in order, and the task returns a response.
-    file_requests: VecDeque<Value>,
-    file_task: Task<Value>,
+    file_requests: VecDeque<Incoming>,
+    file_task: Task<Outgoing>,
 }
 
 /// Sends a request and waits for its result. The error is `NotGranted` if a login is required.
-pub async fn request(
-    to: &RefCell<Connection>,
-    method: &'static str,
-    params: Value,
-) -> Result<Value> {
+pub async fn request<R: Request>(to: &RefCell<Connection>, request: &R) -> Result<R::Response> {
     to.borrow().exit().map_or(Ok(()), Err)?;
+
     let replies = Rc::clone(&to.borrow().peer.replies);
-    let send = |id| to.borrow_mut().begin(id, method, params);
-    let mut response = replies.request(send, drop).await?;
-    let error = &response["error"];
-    let kind = match error {
-        Value::Null => return Ok(response["result"].take()),
-        _ if error["code"] == LOGIN_REQUIRED => ErrorKind::NotGranted,
-        _ => ErrorKind::Failed,
-    };
-    let name = &to.borrow().program.name;
-    let mut message = format!("{name} reports: {}", text(&error["message"]));
-    if !error["data"].is_null() {
-        message += &format!(" {}", error["data"]);
+    let send = |id| to.borrow_mut().begin(id, request);
+    let response = replies.request(send, drop).await?;
+
+    match response.error {
+        Some(error) => Err(reported(&to.borrow().program.name, &error.known)),
+        None => Ok(lenient::read(&response.result)),
     }
-    Err(Error::new(kind, clip(&message, ERRORS_LEN_MAX)))
 }
 
 impl Connection {
@@ -76,7 +71,7 @@ impl Connection {
         Ok(Self {
             program: program.clone(),
             peer: Peer::start(&program.name, &command)?,
-            about: Value::Null,
+            about: AgentInfo::default(),
             updates: Updates::default(),
             permissions: Vec::new(),
             has_worked_alone: false,
@@ -98,9 +93,8 @@ impl Connection {
         self.file_task.is_running()
     }
 
-    pub fn cancel(&mut self, session: &str) {
-        let params = json!({"sessionId": session});
-        (self.peer).send(json!({"method": "session/cancel", "params": params}));
+    pub fn cancel(&mut self, session_id: &str) {
+        self.peer.send(Cancel { session_id }.notification());
         self.is_cancelled = true;
         self.dismiss_permissions();
     }
@@ -131,34 +125,39 @@ impl Connection {
         }
     }
 
-    fn begin(&mut self, id: u64, method: &'static str, params: Value) {
+    fn begin(&mut self, id: u64, request: &impl Request) {
+        let method = request.method();
         if method == PROMPT || method == LOAD {
             self.work = Some((id, method));
             self.is_cancelled = false;
             self.transcript.end_message();
         }
-        (self.peer).send(json!({"id": id, "method": method, "params": params}));
+
+        self.peer.send(Outgoing::request(id, request));
     }
 
-    fn receive(&mut self, message: Value) {
-        let params = &message["params"];
-        match (message["method"].as_str(), &message["id"]) {
+    fn receive(&mut self, message: Incoming) {
+        match (message.method.as_deref(), &message.id) {
             (None, Value::Number(id)) => {
                 let id = id.as_u64().unwrap_or_default();
                 if self.work.take_if(|it| it.0 == id).is_some() {
                     self.dismiss_permissions();
                 }
-                self.updates.note(&message["result"], &self.transcript);
+
+                let change = lenient::read(&message.result);
+                self.updates.note(&change, &self.transcript);
                 self.peer.replies.answer(id, Ok(message));
             }
-            (Some("session/update"), _) => self.update(&params["update"]),
+            (Some(UPDATE), _) => self.update(lenient::read_owned(message.params)),
             (None, _) | (_, Value::Null) => {}
-            (Some("session/request_permission"), id) if self.is_cancelled => {
+            (Some(REQUEST_PERMISSION), id) if self.is_cancelled => {
                 self.peer.send(permission::dismissal(id));
             }
-            (Some("session/request_permission"), id) => {
-                let call = self.transcript.update_call(&params["toolCall"]);
-                match Permission::ask(&self.program.name, id, call, &params["options"]) {
+            (Some(REQUEST_PERMISSION), id) => {
+                let RequestPermission { tool_call, options } = lenient::read(&message.params);
+                let call = self.transcript.update_call(&tool_call);
+
+                match Permission::ask(&self.program.name, id, call, options) {
                     Ok(permission) => self.permissions.push(permission),
                     Err(Error { message, .. }) => {
                         let problem = format!("Refused a request for permission: {message}");
@@ -167,27 +166,31 @@ impl Connection {
                     }
                 }
             }
-            (Some("fs/read_text_file" | "fs/write_text_file"), id) => {
+            (Some(READ_FILE | WRITE_FILE), id) => {
                 if self.file_requests.len() == FILE_REQUEST_COUNT_MAX {
-                    return self
-                        .peer
-                        .send(failure(id, INTERNAL_ERROR, "Too many requests"));
+                    let refusal = Outgoing::failure(id, INTERNAL_ERROR, "Too many requests");
+                    return self.peer.send(refusal);
                 }
                 self.file_requests.push_back(message);
             }
-            (Some(_), id) => self
-                .peer
-                .send(failure(id, METHOD_NOT_FOUND, "Method not found")),
+            (Some(_), id) => {
+                let refusal = Outgoing::failure(id, METHOD_NOT_FOUND, "Method not found");
+                self.peer.send(refusal);
+            }
         }
     }
 
-    fn update(&mut self, update: &Value) {
-        self.updates.note(update, &self.transcript);
+    fn update(&mut self, notification: SessionNotification) {
+        let update = notification.update;
+        let change = lenient::read(&update.json);
+        self.updates.note(&change, &self.transcript);
+
         let is_loading = self.work.is_some_and(|it| it.1 == LOAD);
         if !is_loading || self.wants_replay {
-            let has_ended = matches!(text(&update["status"]), "completed" | "failed");
+            let has_ended = matches!(update.known.status, Status::Completed | Status::Failed);
             self.has_worked_alone |= has_ended && self.work.is_none();
-            self.updates.show(update, is_loading, &self.transcript);
+            self.updates
+                .show(Update::new(&update), is_loading, &self.transcript);
         }
     }
 
@@ -208,19 +211,32 @@ impl Connection {
     }
 }
 
-async fn serve(files: Rc<Files>, request: Value) -> Value {
-    let result = match request["method"] == "fs/read_text_file" {
-        true => files.read(&request["params"]).await,
-        false => files.write(&request["params"]).await,
+async fn serve(files: Rc<Files>, request: Incoming) -> Outgoing {
+    let result = if request.method.as_deref() == Some(READ_FILE) {
+        files.read(lenient::read_owned(request.params)).await
+    } else {
+        files.write(lenient::read_owned(request.params)).await
     };
-    let id = &request["id"];
+
+    let id = &request.id;
     match result {
-        Ok(result) => json!({"id": id, "result": result}),
-        Err(error) if error.kind() == ErrorKind::NotFound => failure(id, NOT_FOUND, &error.message),
-        Err(error) => failure(id, INTERNAL_ERROR, &error.message),
+        Ok(result) => Outgoing::success(id, result),
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            Outgoing::failure(id, NOT_FOUND, &error.message)
+        }
+        Err(error) => Outgoing::failure(id, INTERNAL_ERROR, &error.message),
     }
 }
 
-fn failure(id: &Value, code: i64, message: &str) -> Value {
-    json!({"id": id, "error": {"code": code, "message": message}})
+fn reported(agent: &str, error: &RpcError) -> Error {
+    let kind = match error.code {
+        LOGIN_REQUIRED => ErrorKind::NotGranted,
+        _ => ErrorKind::Failed,
+    };
+
+    let mut message = format!("{agent} reports: {}", error.message);
+    if let Some(data) = &error.data {
+        message += &format!(" {data}");
+    }
+    Error::new(kind, clip(&message, ERRORS_LEN_MAX))
 }

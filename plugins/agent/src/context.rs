@@ -3,7 +3,8 @@
 use apex_sdk::{Call, Error, Result, files, positions, session};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use runners::disk;
-use serde_json::{Value, json};
+
+use crate::protocol::agent::{PromptBlock, Resource};
 
 /// The most bytes that are attached to one message.
 const LEN_MAX: usize = 1 << 20;
@@ -83,14 +84,19 @@ impl Attachment {
     }
 
     /// Returns its part of a prompt. A mere link would lack the unsaved text.
-    pub fn block(&self, as_resource: bool) -> Value {
+    pub fn block(&self, as_resource: bool) -> PromptBlock {
         let mut uri = format!("file://{}", utf8_percent_encode(&self.path, ESCAPED));
         if let Some((first, last)) = self.lines {
             uri += &format!("#L{first}:{last}");
         }
-        match as_resource {
-            true => json!({"type": "resource", "resource": {"uri": uri, "text": self.text}}),
-            false => json!({"type": "text", "text": format!("\n\n{uri}\n{}", self.text)}),
+
+        if as_resource {
+            let text = self.text.clone();
+            let resource = Resource { uri, text };
+            PromptBlock::Resource { resource }
+        } else {
+            let text = format!("\n\n{uri}\n{}", self.text);
+            PromptBlock::Text { text }
         }
     }
 }

@@ -8,13 +8,13 @@ use std::time::Duration;
 use apex_sdk::ask::Question;
 use apex_sdk::{BufferInfo, Error, ErrorKind, Event, Result, tasks};
 use runners::disk;
-use serde_json::json;
 
 use crate::config::{Agents, Program};
 use crate::connection::{Connection, request};
 use crate::context::Attachment;
-use crate::json::{one_line, text};
+use crate::json::one_line;
 use crate::login::{self, Login};
+use crate::protocol::agent::{Prompt, PromptBlock, StopReason};
 use crate::review;
 use crate::session::{self, AGENT, ID, Session};
 use crate::transcript::{Transcript, Voice, file_count};
@@ -366,22 +366,26 @@ impl Dialogue {
         message: &Message,
         notes: &[String],
     ) -> Result {
-        let mut blocks = vec![json!({"type": "text", "text": message.text})];
-        blocks.extend(
-            message
-                .attachments
-                .iter()
-                .map(|it| it.block(session.takes_resources)),
-        );
-        let note = |it| json!({"type": "text", "text": format!("\n\n{it}")});
-        blocks.extend(notes.iter().map(note));
-        let params = json!({"sessionId": session.id, "prompt": blocks});
-        let result = request(agent, "session/prompt", params).await?;
-        let note = match text(&result["stopReason"]) {
-            "cancelled" => "Cancelled.",
-            "refusal" => "The agent refused to continue.",
-            "max_tokens" | "max_turn_requests" => "The agent reached its limit for one turn.",
-            _ => return Ok(()),
+        let text = message.text.clone();
+        let mut prompt = vec![PromptBlock::Text { text }];
+        for attachment in &message.attachments {
+            prompt.push(attachment.block(session.takes_resources));
+        }
+        for note in notes {
+            let text = format!("\n\n{note}");
+            prompt.push(PromptBlock::Text { text });
+        }
+
+        let session_id = &session.id;
+        let end = request(agent, &Prompt { session_id, prompt }).await?;
+
+        let note = match end.stop_reason {
+            StopReason::Cancelled => "Cancelled.",
+            StopReason::Refusal => "The agent refused to continue.",
+            StopReason::MaxTokens | StopReason::MaxTurnRequests => {
+                "The agent reached its limit for one turn."
+            }
+            StopReason::EndTurn => return Ok(()),
         };
         self.transcript.line(Voice::Problem, note);
         Ok(())

@@ -6,12 +6,15 @@ use std::rc::Rc;
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, ErrorKind, Event, Result, comparisons, programs, session};
-use runners::disk;
-use serde_json::{Value, json};
+use runners::{disk, lenient};
+use serde_json::{Map, Value};
 
-use crate::json::text;
 use crate::merge::{self, Hunk};
 use crate::peer::Peer;
+use crate::protocol::agent::ClientInfo;
+use crate::protocol::client::{FileResponse, ReadFile, WriteFile};
+use crate::protocol::mcp::{self, CallTool, FileEdits, FilePage, TextEdit};
+use crate::protocol::rpc::{Outgoing, Request};
 
 const FILE_LEN_MAX: usize = 4 << 20;
 /// The most edits that the server takes in one call.
@@ -65,29 +68,27 @@ impl Files {
     pub fn handle(&self, event: &Event) {
         if let Some(server) = &mut *self.server.borrow_mut() {
             for message in server.handle(event) {
-                let id = message["id"]
-                    .as_u64()
-                    .filter(|_| message["method"].is_null());
-                id.map(|id| server.replies.answer(id, Ok(message)));
+                if message.method.is_none()
+                    && let Some(id) = message.id.as_u64()
+                {
+                    server.replies.answer(id, Ok(message));
+                }
             }
         }
     }
 
-    pub async fn read(&self, params: &Value) -> Result<Value> {
-        let path = text(&params["path"]);
+    pub async fn read(&self, request: ReadFile) -> Result<FileResponse> {
+        let path = request.path.as_str();
         let file = self.load(path).await?;
         if !file.exists {
             self.remember(path, "");
             let message = format!("Resource not found: {path}");
             return Err(Error::new(ErrorKind::NotFound, message));
         }
-        let number = |key: &str| {
-            params[key]
-                .as_u64()
-                .map(|it| it.min(u32::MAX.into()) as usize)
-        };
-        let first = number("line").unwrap_or(1).saturating_sub(1);
-        let count = number("limit").unwrap_or(usize::MAX);
+
+        let clamp = |number: u64| number.min(u32::MAX.into()) as usize;
+        let first = request.line.map_or(1, clamp).saturating_sub(1);
+        let count = request.limit.map_or(usize::MAX, clamp);
         let content = String::from_iter(file.text.split_inclusive('\n').skip(first).take(count));
         let known = match self.known(path).filter(|_| content != file.text) {
             Some(known) => {
@@ -97,14 +98,14 @@ impl Files {
             None => file.text,
         };
         self.remember(path, &known);
-        Ok(json!({"content": content}))
+        Ok(FileResponse::Read { content })
     }
 
     /// Edits the buffer, and saves it for the agent's own programs.
-    pub async fn write(&self, params: &Value) -> Result<Value> {
-        let path = text(&params["path"]);
+    pub async fn write(&self, request: WriteFile) -> Result<FileResponse> {
+        let path = request.path.as_str();
         let missing = || Error::failed("content is missing");
-        let content = params["content"].as_str().ok_or_else(missing)?;
+        let content = request.content.as_deref().ok_or_else(missing)?;
         let wanted = content.replace("\r\n", "\n");
         check_len(path, wanted.len())?;
         let file = self.load(path).await?;
@@ -125,29 +126,42 @@ impl Files {
             let why = "a file keeps its line endings; convert them with a shell command";
             return Err(Error::failed(why));
         }
-        let mut edits = Vec::from_iter(
-            merge::fit(&edits, &file.raw, EDIT_COUNT_MAX)
-                .iter()
-                .map(|it| json!({"line": it.line + 1, "old_text": it.old, "new_text": it.new})),
-        );
+
+        let fitted = merge::fit(&edits, &file.raw, EDIT_COUNT_MAX);
+        let mut edits = Vec::from_iter(fitted.iter().map(|edit| TextEdit {
+            line: Some(edit.line + 1),
+            old_text: &edit.old,
+            new_text: &edit.new,
+        }));
         if !file.exists {
-            edits = vec![json!({"old_text": "", "new_text": content})];
-            if apex_sdk::files::kind(disk::parent(path)) == Ok(0) {
-                self.call("create_directory", json!({"path": disk::parent(path)}))
-                    .await?;
+            edits = vec![TextEdit {
+                line: None,
+                old_text: "",
+                new_text: content,
+            }];
+
+            let path = disk::parent(path);
+            if apex_sdk::files::kind(path) == Ok(0) {
+                self.call(CallTool::CreateDirectory { path }).await?;
             }
         }
+
         if !edits.is_empty() {
-            let files = json!([{"path": path, "version": file.version, "edits": edits}]);
-            self.call("edit", json!({"files": files})).await?;
+            let files = &[FileEdits {
+                path,
+                version: &file.version,
+                edits: &edits,
+            }];
+            self.call(CallTool::Edit { files }).await?;
         }
         self.remember(path, &wanted);
+
         let name = disk::join(&self.root, path);
         if edits.is_empty() && session::buffers().iter().all(|it| it.name != name) {
-            return Ok(json!({}));
+            return Ok(FileResponse::Written {});
         }
-        let saved = self.call("save", json!({"path": path})).await;
-        saved.map(|_| json!({})).map_err(|error| {
+        let saved = self.call(CallTool::Save { path }).await;
+        saved.map(|_| FileResponse::Written {}).map_err(|error| {
             Error::failed(format!(
                 "the editor has the new text, but has not saved it: {}",
                 error.message
@@ -156,20 +170,22 @@ impl Files {
     }
 
     async fn load(&self, path: &str) -> Result<File> {
-        let mut page = self.call("read", json!({"path": path})).await?;
-        let (version, exists) = (page["version"].clone(), page["exists"] == true);
-        let mut raw = String::from(text(&page["text"]));
-        while !page["next"].is_null() {
+        let first: FilePage = lenient::read(&self.call(CallTool::Read { path }).await?);
+        let mut raw = first.text;
+        let mut next = first.next;
+
+        while let Some(arguments) = next {
             check_len(path, raw.len())?;
-            page = self.call("read", page["next"].take()).await?;
-            raw += text(&page["text"]);
+            let page: FilePage = lenient::read(&self.call(CallTool::ReadNext(arguments)).await?);
+            raw += &page.text;
+            next = page.next;
         }
-        let text = raw.replace("\r\n", "\n");
+
         Ok(File {
-            version,
-            exists,
+            version: first.version,
+            exists: first.exists,
+            text: raw.replace("\r\n", "\n"),
             raw,
-            text,
         })
     }
 
@@ -189,42 +205,44 @@ impl Files {
         });
     }
 
-    async fn call(&self, name: &str, arguments: Value) -> Result<Value> {
+    async fn call(&self, call: CallTool<'_>) -> Result<Value> {
         if !self.server.borrow().as_ref().is_some_and(Peer::is_running) {
             self.server
                 .replace(Some(Peer::start("apex mcp", &server(&self.root)?)?));
-            let client = json!({"name": "agent", "version": env!("CARGO_PKG_VERSION")});
-            let hello =
-                json!({"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": client});
-            self.request("initialize", hello).await?;
-            self.send(json!({"method": "notifications/initialized"}));
+
+            let hello = mcp::Initialize {
+                protocol_version: "2025-06-18",
+                capabilities: Map::new(),
+                client_info: ClientInfo {
+                    name: "agent",
+                    version: env!("CARGO_PKG_VERSION"),
+                },
+            };
+            self.request(&hello).await?;
+            self.send(mcp::initialized());
         }
-        let params = json!({"name": name, "arguments": arguments});
-        let mut result = self.request("tools/call", params).await?;
-        if result["isError"] != true {
-            return Ok(result["structuredContent"].take());
-        }
-        let report = text(&result["content"][0]["text"]);
-        let failure: Value = serde_json::from_str(report).unwrap_or_default();
-        Err(Error::failed(failure["message"].as_str().unwrap_or(report)))
+
+        let result = self.request(&call).await?;
+        result.into_result().map_err(Error::failed)
     }
 
-    async fn request(&self, method: &str, params: Value) -> Result<Value> {
+    async fn request<R: Request>(&self, request: &R) -> Result<R::Response> {
         let replies = self
             .server
             .borrow()
             .as_ref()
             .map(|it| Rc::clone(&it.replies));
         let replies = replies.unwrap_or_default();
-        let send = |id: u64| self.send(json!({"id": id, "method": method, "params": params}));
-        let mut response = replies.request(send, drop).await?;
-        match response["error"]["message"].as_str() {
-            Some(why) => Err(Error::failed(why)),
-            None => Ok(response["result"].take()),
+
+        let send = |id| self.send(Outgoing::request(id, request));
+        let response = replies.request(send, drop).await?;
+        match response.error {
+            Some(error) => Err(Error::failed(error.known.message)),
+            None => Ok(lenient::read(&response.result)),
         }
     }
 
-    fn send(&self, message: Value) {
+    fn send(&self, message: Outgoing) {
         if let Some(server) = &mut *self.server.borrow_mut() {
             server.send(message);
         }

@@ -4,6 +4,8 @@
 
 mod json;
 
+mod protocol;
+
 mod config;
 
 mod markdown;

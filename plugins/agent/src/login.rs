@@ -5,11 +5,10 @@ use std::cell::RefCell;
 use apex_sdk::ask::Question;
 use apex_sdk::program::Process;
 use apex_sdk::{ChildEvent, Error, ExitStatus, Result, terminal};
-use serde_json::{Value, json};
 
 use crate::config::Program;
 use crate::connection::{Connection, request};
-use crate::json::{items, text};
+use crate::protocol::agent::{AuthKind, AuthMeta, AuthMethod, Authenticate, TerminalAuth};
 use crate::transcript::{Transcript, Voice};
 
 /// A question can have one more choice.
@@ -35,21 +34,33 @@ pub async fn log_in(
         ))
     };
     let program = agent.borrow().program.clone();
-    let mut methods = items(&agent.borrow().about["authMethods"]).to_vec();
+    let mut methods = agent.borrow().about.auth_methods.clone();
     if let Some([command, args @ ..]) = program.login.as_deref() {
-        let meta = json!({"terminal-auth": {"command": command, "args": args}});
-        methods.insert(0, json!({"name": "In a terminal", "_meta": meta}));
+        let terminal_auth = TerminalAuth {
+            command: Some(command.clone()),
+            args: args.into(),
+            ..TerminalAuth::default()
+        };
+        let configured = AuthMethod {
+            name: "In a terminal".into(),
+            meta: AuthMeta { terminal_auth },
+            ..AuthMethod::default()
+        };
+        methods.insert(0, configured);
     }
     methods.truncate(METHOD_COUNT_MAX);
     if methods.is_empty() {
         return Err(advice(cause));
     }
-    let names = methods.iter().map(|it| text(&it["name"]));
+
+    let names = methods.iter().map(|method| method.name.as_str());
     let names = Vec::from_iter(names.chain(["Cancel"]));
-    let described = methods.iter().filter_map(|it| match command(&program, it) {
-        Some((words, _)) => Some(format!("{} runs `{}`.", text(&it["name"]), words.join(" "))),
-        None => Some(it["description"].as_str()?.into()),
-    });
+    let described = methods
+        .iter()
+        .filter_map(|method| match command(&program, method) {
+            Some((words, _)) => Some(format!("{} runs `{}`.", method.name, words.join(" "))),
+            None => method.description.clone(),
+        });
     let detail = Vec::from_iter([cause.into()].into_iter().chain(described)).join("\n");
     let question = Question::ask(&format!("Log in to {}?", program.name), &detail, &names)?;
     let method = methods.get(question.answer().await);
@@ -64,7 +75,8 @@ pub async fn log_in(
             result.map(|()| Login::NeedsRestart)
         }
         None => {
-            let result = request(agent, "authenticate", json!({"methodId": method["id"]})).await;
+            let method_id = &method.id;
+            let result = request(agent, &Authenticate { method_id }).await;
             result.map(|_| Login::Done)
         }
     };
@@ -74,19 +86,17 @@ pub async fn log_in(
 type Command = (Vec<String>, Vec<(String, String)>);
 
 /// Returns the words and the variables of a method that needs a terminal.
-fn command(program: &Program, method: &Value) -> Option<Command> {
-    let older = &method["_meta"]["terminal-auth"];
+fn command(program: &Program, method: &AuthMethod) -> Option<Command> {
     // Some libraries give every method this type. Without more, the agent would only start again.
-    let has_details = !items(&method["args"]).is_empty()
-        || method["env"].as_object().is_some_and(|it| !it.is_empty());
-    let (mut words, details) = match older["command"].as_str() {
-        _ if method["type"] == "terminal" && has_details => (program.command.clone(), method),
-        command => (vec![command?.into()], older),
-    };
-    words.extend(items(&details["args"]).iter().map(|it| text(it).into()));
-    let variables = details["env"].as_object().into_iter().flatten();
-    let variables = variables.map(|(name, value)| (name.clone(), text(value).into()));
-    Some((words, variables.collect()))
+    let has_details = !method.args.is_empty() || !method.env.is_empty();
+    if method.kind == AuthKind::Terminal && has_details {
+        let words = [&program.command[..], &method.args].concat();
+        return Some((words, Vec::from_iter(method.env.clone())));
+    }
+
+    let older = method.meta.terminal_auth.clone();
+    let words = [vec![older.command?], older.args].concat();
+    Some((words, Vec::from_iter(older.env)))
 }
 
 async fn run(words: &[String], root: &str, variables: &[(String, String)]) -> Result {

@@ -5,7 +5,10 @@ use std::rc::Rc;
 use apex_sdk::program::Program;
 use apex_sdk::requests::Replies;
 use apex_sdk::{Child, ChildEvent, Event, ExitStatus, Level, Result, frame, log, programs};
-use serde_json::Value;
+use runners::lenient;
+use serde_json::{Value, json};
+
+use crate::protocol::rpc::{Incoming, Outgoing};
 
 /// The longest message, and the most input that the process can leave unread.
 const MESSAGE_LEN_MAX: usize = 16 << 20;
@@ -14,7 +17,7 @@ pub const ERRORS_LEN_MAX: usize = 1000;
 
 pub struct Peer {
     pub name: String,
-    pub replies: Rc<Replies<Value>>,
+    pub replies: Rc<Replies<Incoming>>,
     child: Child,
     line: Vec<u8>,
     errors: Vec<u8>,
@@ -66,16 +69,17 @@ impl Peer {
         }
     }
 
-    pub fn send(&mut self, mut message: Value) {
+    pub fn send(&mut self, message: Outgoing) {
         if self.child.queued_len() > MESSAGE_LEN_MAX {
             return self.kill("was stopped, because it does not read its input");
         }
-        message["jsonrpc"] = "2.0".into();
+
+        let message = json!(message);
         self.child.write(format!("{message}\n").as_bytes());
     }
 
     /// Returns the messages that an event completes.
-    pub fn handle(&mut self, event: &Event) -> Vec<Value> {
+    pub fn handle(&mut self, event: &Event) -> Vec<Incoming> {
         match event {
             Event::Child(id, event) if *id == self.child.id() => match event {
                 ChildEvent::Stdout(bytes) => return self.read(bytes),
@@ -88,7 +92,7 @@ impl Peer {
         Vec::new()
     }
 
-    fn read(&mut self, bytes: &[u8]) -> Vec<Value> {
+    fn read(&mut self, bytes: &[u8]) -> Vec<Incoming> {
         let mut messages = Vec::new();
         for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
             if self.line.len() > MESSAGE_LEN_MAX {
@@ -101,7 +105,7 @@ impl Peer {
             if piece.ends_with(b"\n") {
                 let line = std::mem::take(&mut self.line);
                 match parse(&line) {
-                    Some(message) => messages.push(message),
+                    Some(message) => messages.push(lenient::read_owned(message)),
                     None => self.log(&line),
                 }
             }
@@ -147,8 +151,6 @@ fn parse(line: &[u8]) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]

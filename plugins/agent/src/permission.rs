@@ -3,26 +3,33 @@
 use apex_sdk::ask::Question;
 use apex_sdk::comparisons::{self, Comparison, Content, Side};
 use apex_sdk::{Call, Result};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::calls::{Change, ToolCall};
 use crate::files;
-use crate::json::{items, one_line, text};
+use crate::json::one_line;
+use crate::protocol::client::{Outcome, PermissionOption, PermissionResponse};
+use crate::protocol::rpc::Outgoing;
 
 pub const SUFFIX: &str = "/+Request";
 
 pub struct Permission {
     pub question: Question,
     request: Value,
-    options: Value,
+    options: Vec<PermissionOption>,
     change: Option<Change>,
     /// The name of its comparison, once that is open.
     shown: Option<String>,
 }
 
 impl Permission {
-    pub fn ask(agent: &str, request: &Value, call: ToolCall, options: &Value) -> Result<Self> {
-        let names = Vec::from_iter(items(options).iter().map(|it| text(&it["name"])));
+    pub fn ask(
+        agent: &str,
+        request: &Value,
+        call: ToolCall,
+        options: Vec<PermissionOption>,
+    ) -> Result<Self> {
+        let names = Vec::from_iter(options.iter().map(|option| option.name.as_str()));
         let title = format!("{agent}: {}", call.title);
         let whole_title = if one_line(&title) == title {
             ""
@@ -45,21 +52,24 @@ impl Permission {
         Ok(Self {
             question: Question::ask(&one_line(&title), detail.trim(), &names)?,
             request: request.clone(),
-            options: options.clone(),
+            options,
             change: call.change,
             shown: None,
         })
     }
 
     /// Returns the response for one of the options, and that option's name.
-    pub fn answer(&self, choice: usize) -> (Value, String) {
-        let option = &self.options[choice];
-        let outcome = json!({"outcome": "selected", "optionId": option["optionId"]});
-        let response = json!({"id": self.request, "result": {"outcome": outcome}});
-        (response, one_line(text(&option["name"])))
+    pub fn answer(&self, choice: usize) -> (Outgoing, String) {
+        let option = self.options.get(choice).cloned().unwrap_or_default();
+        let outcome = Outcome::Selected {
+            option_id: option.option_id,
+        };
+
+        let response = Outgoing::success(&self.request, PermissionResponse { outcome });
+        (response, one_line(&option.name))
     }
 
-    pub fn dismissal(&self) -> Value {
+    pub fn dismissal(&self) -> Outgoing {
         dismissal(&self.request)
     }
 
@@ -100,6 +110,7 @@ impl Drop for Permission {
     }
 }
 
-pub fn dismissal(request: &Value) -> Value {
-    json!({"id": request, "result": {"outcome": {"outcome": "cancelled"}}})
+pub fn dismissal(request: &Value) -> Outgoing {
+    let outcome = Outcome::Cancelled;
+    Outgoing::success(request, PermissionResponse { outcome })
 }

@@ -5,10 +5,13 @@ use std::pin::pin;
 use std::time::Duration;
 
 use apex_sdk::{Error, ErrorKind, Result, permissions, session, storage, tasks};
-use serde_json::{Value, json};
 
 use crate::connection::{Connection, request};
 use crate::files::{self, Files};
+use crate::protocol::agent::{
+    AgentCapabilities, AuthCapabilities, ClientCapabilities, ClientInfo, EnvVariable,
+    FileCapabilities, Initialize, LoadSession, McpServer, MetaCapabilities, NewSession,
+};
 use crate::transcript::{Transcript, Voice};
 
 const VERSION: u64 = 1;
@@ -53,21 +56,32 @@ impl Remembered {
 pub async fn initialize(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> Result {
     let has_files = Files::is_available(root);
     let has_terminal = permissions::is_granted("terminal.open", "");
-    let hello = json!({
-        "protocolVersion": VERSION,
-        "clientCapabilities": {
-            "fs": {"readTextFile": has_files, "writeTextFile": has_files},
-            "auth": {"terminal": has_terminal},
-            "_meta": {"terminal-auth": has_terminal},
+    let hello = Initialize {
+        protocol_version: VERSION,
+        client_capabilities: ClientCapabilities {
+            fs: FileCapabilities {
+                read_text_file: has_files,
+                write_text_file: has_files,
+            },
+            auth: AuthCapabilities {
+                terminal: has_terminal,
+            },
+            meta: MetaCapabilities {
+                terminal_auth: has_terminal,
+            },
         },
-        "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},
-    });
+        client_info: ClientInfo {
+            name: "apex",
+            version: env!("CARGO_PKG_VERSION"),
+        },
+    };
+
     let command = agent.borrow().program.command[0].clone();
     let doubt = format!(
         "{command} does not seem to speak the Agent Client Protocol. It may need an option such as \
          --acp, or an adapter; see `Help agents`."
     );
-    let mut answer = pin!(request(agent, "initialize", hello));
+    let mut answer = pin!(request(agent, &hello));
     let mut result = tasks::timeout(PATIENCE, &mut answer).await;
     if result.is_none() {
         let output = agent.borrow().peer.errors();
@@ -76,7 +90,7 @@ pub async fn initialize(agent: &RefCell<Connection>, root: &str, out: &Transcrip
     }
     let result = result.ok_or_else(|| Error::failed("It has not answered, and was stopped."))?;
     let about = result.map_err(|it| Error::failed(format!("{}\n{doubt}", it.message)))?;
-    let version = &about["protocolVersion"];
+    let version = &about.protocol_version;
     if *version != VERSION {
         return Err(Error::failed(format!(
             "The agent uses protocol version {version}; install a release that has version 1."
@@ -88,10 +102,10 @@ pub async fn initialize(agent: &RefCell<Connection>, root: &str, out: &Transcrip
 
 /// The error is `NotGranted` if a login is required.
 pub async fn open(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> Result<Session> {
-    let abilities = agent.borrow().about["agentCapabilities"].clone();
+    let abilities = agent.borrow().about.agent_capabilities.clone();
     let id = begin(agent, &abilities, root, out).await?;
     ID.set(root, Some(&id))?;
-    let takes_resources = abilities["promptCapabilities"]["embeddedContext"] == true;
+    let takes_resources = abilities.prompt_capabilities.embedded_context;
     Ok(Session {
         id,
         takes_resources,
@@ -101,16 +115,22 @@ pub async fn open(agent: &RefCell<Connection>, root: &str, out: &Transcript) -> 
 /// Returns the session's id.
 async fn begin(
     agent: &RefCell<Connection>,
-    abilities: &Value,
+    abilities: &AgentCapabilities,
     root: &str,
     out: &Transcript,
 ) -> Result<String> {
-    let params = json!({"cwd": root, "mcpServers": [mcp_server(root)?]});
+    let setup = NewSession {
+        cwd: root,
+        mcp_servers: vec![mcp_server(root)?],
+    };
+
     if let Some(id) = ID.get(root) {
-        if abilities["loadSession"] == true {
-            let mut params = params.clone();
-            params["sessionId"] = id.as_str().into();
-            match request(agent, "session/load", params).await {
+        if abilities.load_session {
+            let load = LoadSession {
+                session_id: &id,
+                setup: &setup,
+            };
+            match request(agent, &load).await {
                 Ok(_) => return Ok(id),
                 Err(error) if error.kind() == ErrorKind::NotGranted => return Err(error),
                 Err(error) => out.line(Voice::Problem, &error.message),
@@ -122,21 +142,23 @@ async fn begin(
             "The agent does not remember the earlier messages.",
         );
     }
-    match request(agent, "session/new", params).await?["sessionId"].as_str() {
-        Some(id) => Ok(id.into()),
+
+    match request(agent, &setup).await?.session_id {
+        Some(id) => Ok(id),
         None => Err(Error::failed(
             "The agent opened no session; see `apex tool log agent`.",
         )),
     }
 }
 
-fn mcp_server(root: &str) -> Result<Value> {
+fn mcp_server(root: &str) -> Result<McpServer> {
     let server = files::server(root)?;
-    let variable = |(name, value)| json!({"name": name, "value": value});
-    Ok(json!({
-        "name": "apex",
-        "command": server.words[0],
-        "args": server.words[1..],
-        "env": Vec::from_iter(server.environment.into_iter().map(variable)),
-    }))
+    let variable = |(name, value)| EnvVariable { name, value };
+
+    Ok(McpServer {
+        name: "apex",
+        command: server.words[0].clone(),
+        args: server.words[1..].into(),
+        env: server.environment.into_iter().map(variable).collect(),
+    })
 }

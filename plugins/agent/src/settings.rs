@@ -1,8 +1,8 @@
 //! The mode, the model and the other options of a session, in any of the protocol's three forms.
 
-use serde_json::{Value, json};
-
-use crate::json::{items, one_line, text};
+use crate::json::one_line;
+use crate::protocol::agent::ChangeSetting;
+use crate::protocol::state::{ConfigOption, OptionKind, SelectItem, StateChange};
 
 pub const MODE: &str = "mode";
 pub const MODEL: &str = "model";
@@ -32,32 +32,28 @@ pub struct Choice {
 }
 
 impl Settings {
-    /// Takes any response or update that can have some.
-    pub fn receive(&mut self, body: &Value) {
-        if let Some(options) = body["configOptions"].as_array() {
-            self.all.retain(|it| it.id.is_none());
-            let selects = options.iter().filter(|it| it["type"] == "select");
+    pub fn receive(&mut self, change: &StateChange) {
+        if let Some(options) = &change.config_options {
+            self.all.retain(|setting| setting.id.is_none());
+            let selects = options
+                .iter()
+                .filter(|option| option.kind == OptionKind::Select);
             self.all.splice(..0, selects.map(Setting::of_option));
         }
-        for (category, group, current, list) in [
-            (MODE, "modes", "currentModeId", "availableModes"),
-            (MODEL, "models", "currentModelId", "availableModels"),
-        ] {
-            let group = &body[group];
-            if !group.is_null() && self.find(category).is_none() {
-                self.all.push(Setting {
-                    id: None,
-                    name: category.into(),
-                    category: category.into(),
-                    current: text(&group[current]).into(),
-                    values: items(&group[list]).iter().map(Choice::new).collect(),
-                });
-            }
+
+        if let Some(modes) = &change.modes {
+            self.add_if_missing(MODE, &modes.current_mode_id, &modes.available_modes);
         }
-        if let Some(id) = body["currentModeId"].as_str() {
+        if let Some(models) = &change.models {
+            self.add_if_missing(MODEL, &models.current_model_id, &models.available_models);
+        }
+        if let Some(id) = &change.current_mode_id {
             self.set(MODE, id);
         }
-        if let (Some(used), Some(size @ 1..)) = (body["used"].as_u64(), body["size"].as_u64()) {
+
+        if let Some(used) = change.used
+            && let Some(size @ 1..) = change.size
+        {
             self.usage = Some(used.saturating_mul(100) / size);
         }
     }
@@ -67,15 +63,8 @@ impl Settings {
     }
 
     pub fn set(&mut self, category: &str, id: &str) {
-        if self.find(category).is_none() {
-            self.all.push(Setting {
-                id: None,
-                name: category.into(),
-                category: category.into(),
-                current: String::new(),
-                values: Vec::new(),
-            });
-        }
+        self.add_if_missing(category, id, &[]);
+
         let mut all = self.all.iter_mut();
         if let Some(setting) = all.find(|it| it.category == category) {
             setting.current = id.into();
@@ -93,30 +82,39 @@ impl Settings {
         parts.extend(self.usage.map(|it| format!("{it}% used")));
         parts
     }
+
+    fn add_if_missing(&mut self, category: &str, current: &str, values: &[SelectItem]) {
+        if self.find(category).is_none() {
+            self.all.push(Setting {
+                id: None,
+                name: category.into(),
+                category: category.into(),
+                current: current.into(),
+                values: values.iter().map(Choice::new).collect(),
+            });
+        }
+    }
 }
 
 impl Setting {
-    fn of_option(option: &Value) -> Self {
-        let grouped = items(&option["options"]).iter();
-        let values = grouped.flat_map(|it| match it["options"].as_array() {
-            Some(group) => group.as_slice(),
-            None => std::slice::from_ref(it),
-        });
-        let id = text(&option["id"]);
+    fn of_option(option: &ConfigOption) -> Self {
+        let values = option.options.iter().flat_map(SelectItem::ungrouped);
         Self {
-            id: Some(id.into()),
-            name: one_line(text(&option["name"])),
-            category: option["category"].as_str().unwrap_or(id).into(),
-            current: text(&option["currentValue"]).into(),
+            id: Some(option.id.clone()),
+            name: one_line(&option.name),
+            category: option.category.as_ref().unwrap_or(&option.id).clone(),
+            current: option.current_value.clone(),
             values: values.map(Choice::new).collect(),
         }
     }
 
     pub fn choice(&self) -> Choice {
-        let known = self.values.iter().find(|it| it.id == self.current);
-        known
-            .cloned()
-            .unwrap_or_else(|| Choice::new(&json!({"id": self.current})))
+        let known = self.values.iter().find(|choice| choice.id == self.current);
+        known.cloned().unwrap_or_else(|| Choice {
+            id: self.current.clone(),
+            name: one_line(&self.current),
+            description: String::new(),
+        })
     }
 
     /// Returns a sentence about its value.
@@ -128,39 +126,43 @@ impl Setting {
         line.trim_end().into()
     }
 
-    /// Returns the method and the parameters that change it.
-    pub fn request(&self, session: &str, value: &str) -> (&'static str, Value) {
-        let (method, mut params) = match &self.id {
-            Some(id) => (
-                "session/set_config_option",
-                json!({"configId": id, "value": value}),
-            ),
-            None if self.category == MODE => ("session/set_mode", json!({"modeId": value})),
-            None => ("session/set_model", json!({"modelId": value})),
-        };
-        params["sessionId"] = session.into();
-        (method, params)
+    /// Returns the request that changes it.
+    pub fn request<'a>(&'a self, session_id: &'a str, value: &'a str) -> ChangeSetting<'a> {
+        match &self.id {
+            Some(config_id) => ChangeSetting::ConfigOption {
+                session_id,
+                config_id,
+                value,
+            },
+            None if self.category == MODE => ChangeSetting::Mode {
+                session_id,
+                mode_id: value,
+            },
+            None => ChangeSetting::Model {
+                session_id,
+                model_id: value,
+            },
+        }
     }
 }
 
 impl Choice {
-    fn new(value: &Value) -> Self {
-        let ids = ["value", "id", "modelId"].map(|it| text(&value[it]));
-        let id = ids
-            .into_iter()
-            .find(|it| !it.is_empty())
-            .unwrap_or_default();
+    fn new(item: &SelectItem) -> Self {
         Self {
-            id: id.into(),
-            name: one_line(value["name"].as_str().unwrap_or(id)),
-            description: one_line(text(&value["description"])),
+            id: item.id().into(),
+            name: one_line(item.name.as_deref().unwrap_or(item.id())),
+            description: one_line(&item.description),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
+    use serde_json::json;
+
     use super::*;
+    use crate::protocol::rpc::Request as _;
 
     #[test]
     fn options_replace_the_older_forms_and_updates_change_them() {
@@ -169,15 +171,17 @@ mod tests {
         let model = json!({"id": "x", "category": "model", "type": "select", "currentValue": "m",
             "options": group});
         let mut settings = Settings::default();
-        settings.receive(&json!({"modes": modes, "models": {}, "configOptions": [model]}));
+        settings.receive(&read(
+            &json!({"modes": modes, "models": {}, "configOptions": [model]}),
+        ));
         assert_eq!(settings.summary(), ["Ask", "Big"]);
-        let method = |category| settings.find(category).unwrap().request("s", "v").0;
+        let method = |category| settings.find(category).unwrap().request("s", "v").method();
         assert_eq!(
             [MODE, MODEL].map(method),
             ["session/set_mode", "session/set_config_option"]
         );
-        settings.receive(&json!({"currentModeId": "unlisted"}));
-        settings.receive(&json!({"used": 50, "size": 200}));
+        settings.receive(&read(&json!({"currentModeId": "unlisted"})));
+        settings.receive(&read(&json!({"used": 50, "size": 200})));
         assert_eq!(settings.summary(), ["unlisted", "Big", "25% used"]);
     }
 }

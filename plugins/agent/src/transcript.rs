@@ -8,11 +8,11 @@ use apex_sdk::consoles::{self, Console};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::Segment;
 use apex_sdk::{Call, Result, session};
-use serde_json::{Value, json};
 
 use crate::calls::ToolCall;
-use crate::json::{one_line, text};
+use crate::json::one_line;
 use crate::markdown::{self, push};
+use crate::protocol::updates::{CallUpdate, Status, UpdateKind};
 
 pub const SUFFIX: &str = "/+Agent";
 const RIGHT: u32 = 1;
@@ -154,11 +154,11 @@ impl Transcript {
     }
 
     /// Adds or changes the row of a tool call, and returns the call.
-    pub fn update_call(&self, update: &Value) -> ToolCall {
+    pub fn update_call(&self, update: &CallUpdate) -> ToolCall {
         let entries = &mut *self.entries.borrow_mut();
-        let id = one_line(text(&update["toolCallId"]));
+        let id = one_line(&update.tool_call_id);
         // An id can be used again in a later turn, also by a request for permission.
-        let is_new = update["sessionUpdate"] != "tool_call_update";
+        let is_new = update.session_update != UpdateKind::ToolCallUpdate;
         let mut calls = entries.calls();
         let found = calls.rfind(|it| it.1.id == id && !(is_new && it.1.has_ended()));
         let known = found.map(|it| it.0);
@@ -169,12 +169,15 @@ impl Transcript {
 
     /// Marks the calls that have not ended. The agent need not report them again.
     pub fn cancel_calls(&self) {
+        let cancellation = CallUpdate {
+            status: Some(Status::Cancelled),
+            ..CallUpdate::default()
+        };
+
         let entries = &mut *self.entries.borrow_mut();
         let open = entries.calls().filter(|it| !it.1.has_ended());
         for index in Vec::from_iter(open.map(|it| it.0)) {
-            entries.change_call(index, &self.root, |it| {
-                it.update(&json!({"status": "cancelled"}))
-            });
+            entries.change_call(index, &self.root, |call| call.update(&cancellation));
         }
     }
 
@@ -369,13 +372,16 @@ pub fn file_count(count: usize) -> String {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
+    use serde_json::json;
+
     use super::*;
 
     #[test]
     fn a_block_of_code_goes_on_after_a_call_but_not_in_the_next_message() {
         let out = Transcript::default();
         out.stream(Voice::Agent, "````md\n```\n");
-        out.update_call(&json!({"toolCallId": "1", "title": "Look"}));
+        out.update_call(&read(&json!({"toolCallId": "1", "title": "Look"})));
         out.stream(Voice::Thought, "hm");
         out.stream(Voice::Agent, "# *a*\n````\n*b*\n~~~\n");
         out.cancel_calls();
@@ -391,8 +397,10 @@ mod tests {
     fn a_request_does_not_show_an_ended_call_with_the_same_id() {
         let out = Transcript::default();
         let content = json!([{"content": {"text": "old"}}]);
-        out.update_call(&json!({"toolCallId": "1", "status": "completed", "content": content}));
-        let call = out.update_call(&json!({"toolCallId": "1", "rawInput": "new"}));
+        out.update_call(&read(
+            &json!({"toolCallId": "1", "status": "completed", "content": content}),
+        ));
+        let call = out.update_call(&read(&json!({"toolCallId": "1", "rawInput": "new"})));
         assert_eq!([call.content, call.input], ["", "\"new\""]);
     }
 }

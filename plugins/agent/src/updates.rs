@@ -1,8 +1,8 @@
 //! Takes an agent's updates. Unknown kinds and fields are ignored.
 
-use serde_json::Value;
-
-use crate::json::{block, items, one_line, text};
+use crate::json::one_line;
+use crate::protocol::state::StateChange;
+use crate::protocol::updates::{PlanEntry, Status, Update};
 use crate::settings::{MODE, Setting, Settings};
 use crate::transcript::{Transcript, Voice};
 
@@ -19,45 +19,47 @@ pub struct Updates {
 
 impl Updates {
     /// Takes the updates that are about the session's state. A new mode is announced.
-    pub fn note(&mut self, update: &Value, out: &Transcript) {
+    pub fn note(&mut self, change: &StateChange, out: &Transcript) {
         let mode = |it: &Settings| it.find(MODE).map(Setting::describe);
         let old = mode(&self.settings);
-        self.settings.receive(update);
+        self.settings.receive(change);
         if let Some(new) = mode(&self.settings).filter(|it| Some(it) != old.as_ref()) {
             out.line(Voice::Action, &new);
         }
-        if let Some(all) = update["availableCommands"].as_array() {
-            let command = |it: &Value| ["name", "description"].map(|key| one_line(text(&it[key])));
-            let all = all.iter().take(COMMAND_COUNT_MAX);
-            self.commands = all.map(|it| command(it).into()).collect();
+
+        if let Some(commands) = &change.available_commands {
+            self.commands = commands
+                .iter()
+                .take(COMMAND_COUNT_MAX)
+                .map(|command| (one_line(&command.name), one_line(&command.description)))
+                .collect();
         }
     }
 
     /// Takes the updates that are part of the conversation.
-    pub fn show(&mut self, update: &Value, is_replayed: bool, out: &Transcript) {
-        let content = || block(&update["content"]);
-        match text(&update["sessionUpdate"]) {
-            "user_message_chunk" if is_replayed => {
+    pub fn show(&mut self, update: Update, is_replayed: bool, out: &Transcript) {
+        match update {
+            Update::UserMessage(chunk) if is_replayed => {
                 out.end_message();
-                out.line(Voice::User, &format!("\n> {}", content()));
+                out.line(Voice::User, &format!("\n> {}", chunk.content.to_text()));
             }
-            "agent_message_chunk" => out.stream(Voice::Agent, &content()),
-            "agent_thought_chunk" => out.stream(Voice::Thought, &content()),
-            "plan" => out.stream(Voice::Action, &self.plan(items(&update["entries"]))),
-            "tool_call" | "tool_call_update" => drop(out.update_call(update)),
-            _ => {}
+            Update::AgentMessage(chunk) => out.stream(Voice::Agent, &chunk.content.to_text()),
+            Update::AgentThought(chunk) => out.stream(Voice::Thought, &chunk.content.to_text()),
+            Update::Plan(plan) => out.stream(Voice::Action, &self.plan(&plan.entries)),
+            Update::ToolCall(call) => drop(out.update_call(&call)),
+            Update::UserMessage(_) | Update::Other => {}
         }
     }
 
     /// Shows a new plan whole, and after that only the steps whose status changes.
-    fn plan(&mut self, entries: &[Value]) -> String {
-        let step = |entry: &Value| {
-            let mark = match text(&entry["status"]) {
-                "completed" => "x",
-                "in_progress" => ">",
-                _ => " ",
+    fn plan(&mut self, entries: &[PlanEntry]) -> String {
+        let step = |entry: &PlanEntry| {
+            let mark = match entry.status {
+                Status::Completed => "x",
+                Status::InProgress => ">",
+                Status::Pending | Status::Failed | Status::Cancelled => " ",
             };
-            (mark, one_line(text(&entry["content"])))
+            (mark, one_line(&entry.content))
         };
         let old = std::mem::replace(&mut self.plan, entries.iter().map(step).collect());
         let is_new = !old
@@ -80,6 +82,7 @@ impl Updates {
 
 #[cfg(test)]
 mod tests {
+    use runners::lenient::read;
     use serde_json::json;
 
     use super::*;
@@ -91,6 +94,7 @@ mod tests {
                 json!({"content": "a", "status": status}),
                 json!({"content": "b"}),
             ]
+            .map(|entry| read(&entry))
         };
         let mut updates = Updates::default();
         assert_eq!(updates.plan(&plan("pending")), "Plan:\n[ ] a\n[ ] b\n");

@@ -136,7 +136,7 @@ pub(super) const AREAS: &[Area] = &[
         name: "agent",
         packages: &["plugins/agent"],
         modules: &["tools::agent::"],
-        reads: TOOL,
+        reads: RUNNER,
     },
     Area {
         name: "debug",
