@@ -94,7 +94,7 @@ fn a_message_is_prepared_before_it_is_written_and_only_once() {
 
     editor.command("Commit");
     editor.ui.wait_for("# a hint");
-    editor.ui.wait_for("1:7");
+    editor.ui.wait_for("To be committed");
     editor.ui.keys("one");
     editor.ui.wait_for("[T-1] one");
     editor.restart_tool();
