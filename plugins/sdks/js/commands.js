@@ -123,7 +123,7 @@ class Call {
   }
 
   releaseKeys() {
-    input.releaseKeys(this.id);
+    if (this.isInteractive) input.releaseKeys(this.id);
   }
 
   /** @param {apex.Range} target */

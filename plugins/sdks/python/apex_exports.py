@@ -153,7 +153,7 @@ class Lifecycle(exports.Lifecycle):
         if isinstance(sys.stdout, TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
 
-        asyncio._set_running_loop(_loop)
+        _loop.install()
         if _required(_tool) is None:
             raise failed("the tool's constructor called sys.exit")
         _required(_flushed, lambda: _spawn(_tool().start()))

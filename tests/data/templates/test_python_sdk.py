@@ -1,6 +1,5 @@
 """Runs the Python template's SDK in CPython, with stand-ins for the generated bindings."""
 
-import asyncio
 import contextlib
 import importlib
 import importlib.resources
@@ -40,6 +39,10 @@ def throw(error):
 async def later(expression):
     await apex.tasks.until(apex.events.Timer)
     return eval(expression)
+
+async def poll(future):
+    while not future.done():
+        await asyncio.sleep(0)
 """
 DIVISION = "src/tool.py:7: ZeroDivisionError: division by zero"
 
@@ -170,7 +173,7 @@ class Faults(unittest.TestCase):
 
 class Awaiting(unittest.TestCase):
     def setUp(self) -> None:
-        asyncio._set_running_loop(exports._loop)
+        exports._loop.install()
         desk.reset_mock()
         sys.__stderr__ = io.StringIO()
 
@@ -205,6 +208,11 @@ class Awaiting(unittest.TestCase):
             exports.Alarms().fired(exports.ALARM_TAG)
         tool.apex.process.kill.assert_called_once_with(5)
         self.assertIn("TimeoutError", desk.done.call_args.args[1].value.message)
+
+    def test_a_task_that_polls_lets_events_arrive(self) -> None:
+        self.start("poll(apex.tasks.finished(1))")
+        exports.Responses().finished(1, Ok(None))
+        desk.done.assert_called_once_with(1, Ok(None))
 
     def test_a_task_waits_for_the_end_of_a_batch(self) -> None:
         self.start("apex.tasks.until(apex.events.Detached)")

@@ -2,9 +2,10 @@
 
 import asyncio
 import math
+import sys
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import AsyncGenerator, Callable
 from contextlib import suppress
 from contextvars import Context, copy_context
 from functools import partial
@@ -16,6 +17,8 @@ ALARM_TAG = 3 << 62
 """A tool has few timers, so all sleeping tasks share the one with this tag."""
 _DELAY_SECONDS_MAX = 24 * 60 * 60
 """Keeps an endless sleep within the range of a timer."""
+_ROUND_COUNT_MAX = 100
+"""Tasks that never wait for apex, as in a loop of `sleep(0)`, then continue in a later call."""
 
 _Ts = TypeVarTuple("_Ts")
 _Action = Callable[[], object]
@@ -31,9 +34,21 @@ class Loop(asyncio.AbstractEventLoop):
         self._sleeping: list[tuple[asyncio.TimerHandle, _Action]] = []
         self._alarm: float | None = None
 
+    def install(self) -> None:
+        """Becomes the running loop, for the life of the instance."""
+        asyncio._set_running_loop(self)
+        sys.set_asyncgen_hooks(finalizer=self._close_generator)
+
     def run_ready(self) -> None:
         """Runs the tasks until all of them wait for apex."""
-        while self._ready:
+        for _ in range(_ROUND_COUNT_MAX):
+            if not self._ready:
+                break
+            self._run_round()
+        self._set_alarm()
+
+    def _run_round(self) -> None:
+        for _ in range(len(self._ready)):
             handle, action = self._ready.popleft()
             if handle.cancelled():
                 continue
@@ -44,7 +59,8 @@ class Loop(asyncio.AbstractEventLoop):
             except (Exception, asyncio.CancelledError) as error:  # noqa: BLE001 It is reported.
                 self._report(error)
 
-        self._set_alarm()
+    def _close_generator(self, generator: AsyncGenerator[Any, Any]) -> None:
+        self.create_task(generator.aclose())
 
     def wake_sleepers(self) -> None:
         """Handles the end of the shared timer."""
@@ -56,6 +72,8 @@ class Loop(asyncio.AbstractEventLoop):
 
     def _set_alarm(self) -> None:
         earliest = min((handle.when() for handle, _ in self._sleeping), default=None)
+        if self._ready:
+            earliest = self.time()
         if earliest == self._alarm:
             return
 
@@ -109,6 +127,9 @@ class Loop(asyncio.AbstractEventLoop):
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         self._report(context.get("exception") or RuntimeError(context["message"]))
+
+    def run_in_executor(self, executor: Any, func: Callable[[*_Ts], Any], *args: *_Ts) -> Any:
+        raise NotImplementedError("a tool has no threads; call the function directly")
 
     def get_debug(self) -> bool:
         return False

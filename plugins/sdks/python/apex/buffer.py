@@ -1,7 +1,9 @@
 """Shortcuts for buffers and for the commands that run in them."""
 
+from contextlib import suppress
+
 from componentize_py_types import Err, Ok
-from wit_world.imports import desk, editor, project, proposals, session
+from wit_world.imports import desk, editor, input, project, proposals, session
 from wit_world.imports.types import BufferInfo, Error, Executed, Span, Splice
 
 from .errors import ErrorKind, failed
@@ -64,6 +66,12 @@ class Call(Executed):
     def print(self, text: str) -> None:
         """Adds to the command's output, which goes to the script or to `+Errors`."""
         editor.print(self.call, text)
+
+    def release_keys(self) -> None:
+        """Lets the user go on typing while the command continues. Until then, their keys wait."""
+        # It fails only for a script, and for an older UI, which cannot release them.
+        with suppress(Err):
+            input.release_keys(self.call)
 
     def finish(self, error: Err[Error] | None = None) -> None:
         """Ends a command that returned `Progress.PENDING`."""

@@ -107,7 +107,7 @@ impl Scene<'_> {
         self.expect("answered 1");
 
         ui.keys("\x1bxDo console\r");
-        ui.wait_for("+chat");
+        ui.wait_for("Enter sends");
         ui.keys("a\\é\r");
         self.expect("message-sent +chat a\\é");
     }
