@@ -18,7 +18,7 @@ impl Checksums {
     pub(super) fn parse(text: &str) -> Self {
         let mut checksums = Self::default();
         let rows = text.lines().filter(|line| !line.starts_with('#'));
-        for (hash, path) in rows.filter_map(|row| row.split_once("  ")) {
+        for (hash, path) in rows.filter_map(|row| row.trim().split_once("  ")) {
             checksums
                 .0
                 .entry(path.into())

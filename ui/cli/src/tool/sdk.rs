@@ -38,6 +38,13 @@ pub(super) struct Arguments {
     force: bool,
 }
 
+#[derive(Default)]
+struct Plan {
+    updates: Vec<Update>,
+    /// The files that the author has changed, and apex has not.
+    kept: Vec<PathBuf>,
+}
+
 /// The change to one file.
 struct Update {
     path: PathBuf,
@@ -48,21 +55,25 @@ struct Update {
 
 /// Returns the lines to print.
 pub(super) fn renew(Arguments { directory, force }: &Arguments) -> Result<Vec<String>, CliError> {
-    let language = language_of(directory)?;
+    let recorded = read(directory, checksums::FILE)?;
+    let recorded = recorded.map(|bytes| Checksums::parse(&String::from_utf8_lossy(&bytes)));
+    let language = language_of(directory, recorded.as_ref())?;
     let files = language.sdk_files();
-    let updates = plan(directory, &files)?;
+    let Plan { updates, kept } = plan(directory, recorded.as_ref(), &files)?;
 
     let changed = updates.iter().filter(|update| update.has_own_changes);
     let changed = Vec::from_iter(changed.map(|update| display(&update.path)));
     if !force && !changed.is_empty() {
         return Err(CliError::Tool(format!(
-            "nothing was updated, because you have changed {}; add --force to go on and keep \
-             your version as FILE.orig",
+            "nothing was updated, because {} shows changes of yours in {}; add --force to go on \
+             and keep your version as FILE.orig",
+            checksums::FILE,
             changed.join(", ")
         )));
     }
 
-    let mut lines = Vec::new();
+    let describe = |path: &PathBuf| format!("kept {}, which has no new version", display(path));
+    let mut lines = Vec::from_iter(kept.iter().map(describe));
     for update in &updates {
         let backup = update
             .apply()
@@ -83,31 +94,34 @@ pub(super) fn renew(Arguments { directory, force }: &Arguments) -> Result<Vec<St
     Ok(lines)
 }
 
-fn language_of(project: &Path) -> Result<Language, CliError> {
+fn language_of(project: &Path, recorded: Option<&Checksums>) -> Result<Language, CliError> {
+    let was_written =
+        |marker: &str| recorded.is_some_and(|all| all.paths().any(|path| path == marker));
     let found = MARKERS
         .iter()
-        .find(|(marker, _)| project.join(marker).is_file());
+        .find(|(marker, _)| project.join(marker).is_file() || was_written(marker));
     found.map(|(_, language)| *language).ok_or_else(|| {
         CliError::Tool(format!(
-            "{} has no SDK; name a project from `apex tool new`, or get only the interface with \
-             `apex tool wit`",
+            "{} has no SDK; name the root of a project from `apex tool new`, or get only the \
+             interface with `apex tool wit`",
             display(project)
         ))
     })
 }
 
-fn plan(project: &Path, files: &[(String, String)]) -> Result<Vec<Update>, CliError> {
-    let own_checksums = read(project, checksums::FILE)?;
-    let written = match &own_checksums {
-        Some(bytes) => Checksums::parse(&String::from_utf8_lossy(bytes)),
-        None => Checksums::of_releases(),
-    };
+fn plan(
+    project: &Path,
+    recorded: Option<&Checksums>,
+    files: &[(String, String)],
+) -> Result<Plan, CliError> {
+    let released = Checksums::of_releases();
+    let written = recorded.unwrap_or(&released);
 
     let former = written.paths().filter(|path| is_removable(path));
     let mut wanted = BTreeMap::from_iter(former.map(|path| (path, None)));
     wanted.extend(files.iter().map(|(path, text)| (path.as_str(), Some(text))));
 
-    let mut updates = Vec::new();
+    let mut plan = Plan::default();
     for (path, text) in wanted {
         let present = read(project, path)?;
         if present.as_deref() == text.map(String::as_bytes) {
@@ -116,21 +130,22 @@ fn plan(project: &Path, files: &[(String, String)]) -> Result<Vec<Update>, CliEr
 
         // The Makefiles of Go projects without checksums generate these.
         let is_build_output =
-            own_checksums.is_none() && path.starts_with("sdk/api/") && path.ends_with(".go");
+            recorded.is_none() && path.starts_with("sdk/api/") && path.ends_with(".go");
         let has_own_changes =
             !is_build_output && present.is_some_and(|bytes| !written.has(path, &bytes));
         let has_new_version =
-            text.is_some_and(|text| own_checksums.is_none() || !written.has(path, text.as_bytes()));
+            text.is_some_and(|text| recorded.is_none() || !written.has(path, text.as_bytes()));
         if has_own_changes && !has_new_version {
+            plan.kept.push(project.join(path));
             continue;
         }
-        updates.push(Update {
+        plan.updates.push(Update {
             path: project.join(path),
             text: text.cloned(),
             has_own_changes,
         });
     }
-    Ok(updates)
+    Ok(plan)
 }
 
 /// The checksums come with the project, and could name any file.
@@ -158,7 +173,10 @@ fn read(project: &Path, relative: &str) -> Result<Option<Vec<u8>>, CliError> {
     }
 
     match fs::read(&path) {
-        Ok(bytes) => Ok(Some(bytes)),
+        // git may have converted the line ends, which is not a change by the author.
+        Ok(bytes) => Ok(Some(
+            bytes.into_iter().filter(|byte| *byte != b'\r').collect(),
+        )),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(failure("read", &path, error)),
     }

@@ -88,7 +88,11 @@ fn a_changed_file_stops_everything_and_survives_force() {
 fn a_changed_file_without_a_new_version_stays() {
     let project = Project::new("patched", Language::C);
     project.write("sdk/helpers.c", "mine");
-    assert_eq!(project.renew(false), "the SDK is up to date");
+    assert!(
+        project
+            .renew(false)
+            .contains("helpers.c, which has no new version")
+    );
     assert_eq!(project.read("sdk/helpers.c"), "mine");
 }
 
@@ -101,6 +105,16 @@ fn the_files_of_a_release_are_known_without_checksums() {
         include_str!("../../../../../wit/1.4/timeline.wit"),
     );
     assert_eq!(project.renew(false), "updated 1 file");
+}
+
+#[test]
+fn a_deleted_sdk_returns_and_line_ends_are_not_changes() {
+    let project = Project::new("deleted", Language::C);
+    fs::remove_dir_all(project.0.join("sdk")).unwrap();
+    for path in [checksums::FILE, "wit/types.wit"] {
+        project.write(path, &project.read(path).replace('\n', "\r\n"));
+    }
+    assert_eq!(project.renew(false), "updated 5 files");
 }
 
 #[test]
