@@ -261,8 +261,12 @@ impl Context<'_> {
 
         self.lock()?;
         let running = Running::new(&hook, hook.start_conversation()?);
-        let ended = self.supervise(name, hook.into(), running).await?;
-        Ok(Some(ended.success()?))
+        let ended = self.supervise(name, hook.into(), running).await;
+        // No operation has recorded the files, so `Git undo` would take back an earlier one.
+        if ended.as_ref().is_err_and(Stop::is_interruption) {
+            return fail(format!("git was stopped in the hook {name}"));
+        }
+        Ok(Some(ended?.success()?))
     }
 
     /// Has a warning shown with the output of git's last command. A script gets it printed.
