@@ -12,7 +12,7 @@ use crate::context::Attachment;
 use crate::dialogue::{Dialogue, Message, Phase};
 use crate::json::one_line;
 use crate::review::{self, Reversal};
-use crate::session::{AGENT, ID};
+use crate::session::{AGENT, ID, LAST_MODE};
 use crate::transcript::{Transcript, Voice};
 
 const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it can read and \
@@ -78,6 +78,7 @@ impl Conversation {
         if !self.transcript().exists() {
             AGENT.set(&self.dialogue.root, None)?;
             ID.set(&self.dialogue.root, None)?;
+            LAST_MODE.set(&self.dialogue.root, None)?;
             self.transcript().line(Voice::Note, WELCOME);
         }
         self.transcript().show(focus)
@@ -122,6 +123,7 @@ impl Conversation {
         (self.transcript()).line(Voice::Note, &format!("\nNew conversation{with}."));
         AGENT.set(&root, name.as_deref())?;
         ID.set(&root, None)?;
+        LAST_MODE.set(&root, None)?;
         self.queue.extend(focus.map(|_| Job::Connect));
         self.queue.extend(waiting);
         Ok(())
@@ -229,6 +231,8 @@ impl Conversation {
                 None => self.choosing.push((call, task)),
             }
         }
+
+        self.dialogue.remember_mode();
     }
 
     pub fn flush(&mut self) -> Result {

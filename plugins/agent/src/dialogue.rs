@@ -15,10 +15,10 @@ use crate::context::Attachment;
 use crate::json::one_line;
 use crate::login::{self, Login};
 use crate::protocol::agent::{Prompt, PromptBlock, StopReason};
-use crate::review;
-use crate::session::{self, AGENT, ID, Session};
+use crate::session::{self, AGENT, ID, LAST_MODE, Session};
 use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{self, Skipped, Turn};
+use crate::{mode, review};
 
 /// The most changed files that the transcript names. The review has all.
 const NAMED_COUNT_MAX: usize = 20;
@@ -48,6 +48,8 @@ pub struct Dialogue {
     pub phase: Cell<Phase>,
     agent: RefCell<Option<Agent>>,
     session: RefCell<Option<Session>>,
+    /// The last known mode of that session.
+    mode: RefCell<Option<String>>,
     /// The skipped files that have been named.
     skipped: RefCell<Skipped>,
     /// The unsaved files that have been named.
@@ -64,6 +66,7 @@ impl Dialogue {
             phase: Cell::new(Phase::Starting),
             agent: RefCell::default(),
             session: RefCell::default(),
+            mode: RefCell::default(),
             skipped: RefCell::default(),
             unsaved: RefCell::default(),
             wants_replay: Cell::new(false),
@@ -100,6 +103,18 @@ impl Dialogue {
     pub fn current(&self) -> Option<(Agent, Session)> {
         let running = self.agent().filter(|it| it.borrow().peer.is_running());
         running.zip(self.session.borrow().clone())
+    }
+
+    /// Stores the mode if the user or the agent has changed it.
+    pub fn remember_mode(&self) {
+        let Some((agent, _)) = self.current() else {
+            return;
+        };
+
+        let mode = mode::current(&agent);
+        if self.mode.replace(mode.clone()) != mode {
+            tasks::logged(LAST_MODE.set(&self.root, mode.as_deref()));
+        }
     }
 
     /// Starts the agent and opens its session, unless that has been done.
@@ -222,6 +237,9 @@ impl Dialogue {
                 result => {
                     let session = result?;
                     self.wants_replay.set(false);
+                    mode::restore(&agent, &session, &self.root, &self.transcript).await?;
+
+                    self.mode.replace(mode::current(&agent));
                     self.session.replace(Some(session.clone()));
                     return Ok((agent, session));
                 }

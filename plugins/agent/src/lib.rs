@@ -32,6 +32,8 @@ mod login;
 
 mod session;
 
+mod mode;
+
 mod context;
 
 mod completions;

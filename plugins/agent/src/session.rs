@@ -34,6 +34,8 @@ pub struct Remembered(&'static str);
 pub const AGENT: Remembered = Remembered("agent");
 /// Its id for the conversation.
 pub const ID: Remembered = Remembered("id");
+/// The id of the mode to which the conversation has last changed.
+pub const LAST_MODE: Remembered = Remembered("mode");
 /// The numbers of the turns that were taken back since its last message.
 pub const TAKEN_BACK: Remembered = Remembered("taken-back");
 /// The files in which a review has offered to take back single changes, as JSON.

@@ -85,18 +85,24 @@ impl Settings {
 
     fn add_if_missing(&mut self, category: &str, current: &str, values: &[SelectItem]) {
         if self.find(category).is_none() {
-            self.all.push(Setting {
-                id: None,
-                name: category.into(),
-                category: category.into(),
-                current: current.into(),
-                values: values.iter().map(Choice::new).collect(),
-            });
+            self.all
+                .push(Setting::of_category(category, current, values));
         }
     }
 }
 
 impl Setting {
+    /// Returns a setting in one of the older forms.
+    pub fn of_category(category: &str, current: &str, values: &[SelectItem]) -> Self {
+        Self {
+            id: None,
+            name: category.into(),
+            category: category.into(),
+            current: current.into(),
+            values: values.iter().map(Choice::new).collect(),
+        }
+    }
+
     fn of_option(option: &ConfigOption) -> Self {
         let values = option.options.iter().flat_map(SelectItem::ungrouped);
         Self {

@@ -48,6 +48,8 @@ class Scripted:
         return schema.NewSessionResponse.model_validate({"sessionId": self.session, "modes": modes})
 
     async def set_session_mode(self, mode_id: str, **_: Any) -> None:
+        if os.path.exists("../no-modes"):
+            raise acp.RequestError.invalid_params()
         self.mode = mode_id
 
     async def list_sessions(self, cwd: str, **_: Any) -> Any:

@@ -51,3 +51,24 @@ fn a_message_waits_for_a_login_in_a_terminal() {
     project.0.ui.keys("42\r");
     project.hear("<inside>");
 }
+
+#[test]
+fn an_agent_that_starts_again_gets_messages_only_in_the_chosen_mode() {
+    let mut project = Project::new();
+    project.ask("say hello");
+    project.hear("Turn 1 changed");
+    project.exec("Agent mode careful").unwrap();
+
+    project.0.restart_tool();
+    project.ask("identify | tell | crash");
+    project.hear("<loaded>\n<mode careful>");
+    project.hear("out of luck");
+
+    project.sh("touch ../no-modes");
+    project.ask("say unsafe");
+    project.hear("Cannot return to the mode careful");
+
+    project.exec("Agent new").unwrap();
+    project.ask("tell");
+    assert!(!project.hear("<mode bold>").contains("<unsafe>"));
+}
