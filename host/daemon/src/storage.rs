@@ -4,6 +4,7 @@ pub mod disk;
 
 pub mod files;
 
+#[path = "../../history/src/service/handle.rs"]
 pub(crate) mod history;
 
 pub mod journal;

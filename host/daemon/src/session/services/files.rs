@@ -22,6 +22,7 @@ mod saving;
 mod steps;
 #[cfg(test)]
 mod tests;
+#[path = "../../../../history/src/timeline.rs"]
 mod timeline;
 mod tracker;
 mod worker;

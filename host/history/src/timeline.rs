@@ -2,17 +2,29 @@
 //!
 //! See `docs/internals/history.md`.
 
+#[path = "timeline/capture.rs"]
 mod capture;
+#[path = "timeline/contents.rs"]
 mod contents;
+#[path = "plan/differences.rs"]
 mod differences;
+#[path = "plan/inverse.rs"]
 mod inverse;
+#[path = "timeline/recording.rs"]
 pub(super) mod recording;
+#[path = "timeline/review.rs"]
 mod review;
+#[path = "timeline/since.rs"]
 mod since;
+#[path = "plan/span.rs"]
 mod span;
+#[path = "plan/steps.rs"]
 mod steps;
+#[path = "timeline/take_back.rs"]
 mod take_back;
+#[path = "apply/target.rs"]
 mod target;
+#[path = "apply/undo.rs"]
 mod undo;
 
 use std::collections::BTreeSet;

@@ -3,28 +3,50 @@
 //! The thread follows the entries that go to the journal, so it never sees private text, and the
 //! journal can repeat whatever a crash kept it from storing. See `docs/internals/history.md`.
 
+#[path = "../store/changes.rs"]
 mod changes;
+#[path = "../store/database.rs"]
 mod database;
+#[path = "../store/delta.rs"]
 mod delta;
+#[path = "../store/error.rs"]
 mod error;
+#[path = "follower.rs"]
 mod follower;
+#[path = "keeper.rs"]
 mod keeper;
+#[path = "../store/manifest.rs"]
 mod manifest;
+#[path = "moment.rs"]
 mod moment;
+#[path = "../model/operation.rs"]
 pub(crate) mod operations;
+#[path = "../store/pages.rs"]
 mod pages;
+#[path = "../store/policy.rs"]
 mod policy;
+#[path = "recorder.rs"]
 mod recorder;
+#[path = "requests.rs"]
 mod requests;
+#[path = "../store/retention.rs"]
 mod retention;
+#[path = "../store/salvage.rs"]
 mod salvage;
+#[path = "../model/snapshot.rs"]
 pub(crate) mod snapshot;
+#[path = "../model/stamp.rs"]
 pub(crate) mod stamp;
+#[path = "../store.rs"]
 mod store;
 #[cfg(test)]
+#[path = "../store/tests.rs"]
 mod tests;
+#[path = "timeline.rs"]
 pub(crate) mod timeline;
+#[path = "../model/tree.rs"]
 pub(crate) mod tree;
+#[path = "../store/version.rs"]
 mod version;
 
 use std::path::Path;

@@ -21,7 +21,7 @@ use super::version::{NewVersion, Source, Update, hash, now_ms};
 use crate::mailbox::Mailbox;
 use crate::storage::disk::testing::{TempDir, assert_fails};
 
-const FIXTURE: &[u8] = include_bytes!("../../../../../tests/data/history-1.sqlite");
+const FIXTURE: &[u8] = include_bytes!("../../../../tests/data/history-1.sqlite");
 
 fn open(dir: &TempDir) -> Store {
     Store::new(dir.path(), Mailbox::new(|_| true))
@@ -275,7 +275,7 @@ fn the_snapshots_of_format_2_stay_readable() {
     let dir = TempDir::new();
     let timeline = timeline_of(
         &dir,
-        include_bytes!("../../../../../tests/data/history-2.sqlite"),
+        include_bytes!("../../../../tests/data/history-2.sqlite"),
     );
     assert_eq!(timeline.names().unwrap(), ["agent-1-end", "agent-1"]);
     let snapshot = timeline.mark("agent-1").unwrap().unwrap().snapshot.unwrap();
@@ -298,7 +298,7 @@ fn the_snapshots_of_format_2_stay_readable() {
 #[test]
 fn the_timeline_of_format_3_stays_readable() {
     let dir = TempDir::new();
-    let fixture = include_bytes!("../../../../../tests/data/history-3.sqlite");
+    let fixture = include_bytes!("../../../../tests/data/history-3.sqlite");
     let timeline = timeline_of(&dir, fixture);
     let records = timeline.records().unwrap();
     let summaries = Vec::from_iter(records.iter().map(|it| it.about.summary.as_str()));
