@@ -1,6 +1,7 @@
 //! The rules of the house that no lint can hold, held against every file of the checkout.
 
 mod frozen;
+mod history;
 mod imports;
 mod rules;
 mod tool_names;
@@ -221,6 +222,7 @@ fn a_module_uses_only_modules_above_it() {
         ("config/src", "lib.rs"),
         ("core/src", "lib.rs"),
         ("host/daemon/src", "lib.rs"),
+        ("host/history/src", "lib.rs"),
         ("host/tools/src", "lib.rs"),
         ("host/sys/src", "lib.rs"),
         ("host/wasi/src", "lib.rs"),
@@ -259,12 +261,14 @@ fn a_module_uses_only_modules_above_it() {
 #[test]
 fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
     let core = &["apex_core"][..];
-    let host = &["apex_host", "apex_daemon", "apex_tool_host"][..];
+    let daemon = &["apex_host", "apex_daemon", "apex_tool_host"][..];
+    let host = &[daemon, &["apex_history"]].concat()[..];
     let ui = &["apex_ui", "apex_cli", "apex_client"][..];
     for (folder, banned) in [
         ("core", &[host, ui][..]),
         ("config", &[host, ui]),
         ("host", &[ui]),
+        ("host/history", &[daemon]),
         ("host/sys", &[core, host, ui]),
         ("ui", &[host]),
         ("ui/gateway", &[core, host, ui]),
@@ -328,6 +332,7 @@ fn only_the_registry_spells_the_keys_of_records() {
     let mut code: Vec<Source> = [
         "core/src",
         "host/daemon",
+        "host/history",
         "host/src",
         "host/tools",
         "ui/cli",

@@ -70,7 +70,8 @@ const CHORES: &str = "the tasks are
   test                   check the Rust code and the bundled tools, as far as they have changed
   test --all             check all of that, the browser, other languages and outside programs
   test --quick [FILTER]  only some tests; FILTER is a part of their names, after one optional
-                         prefix: config: core: host: tools: model: ui: misc: all: setup: web:
+                         prefix: config: core: history: host: tools: model: ui: misc: all:
+                         setup: web:
   test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
                          servers, running, agents, recipes, wasmtime, install, static, ssh,

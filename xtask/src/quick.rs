@@ -11,9 +11,10 @@ use crate::outside::{self, NEEDS, Need};
 use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 9] = [
+const SUITES: [(&str, &str); 10] = [
     ("config", "-p xtask -p apex-config --lib"),
     ("core", "-p xtask -p apex-core --lib"),
+    ("history", "-p xtask -p apex-history --lib"),
     ("host", "-p xtask -p apex-daemon --lib"),
     ("tools", "-p xtask -p apex-tool-host --lib"),
     ("model", "-p xtask -p apex-ui-model --lib"),
@@ -100,7 +101,9 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let unit = vec!["config", "core", "host", "tools", "model", "ui", "misc"];
+        let unit = vec![
+            "config", "core", "history", "host", "tools", "model", "ui", "misc",
+        ];
         let every = [&unit[..], &["all", "setup"]].concat();
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));

@@ -1,23 +1,45 @@
 //! The database's file and its failures. Updates wait in memory until they can be written.
+//!
+//! All SQL is in this module. The rest of the crate sees typed rows, and cannot run a statement.
+
+pub(crate) mod changes;
+mod columns;
+pub(crate) mod database;
+pub(crate) mod delta;
+pub(crate) mod error;
+mod manifest;
+pub(crate) mod marks;
+pub(crate) mod operations;
+mod pages;
+pub(crate) mod policy;
+pub(crate) mod retention;
+mod salvage;
+pub(crate) mod snapshots;
+#[cfg(test)]
+mod tests;
+mod trees;
+pub(crate) mod version;
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use apex_core::ids::{AttachmentId, Place};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::private;
 use rusqlite::Connection;
 
-use super::database::Database;
-use super::error::{Result, StoreError};
-use super::policy::{Policy, looks_secret};
-use super::retention::{self, Growth};
-use super::version::{NewVersion, Update, now_ms};
-use super::{salvage, tree};
-use crate::mailbox::Mailbox;
+use self::database::Database;
+use self::error::{Result, StoreError};
+use self::policy::{Policy, looks_secret};
+use self::retention::Growth;
+use self::version::{NewVersion, Update};
+use crate::clock::now_ms;
+use crate::error::{HistoryError, Result as Reply};
+use crate::model::ids::{OperationId, SnapshotId, VersionId};
+use crate::model::operation::{Record, Stage};
 
-pub(super) const NAME: &str = "history.sqlite";
+pub(crate) const NAME: &str = "history.sqlite";
 const SALVAGE: &str = "history.sqlite.salvage";
 const DAMAGED_PREFIX: &str = "history.sqlite.damaged-";
 /// The most bytes of versions that wait. If they cannot be written, the oldest are dropped.
@@ -25,11 +47,9 @@ const PENDING_LEN_MAX: usize = 64 << 20;
 /// What a version counts in addition to its contents.
 const OVERHEAD_LEN: usize = 1 << 10;
 
-pub(super) type Reply<T> = std::result::Result<T, ErrorMessage>;
-
 /// News for the session.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Report {
+pub enum Report {
     /// Everything that the user should be warned of now.
     Problems(Vec<String>),
     /// Versions were erased whose text may still be in the journal.
@@ -38,32 +58,43 @@ pub(crate) enum Report {
     Secrets(Vec<PathBuf>),
 }
 
-#[derive(Debug)]
-pub(super) struct Store {
+pub(crate) type Reporter = Arc<dyn Fn(Report) + Send + Sync>;
+
+/// An operation whose requester has yet to end it.
+struct Running {
+    requester: AttachmentId,
+    before: SnapshotId,
+}
+
+/// Suspends the limits while the timeline works, which keeps to them by itself.
+#[derive(Default)]
+struct Hold {
+    has_erased: bool,
+}
+
+pub(crate) struct Store {
     dir: PathBuf,
     db: Option<Database>,
     pending: Vec<Update>,
     pending_len: usize,
     /// The last journal item whose updates are stored or pending.
-    pub(super) place: Place,
-    pub(super) policy: Policy,
-    /// The requester and the first snapshot of each running operation.
-    pub(super) running: BTreeMap<u64, (AttachmentId, u64)>,
-    /// Set while the timeline works, which keeps to the limits by itself. It counts the erasures.
-    pub(super) hold: Option<u64>,
+    pub(crate) place: Place,
+    pub(crate) policy: Policy,
+    running: BTreeMap<OperationId, Running>,
+    hold: Option<Hold>,
     /// Why the last write failed.
     failure: Option<String>,
     reported: Option<Vec<String>>,
-    reports: Mailbox<Report>,
+    reporter: Reporter,
 }
 
 /// Returns whether a file in a session's directory belongs to the history.
-pub(crate) fn is_store_file(name: &str) -> bool {
+pub fn is_store_file(name: &str) -> bool {
     name.starts_with(NAME)
 }
 
 impl Store {
-    pub(super) fn new(dir: &Path, reports: Mailbox<Report>) -> Self {
+    pub(crate) fn new(dir: &Path, reporter: Reporter) -> Self {
         Self {
             dir: dir.to_owned(),
             db: None,
@@ -75,25 +106,25 @@ impl Store {
             hold: None,
             failure: None,
             reported: None,
-            reports,
+            reporter,
         }
     }
 
-    pub(super) fn exists(&self) -> bool {
+    pub(crate) fn exists(&self) -> bool {
         self.dir.join(NAME).exists()
     }
 
-    pub(super) const fn is_failing(&self) -> bool {
+    pub(crate) const fn is_failing(&self) -> bool {
         self.failure.is_some()
     }
 
-    pub(super) fn push(&mut self, update: Update) {
+    pub(crate) fn push(&mut self, update: Update) {
         self.pending_len += weight(&update);
         self.pending.push(update);
     }
 
     /// Keeps the waiting versions within their limit.
-    pub(super) fn bound(&mut self) {
+    pub(crate) fn bound(&mut self) {
         if self.pending_len > PENDING_LEN_MAX && self.commit().is_err() {
             self.pending.retain(|update| {
                 let is_dropped = self.pending_len > PENDING_LEN_MAX / 2 && weight(update) > 0;
@@ -106,7 +137,7 @@ impl Store {
     }
 
     /// Writes the waiting updates.
-    pub(super) fn commit(&mut self) -> Reply<()> {
+    pub(crate) fn commit(&mut self) -> Reply<()> {
         let creates = |update: &Update| match update {
             Update::Add(_) => true,
             Update::Hide(_) => self.policy.is_on(),
@@ -122,7 +153,7 @@ impl Store {
     }
 
     /// Applies the limits and records the progress, if there is a store.
-    pub(super) fn maintain(&mut self, now_ms: u64) {
+    pub(crate) fn maintain(&mut self, now_ms: u64) {
         if self.exists() && self.hold.is_none() {
             let policy = self.policy.clone();
             self.write(|db| retention::expire(db, &policy, now_ms)).ok();
@@ -130,20 +161,55 @@ impl Store {
         self.report();
     }
 
-    pub(super) fn running_snapshots(&self) -> Vec<u64> {
-        self.running.values().map(|(_, before)| *before).collect()
+    /// Notes whether an operation that was just saved is running.
+    pub(crate) fn track(&mut self, record: &Record, requester: AttachmentId) {
+        match record.stage {
+            Stage::Running { before } => {
+                self.running
+                    .insert(record.id, Running { requester, before });
+            }
+            Stage::WithoutFiles | Stage::Ended { .. } => self.untrack(record.id),
+        }
+    }
+
+    pub(crate) fn untrack(&mut self, id: OperationId) {
+        self.running.remove(&id);
+    }
+
+    pub(crate) fn abandon(&mut self, requester: AttachmentId) {
+        self.running
+            .retain(|_, running| running.requester != requester);
+    }
+
+    /// Returns none if the operation has ended or was abandoned.
+    pub(crate) fn requester_of(&self, id: OperationId) -> Option<AttachmentId> {
+        Some(self.running.get(&id)?.requester)
+    }
+
+    pub(crate) fn running_snapshots(&self) -> Vec<SnapshotId> {
+        self.running
+            .values()
+            .map(|running| running.before)
+            .collect()
+    }
+
+    /// Removes nothing to make room until [`Self::release`].
+    pub(crate) fn hold(&mut self) {
+        self.hold = Some(Hold::default());
     }
 
     /// Ends the hold, and makes room for what was added during it.
-    pub(super) fn release(&mut self) {
-        let is_over = |len| len > self.policy.store_len_max();
-        let len = self.dir.join(NAME).metadata().map_or(0, |it| it.len());
-        let (is_over, has_erased) = (is_over(len), self.hold > Some(0));
+    pub(crate) fn release(&mut self) {
+        let len = self.dir.join(NAME).metadata().map_or(0, |file| file.len());
+        let is_over = len > self.policy.store_len_max();
+        let has_erased = self.hold.as_ref().is_some_and(|hold| hold.has_erased);
+
         if is_over || has_erased {
-            let (policy, running) = (self.policy.clone(), self.running_snapshots());
+            let policy = self.policy.clone();
+            let running = self.running_snapshots();
             let tidy = |db: &Database| {
                 if has_erased {
-                    tree::scrub(db, retention::FORGOTTEN)?;
+                    trees::scrub(db, retention::FORGOTTEN)?;
                 }
                 retention::shrink(db, &policy, &running, Growth::Snapshot)
             };
@@ -153,10 +219,14 @@ impl Store {
     }
 
     /// Writes the waiting updates and one more change, durably. A failure is also reported.
-    pub(super) fn write<T>(&mut self, mut change: impl FnMut(&Database) -> Result<T>) -> Reply<T> {
-        if let Some(count) = &mut self.hold {
-            *count += u64::from(self.pending.iter().any(|it| matches!(it, Update::Erase(_))));
+    pub(crate) fn write<T>(&mut self, mut change: impl FnMut(&Database) -> Result<T>) -> Reply<T> {
+        if let Some(hold) = &mut self.hold {
+            hold.has_erased |= self
+                .pending
+                .iter()
+                .any(|update| matches!(update, Update::Erase(_)));
         }
+
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
             let mut erased = 0;
@@ -188,7 +258,7 @@ impl Store {
                 if let Err(error) = db.sql.execute_batch("VACUUM") {
                     tracing::warn!("cannot rebuild the file history: {error}");
                 }
-                this.reports.post(Report::Erased);
+                (this.reporter)(Report::Erased);
             }
             Ok(value)
         });
@@ -196,20 +266,20 @@ impl Store {
             self.pending.clear();
             self.pending_len = 0;
         }
-        self.failure = result.as_ref().err().map(|error| error.message.clone());
+        self.failure = result.as_ref().err().map(HistoryError::to_string);
         self.report();
         result
     }
 
     /// Tells the user of files that seem to hold secrets, and have got their first version.
-    pub(super) fn announce(&self, secrets: Vec<PathBuf>) {
+    pub(crate) fn announce(&self, secrets: Vec<PathBuf>) {
         if !secrets.is_empty() {
-            self.reports.post(Report::Secrets(secrets));
+            (self.reporter)(Report::Secrets(secrets));
         }
     }
 
     /// Runs a query on what has been written. It never creates the store.
-    pub(super) fn read<T>(&mut self, query: impl Fn(&Database) -> Result<T>) -> Reply<T> {
+    pub(crate) fn read<T>(&mut self, query: impl Fn(&Database) -> Result<T>) -> Reply<T> {
         if self.exists() {
             return self.attempt(|_, db| query(db));
         }
@@ -262,7 +332,7 @@ impl Store {
     }
 
     /// Returns the databases that were set aside.
-    pub(super) fn damaged(&self) -> Vec<PathBuf> {
+    pub(crate) fn damaged(&self) -> Vec<PathBuf> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
         entries
             .filter(|it| it.file_name().to_string_lossy().starts_with(DAMAGED_PREFIX))
@@ -270,9 +340,9 @@ impl Store {
             .collect()
     }
 
-    fn describe(&self, error: &StoreError) -> ErrorMessage {
+    fn describe(&self, error: &StoreError) -> HistoryError {
         let message = format!("{error} ({})", self.dir.join(NAME).display());
-        ErrorMessage::new(ErrorCode::System, message)
+        HistoryError::Failed(message)
     }
 
     fn report(&mut self) {
@@ -287,7 +357,7 @@ impl Store {
         let problems: Vec<String> = damaged.chain(failure).collect();
         if self.reported.as_ref() != Some(&problems) {
             self.reported = Some(problems.clone());
-            self.reports.post(Report::Problems(problems));
+            (self.reporter)(Report::Problems(problems));
         }
     }
 }
@@ -296,17 +366,17 @@ impl Drop for Store {
     fn drop(&mut self) {
         if std::thread::panicking() {
             let problem = "stopped by an internal error; run `apex daemon restart`";
-            self.reports.post(Report::Problems(vec![problem.into()]));
+            (self.reporter)(Report::Problems(vec![problem.into()]));
         }
     }
 }
 
 /// Like [`Database::add`], and notes the first version of a file that seems to hold secrets.
-pub(super) fn add(
+pub(crate) fn add(
     db: &Database,
     new: &NewVersion,
     secrets: &mut Vec<PathBuf>,
-) -> Result<Option<u64>> {
+) -> Result<Option<VersionId>> {
     let is_new_secret = looks_secret(&new.path, &new.bytes) && !db.has_versions(&new.path)?;
     let id = db.add(new)?;
     secrets.extend(id.filter(|_| is_new_secret).map(|_| new.path.clone()));

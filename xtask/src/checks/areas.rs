@@ -57,7 +57,7 @@ pub(super) const AREAS: &[Area] = &[
     ),
     Area::unit("simulator", &["tests/sim"], &[]),
     Area::unit("lease models", &["tests/model"], &[]),
-    Area::unit("daemon", &["host/daemon", "host/sys"], &[]),
+    Area::unit("daemon", &["host/daemon", "host/history", "host/sys"], &[]),
     Area::unit("tool host", TOOL_HOST, &[SDK, TOOLS, TEST_TOOLS]),
     Area::unit("UI model", MODEL, &[]),
     Area::unit("front ends", &["ui"], &[]),

@@ -12,7 +12,7 @@ pub(super) const PROSE: Places = &[
     "README.md",
 ];
 pub(super) const CORE: Places = &["core", "config"];
-pub(super) const DAEMON: Places = &["host/daemon", "host/src"];
+pub(super) const DAEMON: Places = &["host/daemon", "host/history", "host/src"];
 pub(super) const TOOL_HOST: Places = &["host/oci", "host/tools", "host/wasi"];
 pub(super) const MODEL: Places = &["ui/model"];
 pub(super) const CLIENT: Places = &["ui/client", "ui/src"];

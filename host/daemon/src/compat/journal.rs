@@ -4,11 +4,11 @@ use std::path::Path;
 
 use apex_core::journal::Checkpoint;
 pub use apex_core::journal::Found;
+use apex_history::service::History;
 use tokio::sync::oneshot;
 
 use self::directory::{Directory, DirectoryError, Held};
 use crate::mailbox::Mailbox;
-use crate::storage::history::History;
 pub use crate::storage::journal::writer::{
     FilesResult as Holding, JournalWriter as Keeper, Progress,
 };

@@ -7,14 +7,15 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use apex_core::sort::Sort;
+use apex_history::apply::host::Survey;
+use apex_history::model::paths::Paths;
+use apex_history::model::stamp::{MODE_MASK, Stamp};
+use apex_history::model::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 use apex_sys::project::VCS_MARKERS;
 use rayon::prelude::*;
 
 use super::filter::{Filter, Rules};
 use crate::storage::files::name_of;
-use crate::storage::history::operations::Paths;
-use crate::storage::history::stamp::{MODE_MASK, Stamp};
-use crate::storage::history::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 
 /// The most entries that are not ignored.
 const ENTRY_COUNT_MAX: usize = 200_000;
@@ -22,16 +23,6 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 const IGNORED_COUNT_MAX: usize = 1000;
 /// A file that has changed this shortly before can change again and keep its stamp.
 const SETTLED_MS: u64 = 3000;
-
-pub(crate) struct Survey<'a> {
-    pub(crate) root: &'a Path,
-    pub(crate) started_ms: u64,
-    pub(crate) paths: &'a Paths,
-    /// Whether to read only the named paths, and copy the other entries from the previous tree.
-    pub(crate) is_partial: bool,
-    /// Decides whether a file that has not changed keeps its source.
-    pub(crate) keeps: &'a (dyn Fn(&Source, bool) -> bool + Sync),
-}
 
 struct Reader<'a> {
     survey: &'a Survey<'a>,
@@ -50,31 +41,29 @@ struct Place<'a> {
     allowance: Option<&'a AtomicUsize>,
 }
 
-impl Survey<'_> {
-    /// Returns a tree in which the files that have to be read are [`Gap::Pending`]. Blocks.
-    pub(crate) fn run(&self, previous: &Tree) -> io::Result<Tree> {
-        let reader = Reader {
-            survey: self,
-            filter: Filter::new(self.root),
-            count: AtomicUsize::new(0),
-        };
-        let top = Place {
-            prefix: "",
-            depth: 0,
-            previous: Some(previous),
-            allowance: None,
-        };
-        // The global pool may be busy compiling a tool.
-        let pool = rayon::ThreadPoolBuilder::new().build();
-        let kind = pool
-            .map_err(io::Error::other)?
-            .install(|| reader.directory(self.root, top))?;
-        match kind {
-            Kind::Directory(tree) if reader.count.into_inner() <= ENTRY_COUNT_MAX => Ok(tree),
-            _ => Err(io::Error::other(format!(
-                "it has over {ENTRY_COUNT_MAX} files; list some in .ignore"
-            ))),
-        }
+/// Returns a tree in which the files that have to be read are [`Gap::Pending`]. Blocks.
+pub(crate) fn run(root: &Path, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
+    let reader = Reader {
+        survey,
+        filter: Filter::new(root),
+        count: AtomicUsize::new(0),
+    };
+    let top = Place {
+        prefix: "",
+        depth: 0,
+        previous: Some(previous),
+        allowance: None,
+    };
+    // The global pool may be busy compiling a tool.
+    let pool = rayon::ThreadPoolBuilder::new().build();
+    let kind = pool
+        .map_err(io::Error::other)?
+        .install(|| reader.directory(root, top))?;
+    match kind {
+        Kind::Directory(tree) if reader.count.into_inner() <= ENTRY_COUNT_MAX => Ok(tree),
+        _ => Err(io::Error::other(format!(
+            "it has over {ENTRY_COUNT_MAX} files; list some in .ignore"
+        ))),
     }
 }
 
@@ -120,7 +109,7 @@ impl Reader<'_> {
             );
             entries.order_by(|a, b| a.0.cmp(&b.0));
         }
-        Ok(Kind::Directory(Tree { id: 0, entries }))
+        Ok(Kind::Directory(Tree { id: None, entries }))
     }
 
     /// Returns none if it is gone. There are no rules in an ignored directory.

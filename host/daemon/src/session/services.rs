@@ -1,5 +1,6 @@
 //! The parts of a session. Each owns its state, and shares only the [`super::context::Context`].
 
+mod history_errors;
 mod launcher;
 
 pub(super) mod commands;

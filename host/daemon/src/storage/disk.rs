@@ -17,8 +17,6 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Access, OFlags};
 use rustix::io::Errno;
 
-/// The longest chain of symbolic links that is followed, as in Linux.
-const LINK_COUNT_MAX: usize = 40;
 /// Bytes read at once.
 const READ_LEN: usize = 256 << 10;
 /// The operation of an error after which the file still has its old contents.
@@ -300,18 +298,7 @@ fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {
 
 /// Returns the path at the end of the symbolic links at `path`, which may not exist.
 pub(crate) fn follow_links(path: &Path) -> Result<PathBuf, DiskError> {
-    let mut target = path.to_owned();
-    for _ in 0..LINK_COUNT_MAX {
-        match std::fs::read_link(&target) {
-            Ok(next) => {
-                target.pop();
-                target.push(next);
-            }
-            // Not a link, or nothing there: this is where the file goes.
-            Err(_) => return Ok(target),
-        }
-    }
-    Err(DiskError::LinkLoop(path.to_owned()))
+    apex_history::names::follow_links(path).ok_or_else(|| DiskError::LinkLoop(path.to_owned()))
 }
 
 /// Makes a rename durable. Some file systems cannot, and the file is complete either way, so a

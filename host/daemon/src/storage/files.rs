@@ -7,13 +7,12 @@ pub mod known;
 #[doc(hidden)]
 pub mod paths;
 
-use std::ffi::OsString;
 use std::fs::FileType;
-use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::limits;
-use apex_core::text::{Decoder, Text, encode};
+use apex_core::text::{Decoder, Text};
+pub use apex_history::names::{NameError, absolute, name_of, path_of};
 
 use crate::config::HASH_ALWAYS_LEN_MAX;
 use crate::storage::disk::hashed::Hashed;
@@ -22,81 +21,11 @@ use crate::storage::disk::{self, Digest, DiskError, Source, Stamp};
 /// The bytes of a file that become one piece. An invalid byte becomes four bytes of UTF-8.
 const PIECE_BYTES_LEN: usize = limits::PIECE_LEN_MAX / 4;
 
-/// Returns the path that a name means. Escapes in a name stand for bytes that are not UTF-8.
-#[must_use]
-pub fn path_of(name: &str) -> PathBuf {
-    PathBuf::from(OsString::from_vec(encode(name)))
-}
-
-/// Returns the name of a path.
-#[must_use]
-pub fn name_of(path: &Path) -> String {
-    decode(path.as_os_str().as_bytes())
-}
-
 /// Returns the names that exist, counting dangling links.
 #[must_use]
 pub fn existing(mut names: Vec<String>) -> Vec<String> {
     names.retain(|name| path_of(name).symlink_metadata().is_ok());
     names
-}
-
-fn decode(bytes: &[u8]) -> String {
-    let mut decoder = Decoder::default();
-    let mut text = decoder.decode(bytes);
-    text.push_str(&decoder.finish());
-    text
-}
-
-/// Why a name is not a path.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NameError {
-    /// The name is empty.
-    #[error("no file name; name the window first")]
-    Empty,
-    /// The name or its directory contains a zero byte.
-    #[error("a file name cannot contain a zero byte")]
-    Zero,
-    /// Both the name and its directory are relative.
-    #[error("cannot resolve {0}; use an absolute path")]
-    Relative(String),
-    /// The absolute name exceeds the limit.
-    #[error("a file name has at most {} bytes", limits::NAME_LEN_MAX)]
-    TooLong,
-}
-
-/// Returns the absolute name of `name`, seen from `directory`, without `.`, `..` and doubled
-/// slashes. Purely textual, as in acme: what `..` means does not depend on symbolic links.
-///
-/// # Errors
-/// The result would not be a valid absolute path.
-pub fn absolute(directory: &str, name: &str) -> Result<String, NameError> {
-    if name.is_empty() {
-        return Err(NameError::Empty);
-    }
-    if name.contains('\0') || directory.contains('\0') {
-        return Err(NameError::Zero);
-    }
-    let joined = if name.starts_with('/') {
-        name.to_owned()
-    } else if directory.starts_with('/') {
-        format!("{directory}/{name}")
-    } else {
-        return Err(NameError::Relative(name.to_owned()));
-    };
-    let mut parts: Vec<&str> = Vec::new();
-    for part in joined.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => drop(parts.pop()),
-            part => parts.push(part),
-        }
-    }
-    let name = format!("/{}", parts.join("/"));
-    if name.len() > limits::NAME_LEN_MAX {
-        return Err(NameError::TooLong);
-    }
-    Ok(name)
 }
 
 /// The result of opening a path.
@@ -135,7 +64,7 @@ fn listing(path: &Path) -> Result<String, DiskError> {
     let mut names = Vec::new();
     for entry in std::fs::read_dir(path).map_err(fail)? {
         let entry = entry.map_err(fail)?;
-        let mut name = decode(entry.file_name().as_bytes());
+        let mut name = name_of(entry.file_name().as_ref());
         // Follows links, as a click on the name will.
         let is_directory =
             |kind: FileType| kind.is_dir() || kind.is_symlink() && entry.path().is_dir();
@@ -298,7 +227,11 @@ pub fn guard(path: &Path, known: Option<&Known>) -> Result<(), GuardError> {
 
 #[cfg(test)]
 mod tests {
+    use std::ffi::OsString;
     use std::fs::{self, File};
+    use std::os::unix::ffi::OsStringExt as _;
+
+    use apex_core::text::encode;
 
     use super::*;
     use crate::storage::disk::testing::{TempDir, assert_fails};

@@ -1,46 +1,43 @@
 //! Takes the steps that undo a period. Nothing is destroyed unless a snapshot has it.
+//!
+//! A step that fails is reported, and the others are still taken.
 
 use std::collections::BTreeSet;
-use std::fs::{self, Permissions};
-use std::io;
-use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::path::PathBuf;
 
 use apex_core::ids::BufferId;
-use apex_core::model::format::charset_of;
-use apex_core::model::proposal::Change;
-use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::timeline::Remark;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
-use super::contents::{Result, Store};
-use super::differences::{self, Difference};
-use super::inverse::{Inverse, Layers, Spared};
-use super::steps::Steps;
-use super::target::{Target, check_parents, failure};
-use crate::channels::session::Move;
-use crate::session::services::files::worker::Session;
-use crate::session::services::files::{lookup, rebasing};
-use crate::storage::files::path_of;
-use crate::storage::history::hash;
-use crate::storage::history::snapshot::Snapshot;
-use crate::storage::history::tree::{Entry, Kind};
+use super::host::Host;
+use super::target::{Target, check_parents, create_parents};
+use crate::error::{Conflict, HistoryError, Result};
+use crate::model::snapshot::Snapshot;
+use crate::model::tree::{Entry, Kind};
+use crate::names::path_of;
+use crate::plan::archive::Archive;
+use crate::plan::conflicts;
+use crate::plan::differences::Difference;
+use crate::plan::inverse::{Inverse, Layers};
+use crate::plan::moves::{Move, PendingMoves};
+use crate::plan::span::Span;
+use crate::plan::steps::Steps;
 
-pub(super) struct Undo<'a> {
-    pub(super) store: Store<'a>,
-    pub(super) session: &'a Session,
-    pub(super) ends: [&'a Snapshot; 2],
-    pub(super) now: &'a Snapshot,
-    pub(super) spared: Spared<'a>,
-    pub(super) is_forced: bool,
+pub(crate) struct Undo<'a> {
+    pub(crate) host: &'a dyn Host,
+    pub(crate) archive: &'a dyn Archive,
+    pub(crate) span: &'a Span,
+    /// A stored snapshot of the present, which preserves the contents that are overwritten.
+    pub(crate) now: &'a Snapshot,
+    pub(crate) is_forced: bool,
 }
 
 /// The results so far.
 #[derive(Default)]
-pub(super) struct Progress {
-    pub(super) problems: Vec<Remark>,
-    pub(super) kept: Vec<Remark>,
+pub(crate) struct Progress {
+    pub(crate) problems: Vec<Remark>,
+    pub(crate) kept: Vec<Remark>,
     /// Every path that may have changed.
-    pub(super) touched: BTreeSet<String>,
+    pub(crate) touched: BTreeSet<String>,
     /// The buffers that have to read their files again.
     outdated: Vec<BufferId>,
 }
@@ -48,315 +45,229 @@ pub(super) struct Progress {
 impl Progress {
     fn note(&mut self, name: &str, result: Result<()>) {
         self.touched.insert(name.into());
-        self.problems
-            .extend(result.err().map(|error| remark(name, error)));
+        if let Err(error) = result {
+            self.problems.push(error.to_remark(name));
+        }
     }
 }
 
 impl Undo<'_> {
     /// Returns the files whose later changes are in the way. Changes nothing.
-    pub(super) fn conflicts(&self, steps: &Steps<'_>) -> Result<Vec<Remark>> {
-        let state = self.session.state()?;
-        let mut found = Vec::new();
-        for (name, change) in &steps.edits {
-            found.extend(
-                self.prepare(&state, name, change)
-                    .err()
-                    .map(|it| remark(name, it)),
-            );
-        }
-        let removed = steps
-            .edits
-            .iter()
-            .filter(|it| it.1.entries[0].is_none())
-            .map(|it| &it.0);
-        let leaving = steps
-            .removals
-            .iter()
-            .map(|it| &it.0)
-            .chain(steps.moves.iter().map(|it| &it[0]));
-        let vacated = BTreeSet::from_iter(removed.chain(leaving).map(String::as_str));
-        let is_taken = |name: &str| {
-            let mut ends = name.match_indices('/').map(|it| it.0).chain([name.len()]);
-            self.now
-                .entry(name)
-                .filter(|_| !ends.any(|end| vacated.contains(&name[..end])))
-        };
-        for (name, change) in &steps.creations {
-            let result = match (change.entries[0], is_taken(name)) {
-                (Some(old), Some(now)) if differences::is_same(old, now) => Ok(()),
-                (Some(old), Some(now)) if old.hash().is_some() && now.hash().is_some() => {
-                    self.prepare(&state, name, change).map(drop)
-                }
-                (_, Some(_)) => Err(in_the_way()),
-                (_, None) => Ok(()),
-            };
-            found.extend(result.err().map(|it| remark(name, it)));
-        }
-        let blocked = steps.moves.iter().filter(|[_, to]| is_taken(to).is_some());
-        found.extend(blocked.map(|[_, to]| remark(to, in_the_way())));
-        for (name, link) in steps.removals.iter().filter(|it| !it.1.is_directory()) {
-            found.extend(self.check_link(name, link).err().map(|it| remark(name, it)));
-        }
-        found.retain(|it| it.conflict);
-        Ok(found)
+    pub(crate) fn conflicts(&self, steps: &Steps<'_>) -> Result<Vec<Remark>> {
+        self.host.refresh()?;
+        let check_file = |name: &str, change: &Difference<'_>| self.prepare(name, change).map(drop);
+        Ok(conflicts::find(
+            steps,
+            &self.span.before,
+            self.now,
+            check_file,
+        ))
     }
 
-    pub(super) fn run(&self, steps: Steps<'_>) -> Result<Progress> {
+    pub(crate) fn run(&self, steps: Steps<'_>) -> Result<Progress> {
         let mut progress = Progress {
             problems: steps.problems,
             kept: steps.kept,
             ..Progress::default()
         };
-        let state = self.session.state()?;
+
+        self.host.refresh()?;
         for (name, change) in &steps.edits {
-            let result = self.edit(&state, name, change, &mut progress);
+            let result = self.edit(name, change, &mut progress);
             progress.note(name, result);
         }
         for (name, entry) in &steps.removals {
             progress.note(name, self.remove(name, entry));
         }
-        self.move_all(steps.moves, &mut progress);
-        for (name, entry) in steps.removals.iter().filter(|it| it.1.is_directory()) {
-            // One that has taken its place again stays.
-            if self.ends[0]
+
+        self.move_all(&steps.moves, &mut progress);
+        // The moves have emptied more directories. An old one that has its name again stays.
+        for (name, entry) in &steps.removals {
+            let was_directory = self
+                .span
+                .before
                 .entry(name)
-                .is_none_or(|old| !old.is_directory())
-            {
+                .is_some_and(Entry::is_directory);
+            if entry.is_directory() && !was_directory {
                 progress.note(name, self.remove(name, entry));
             }
         }
-        let state = self.session.state()?;
+
+        // The moves have renamed buffers.
+        self.host.refresh()?;
         for (name, change) in &steps.creations {
-            let result = self.create(&state, name, change, &mut progress);
+            let result = self.create(name, change, &mut progress);
             progress.note(name, result);
         }
+
         for (name, mode) in steps.modes.iter().rev() {
-            let path = self.store.timeline.path(name);
-            let set = || fs::set_permissions(&path, Permissions::from_mode(*mode));
-            if !path.is_symlink() && !progress.problems.iter().any(|it| it.path == *name) {
-                progress.note(
-                    name,
-                    check_parents(&path).and_then(|()| set()).map_err(failure),
-                );
+            let has_failed = progress
+                .problems
+                .iter()
+                .any(|problem| problem.path == *name);
+            if !has_failed && !self.is_link(name) {
+                progress.note(name, self.set_mode(name, *mode));
             }
         }
+
         for buffer in &progress.outdated {
             // A refusal means that the user has typed, and is told of the file's change as usual.
-            self.session.propose(vec![Change::GetIfClean(*buffer)]).ok();
+            self.host.reload_buffer(*buffer).ok();
         }
         Ok(progress)
     }
 
-    /// Returns a file and what it should become, unless it needs no change.
-    fn prepare<'a>(
-        &self,
-        state: &'a State,
-        name: &str,
-        change: &Difference<'_>,
-    ) -> Result<Option<(Target<'a>, Layers)>> {
-        let Some(inverse) = Inverse::of(&self.store, self.ends, change, self.spared)? else {
+    /// Returns a file and its goal, unless it needs no change.
+    fn prepare(&self, name: &str, change: &Difference<'_>) -> Result<Option<(Target<'_>, Layers)>> {
+        let ends = self.span.ends(self.now);
+        let Some(inverse) = Inverse::of(self.archive, ends, change, &self.span.spared)? else {
             return Ok(None);
         };
-        let path = self.store.timeline.path(name);
-        if change.entries[0].is_none() && (path.is_symlink() || path.is_dir()) {
+
+        // A new file that something else has replaced is already gone.
+        let path = self.path(name);
+        let [old, new] = change.entries;
+        if old.is_none() && (self.is_link(name) || self.host.is_directory(&path)) {
             return Ok(None);
         }
-        let target = Target::read(state, path)?;
-        let goal = target.goal(&inverse, self.is_forced)?;
-        if let Some(bytes) = target
-            .now
-            .disk
-            .as_ref()
-            .filter(|_| goal.disk != target.now.disk)
-        {
-            let copies = [self.now.entry(name), change.entries[1]];
-            if !copies
-                .iter()
-                .flatten()
-                .any(|it| it.hash() == Some(hash(bytes)))
-            {
-                return Err(match copies[0].and_then(Entry::gap) {
-                    Some(gap) => failure(format!(
-                        "its present contents cannot be kept, because {gap}"
-                    )),
-                    None => failure("it has just changed again; try once more"),
-                });
-            }
-        }
+
+        let target = Target::read(self.host, path)?;
+        let goal = target.present.goal(&inverse, self.is_forced)?;
+        target
+            .present
+            .check_preserved(&goal, self.now.entry(name), new)?;
         Ok(Some((target, goal)))
     }
 
-    fn edit(
-        &self,
-        state: &State,
-        name: &str,
-        change: &Difference<'_>,
-        progress: &mut Progress,
-    ) -> Result<()> {
-        let Some((target, goal)) = self.prepare(state, name, change)? else {
+    fn edit(&self, name: &str, change: &Difference<'_>, progress: &mut Progress) -> Result<()> {
+        let Some((target, goal)) = self.prepare(name, change)? else {
             return Ok(());
         };
-        let changes = target.changes_of_buffer(&goal)?;
-        target
-            .write(&goal, &self.session.backups)
-            .map_err(failure)?;
-        let timeline = self.store.timeline;
+
+        // If the buffer cannot follow, the file stays as it is.
+        let update = target.buffer_update(&goal)?;
+        target.write(&goal)?;
         if goal.disk.is_none() {
-            timeline
-                .history()
-                .changed(&timeline.path(name), timeline.requester);
+            self.host.note_deletion(&self.path(name));
         }
-        match (target.buffer, self.ends[0].unsaved.get(&change.names[0])) {
-            (Some((id, _)), _) if goal.unsaved.is_none() && goal.disk.is_some() => {
-                progress.outdated.push(id);
-            }
-            (None, Some(id))
-                if self.store.version(Some(*id))? != goal.disk
-                    && self.ends[1].unsaved.get(&change.names[1]) != Some(id) =>
-            {
-                let why = format!("its unsaved text of that time is version {id} in its history");
-                progress.kept.push(Remark::new(name, why));
-            }
-            _ => {}
-        }
-        let base = changes.iter().find_map(|it| match it {
-            Change::Saved { saved, .. } => Some(saved.digest),
-            _ => None,
-        });
-        rebasing::propose(self.session, changes)?;
-        if let Some(((id, buffer), digest)) = target.buffer.zip(base) {
-            let text = charset_of(buffer).decode(&goal.disk.unwrap_or_default());
-            self.session
-                .rebased(id, digest, text.unwrap_or_default().as_str().into());
+
+        match (&target.buffer, update) {
+            (Some(buffer), Some(update)) => self.host.update_buffer(buffer, update)?,
+            (Some(buffer), None) if goal.disk.is_some() => progress.outdated.push(buffer.id),
+            (Some(_), None) => {}
+            (None, _) => progress
+                .kept
+                .extend(self.closed_draft(name, change, &goal)?),
         }
         Ok(())
     }
 
-    fn create(
+    /// Says where to find earlier unsaved text that has no buffer to return to.
+    fn closed_draft(
         &self,
-        state: &State,
         name: &str,
         change: &Difference<'_>,
-        progress: &mut Progress,
-    ) -> Result<()> {
-        let path = self.store.timeline.path(name);
-        check_parents(&path).map_err(failure)?;
-        let result = match change.entries[0].map(|it| &it.kind) {
-            Some(Kind::Directory(_)) if path.is_symlink() => return Err(in_the_way()),
-            Some(Kind::Directory(_)) => fs::create_dir_all(&path),
-            Some(Kind::Link(target))
-                if fs::read_link(&path).is_ok_and(|it| it == path_of(target)) =>
-            {
-                Ok(())
-            }
-            Some(Kind::Link(target)) => path
-                .parent()
-                .map_or(Ok(()), fs::create_dir_all)
-                .and_then(|()| symlink(path_of(target), &path)),
-            _ if path.is_dir() => return Err(in_the_way()),
-            _ => return self.edit(state, name, change, progress),
+        goal: &Layers,
+    ) -> Result<Option<Remark>> {
+        let [before, after] = self.span.ends(self.now);
+        let Some(id) = before.unsaved.get(&change.names[0]) else {
+            return Ok(None);
         };
-        result.map_err(describe)
+
+        let is_in_file = Some(self.archive.version(*id)?) == goal.disk;
+        let has_outlasted_period = after.unsaved.get(&change.names[1]) == Some(id);
+        if is_in_file || has_outlasted_period {
+            return Ok(None);
+        }
+
+        let why = format!("its unsaved text of that time is version {id} in its history");
+        Ok(Some(Remark::new(name, why)))
     }
 
-    fn check_link(&self, name: &str, link: &Entry) -> Result<()> {
-        match self.now.entry(name) {
-            Some(now)
-                if matches!(now.kind, Kind::Link(_))
-                    && now.kind != link.kind
-                    && !self.is_forced =>
-            {
-                let is_old = self.ends[0]
-                    .entry(name)
-                    .is_some_and(|it| it.kind == now.kind);
-                let later = ErrorMessage::new(ErrorCode::ChangedOnDisk, "it now leads elsewhere");
-                is_old.then_some(()).ok_or(later)
+    fn create(&self, name: &str, change: &Difference<'_>, progress: &mut Progress) -> Result<()> {
+        let host = self.host;
+        let path = self.checked_path(name)?;
+
+        match change.entries[0].map(|old| &old.kind) {
+            Some(Kind::Directory(_)) => {
+                if self.is_link(name) {
+                    return Err(Conflict::NameTaken.into());
+                }
+                host.create_directories(&path)
+                    .map_err(HistoryError::of_new_name)
             }
-            _ => Ok(()),
+            Some(Kind::Link(target)) => {
+                let target = path_of(target);
+                if host.link_target(&path).as_ref() == Some(&target) {
+                    return Ok(());
+                }
+                create_parents(host, &path)
+                    .and_then(|()| host.create_link(&path, &target))
+                    .map_err(HistoryError::of_new_name)
+            }
+            _ => {
+                if host.is_directory(&path) {
+                    return Err(Conflict::NameTaken.into());
+                }
+                self.edit(name, change, progress)
+            }
         }
     }
 
     /// Removes a link, or a directory if it is empty.
     fn remove(&self, name: &str, entry: &Entry) -> Result<()> {
-        let path = self.store.timeline.path(name);
-        check_parents(&path).map_err(failure)?;
+        let path = self.checked_path(name)?;
         if entry.is_directory() {
-            fs::remove_dir(path).ok();
-        } else if path.is_symlink() {
-            self.check_link(name, entry)?;
-            fs::remove_file(path).map_err(failure)?;
+            self.host.remove_directory(&path).ok();
+        } else if self.is_link(name) {
+            if !self.is_forced {
+                conflicts::check_link(name, entry, &self.span.before, self.now)?;
+            }
+            self.host.remove_file(&path)?;
         }
         Ok(())
     }
 
-    /// One move can make way for another, or carry its file along.
-    fn move_all(&self, mut moves: Vec<[String; 2]>, progress: &mut Progress) {
-        let path = |name: &str| self.store.timeline.path(name);
-        let is_inside =
-            |name: &str, top: &str| name.strip_prefix(top).is_some_and(|it| it.starts_with('/'));
-        loop {
-            moves.retain(|[from, to]| from != to);
-            let is_ready = |[from, to]: &[String; 2]| {
-                let awaits = |[other_from, other_to]: &[String; 2]| {
-                    is_inside(to, other_to) || is_inside(to, other_from) && other_from != from
-                };
-                path(to).symlink_metadata().is_err() && !moves.iter().any(awaits)
-            };
-            let Some(index) = moves.iter().position(is_ready) else {
-                break;
-            };
-            let [from, to] = moves.remove(index);
-            let result = self.rename(Move {
-                from: path(&from),
-                to: path(&to),
-            });
+    fn set_mode(&self, name: &str, mode: u32) -> Result<()> {
+        Ok(self.host.set_mode(&self.checked_path(name)?, mode)?)
+    }
+
+    fn move_all(&self, moves: &[Move], progress: &mut Progress) {
+        let mut pending = PendingMoves::new(moves);
+        while let Some(next) = pending.take_ready(|name| self.host.exists(&self.path(name))) {
+            let result = self.rename(&next);
             if result.is_ok() {
-                for [name, _] in moves.iter_mut().filter(|it| is_inside(&it[0], &from)) {
-                    name.replace_range(..from.len(), &to);
-                }
+                pending.follow(&next);
             }
-            progress.touched.insert(from);
-            progress.note(&to, result);
+            progress.touched.insert(next.from);
+            progress.note(&next.to, result);
         }
-        for [_, to] in moves {
-            progress.note(&to, Err(in_the_way()));
+
+        for blocked in pending.into_blocked() {
+            progress.note(&blocked.to, Err(Conflict::NameTaken.into()));
         }
     }
 
-    fn rename(&self, moved: Move) -> Result<()> {
-        let state = self.session.state()?;
-        let mut names = rebasing::new_names(&state, &moved);
-        // A buffer may have stayed at the old name.
-        names.retain(|(_, name)| lookup::named(&state, name).is_none());
-        let rename = || {
-            check_parents(&moved.from)?;
-            check_parents(&moved.to)?;
-            moved.to.parent().map_or(Ok(()), fs::create_dir_all)?;
-            apex_sys::file::rename_new(&moved.from, &moved.to)
-        };
-        rename().map_err(describe)?;
-        crate::storage::disk::sync_dir(&moved.to);
-        self.store.timeline.history().moved(&moved.from, &moved.to);
-        self.session.announce(moved);
-        rebasing::rename(self.session, names)
+    fn rename(&self, step: &Move) -> Result<()> {
+        let from = self.checked_path(&step.from)?;
+        let to = self.checked_path(&step.to)?;
+
+        create_parents(self.host, &to).map_err(HistoryError::of_new_name)?;
+        self.host.rename(&from, &to)
     }
-}
 
-fn in_the_way() -> ErrorMessage {
-    ErrorMessage::new(ErrorCode::ChangedOnDisk, "something else has its name now")
-}
-
-fn describe(error: io::Error) -> ErrorMessage {
-    match error.kind() {
-        io::ErrorKind::AlreadyExists => in_the_way(),
-        _ => failure(error),
+    fn is_link(&self, name: &str) -> bool {
+        self.host.link_target(&self.path(name)).is_some()
     }
-}
 
-fn remark(name: &str, error: ErrorMessage) -> Remark {
-    Remark {
-        conflict: error.code == ErrorCode::ChangedOnDisk,
-        ..Remark::new(name, error.message)
+    /// Returns a path that is safe to change, because it leads through no link.
+    fn checked_path(&self, name: &str) -> Result<PathBuf> {
+        let path = self.path(name);
+        check_parents(self.host, &path)?;
+        Ok(path)
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.host.root().join(path_of(name))
     }
 }

@@ -6,35 +6,35 @@ use std::time::UNIX_EPOCH;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) const MODE_MASK: u32 = 0o7777;
+pub const MODE_MASK: u32 = 0o7777;
 const NS_PER_S: i64 = 1_000_000_000;
 
 /// Times are in nanoseconds since 1970, or 0 if they are not known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Stamp {
-    pub(crate) inode: u64,
-    pub(crate) born_ns: i64,
-    pub(crate) len: u64,
-    pub(crate) modified_ns: i64,
-    pub(crate) changed_ns: i64,
+pub struct Stamp {
+    pub inode: u64,
+    pub born_ns: i64,
+    pub len: u64,
+    pub modified_ns: i64,
+    pub changed_ns: i64,
 }
 
 impl Stamp {
-    pub(crate) fn of(it: &Metadata) -> Self {
+    pub fn of(metadata: &Metadata) -> Self {
         let ns = |seconds: i64, rest| seconds.saturating_mul(NS_PER_S).saturating_add(rest);
-        let age = it.created().ok();
+        let age = metadata.created().ok();
         let age = age.and_then(|time| time.duration_since(UNIX_EPOCH).ok());
         Self {
-            inode: it.ino(),
-            born_ns: age.map_or(0, |it| it.as_nanos().try_into().unwrap_or_default()),
-            len: if it.is_dir() { 0 } else { it.len() },
-            modified_ns: ns(it.mtime(), it.mtime_nsec()),
-            changed_ns: ns(it.ctime(), it.ctime_nsec()),
+            inode: metadata.ino(),
+            born_ns: age.map_or(0, |age| age.as_nanos().try_into().unwrap_or_default()),
+            len: if metadata.is_dir() { 0 } else { metadata.len() },
+            modified_ns: ns(metadata.mtime(), metadata.mtime_nsec()),
+            changed_ns: ns(metadata.ctime(), metadata.ctime_nsec()),
         }
     }
 
     /// Compares all that a rename leaves alone.
-    pub(crate) fn is_like(&self, other: &Self) -> bool {
+    pub fn is_like(&self, other: &Self) -> bool {
         (self.inode, self.len, self.modified_ns) == (other.inode, other.len, other.modified_ns)
     }
 }

@@ -3,136 +3,159 @@
 //! The history has the author of every text in between. Repeating only the user's steps on the
 //! first text gives what the file would be without the others.
 
+use apex_core::text::diff::three_way::{Resolution, chunks};
 use encoding_rs::mem::{decode_latin1, encode_latin1_lossy};
 
-use super::contents::{FileBytes, Result, Store};
+use super::archive::{Archive, FileBytes, Revision};
 use super::differences::Difference;
-use crate::session::services::files::line_merge;
-use crate::storage::history::snapshot::Snapshot;
-use crate::storage::history::timeline::Revision;
+use crate::error::Result;
+use crate::model::author::Author;
+use crate::model::snapshot::Snapshot;
 
 /// A change, given by the contents at both of its ends.
-pub(super) struct Patch {
-    pub(super) from: FileBytes,
-    pub(super) to: FileBytes,
+pub(crate) struct Patch {
+    pub(crate) from: FileBytes,
+    pub(crate) to: FileBytes,
 }
 
 /// A file and its buffer at one moment.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Layers {
-    pub(super) disk: FileBytes,
-    pub(super) mode: Option<u32>,
+pub(crate) struct Layers {
+    pub(crate) disk: FileBytes,
+    pub(crate) mode: Option<u32>,
     /// The bytes of a modified buffer.
-    pub(super) unsaved: FileBytes,
+    pub(crate) unsaved: FileBytes,
 }
 
 /// The changes that are not to be taken back.
-#[derive(Clone, Copy)]
-pub(super) enum Spared<'a> {
+#[derive(Default)]
+pub(crate) enum Spared {
+    #[default]
     Nothing,
-    /// Those of the user, and of every tool but the operation's author.
-    Users(&'a str),
+    /// Those of the user, and of every tool but the operation's author, if that is known.
+    Users { operator: Option<Author> },
 }
 
-pub(super) struct Inverse {
+/// Whose change a version during an operation is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Attribution {
+    /// It is taken back.
+    Operation,
+    /// It stays.
+    User,
+    /// It is a conflict.
+    Unclear,
+}
+
+pub(crate) struct Inverse {
     /// The file at both snapshots.
-    pub(super) ends: [Layers; 2],
+    pub(crate) ends: [Layers; 2],
     /// For the text that the user sees: that of a modified buffer, or else of the file.
-    pub(super) text: Patch,
+    pub(crate) text: Patch,
     /// For the file, if its buffer was modified at the last snapshot.
-    pub(super) beneath: Option<Patch>,
+    pub(crate) beneath: Option<Patch>,
     /// Whether the user has edited it meanwhile.
-    pub(super) has_users_steps: bool,
+    pub(crate) has_users_steps: bool,
     /// Whether those edits could not be told apart, so that `text` takes them back too.
-    pub(super) is_entangled: bool,
+    pub(crate) is_entangled: bool,
 }
 
 impl Inverse {
     /// Returns none if nobody but the user has changed the file.
-    pub(super) fn of(
-        store: &Store<'_>,
+    pub(crate) fn of(
+        archive: &dyn Archive,
         snapshots: [&Snapshot; 2],
         file: &Difference<'_>,
-        spared: Spared<'_>,
+        spared: &Spared,
     ) -> Result<Option<Self>> {
-        let names = file.names.each_ref().map(String::as_str);
-        let layers = |end: usize| -> Result<Layers> {
-            let [own, other] = [end, 1 - end].map(|it| snapshots[it].unsaved.get(names[it]));
-            // A buffer stays behind when another program moves its file.
-            let has_stayed = names[0] != names[1]
-                && other.is_none()
-                && snapshots[1].unsaved.contains_key(names[0]);
-            Ok(Layers {
-                disk: store.entry(file.entries[end])?,
-                mode: file.entries[end].and_then(|it| it.mode),
-                unsaved: store.version(own.copied().filter(|_| !has_stayed))?,
-            })
-        };
-        let ends = [layers(0)?, layers(1)?];
+        let ends = [
+            layers(archive, snapshots, file, 0)?,
+            layers(archive, snapshots, file, 1)?,
+        ];
         let [old, new] = &ends;
         let revisions = match spared {
             Spared::Nothing => Vec::new(),
-            Spared::Users(_) => store.timeline.revisions(names, snapshots)?,
+            Spared::Users { .. } => archive.revisions(file.names(), snapshots)?,
         };
+
         // A draft that was never saved must not take the place of its file.
-        let is_saved = |it: &Revision| it.is_saved && it.author != "disk";
-        let has_draft = new.unsaved.is_some() || revisions.iter().any(is_saved);
-        let first = old
-            .unsaved
-            .clone()
-            .filter(|_| has_draft)
-            .or(old.disk.clone());
-        let last = new.unsaved.clone().or(new.disk.clone());
-        let own = match first == last {
-            true => Some(first.clone()),
-            false => replay_user(store, first.clone(), &revisions, spared)?,
+        let is_save = |revision: &Revision| revision.is_saved && revision.author != Author::Disk;
+        let has_draft = new.unsaved.is_some() || revisions.iter().any(is_save);
+        let first = if has_draft {
+            old.visible()
+        } else {
+            old.disk.clone()
         };
-        let saved = revisions
-            .iter()
-            .rfind(|it| it.is_saved && spared.covers(it));
+        let last = new.visible();
+        let users_text = if first == last {
+            Some(first.clone())
+        } else {
+            replay_user(archive, first.clone(), &revisions, spared)?
+        };
+
+        let users_save = revisions.iter().rfind(|revision| {
+            revision.is_saved && spared.attribute(&revision.author) == Attribution::User
+        });
         let mut beneath = None;
         if new.unsaved.is_some() {
+            let to = match users_save {
+                Some(save) => archive.optional_version(save.version)?,
+                None => old.disk.clone(),
+            };
             beneath = Some(Patch {
                 from: new.disk.clone(),
-                to: saved.map_or(Ok(old.disk.clone()), |it| store.version(it.version))?,
+                to,
             });
         }
+
+        let has_lost_draft = matches!(spared, Spared::Nothing) && old.unsaved != new.unsaved;
         let inverse = Self {
-            has_users_steps: saved.is_some() || own.as_ref() != Some(&first),
-            is_entangled: own.is_none(),
+            has_users_steps: users_save.is_some() || users_text.as_ref() != Some(&first),
+            is_entangled: users_text.is_none(),
             text: Patch {
                 from: last,
-                to: own.unwrap_or(first),
+                to: users_text.unwrap_or(first),
             },
             beneath,
             ends,
         };
-        let has_lost_draft =
-            matches!(spared, Spared::Nothing) && inverse.ends[0].unsaved != inverse.ends[1].unsaved;
-        Ok(
-            (file.has_new_mode() || has_lost_draft || !inverse.main_patch().is_empty())
-                .then_some(inverse),
-        )
+        let is_needed = file.has_new_mode() || has_lost_draft || !inverse.main_patch().is_empty();
+        Ok(is_needed.then_some(inverse))
     }
 
-    pub(super) fn main_patch(&self) -> &Patch {
-        let beneath = self.beneath.as_ref().filter(|_| self.text.is_empty());
-        beneath.unwrap_or(&self.text)
+    pub(crate) fn main_patch(&self) -> &Patch {
+        match &self.beneath {
+            Some(beneath) if self.text.is_empty() => beneath,
+            _ => &self.text,
+        }
     }
 }
 
-impl Spared<'_> {
-    /// Other tools, such as formatters, act for the user.
-    fn covers(self, revision: &Revision) -> bool {
-        let author = revision.author.as_str();
-        !self.is_own(revision) && (author == "user" || author.starts_with("tool "))
+impl Layers {
+    /// Returns the contents that the user sees.
+    fn visible(&self) -> FileBytes {
+        self.unsaved.as_ref().or(self.disk.as_ref()).cloned()
     }
+}
 
-    fn is_own(self, revision: &Revision) -> bool {
-        let author = revision.author.as_str();
-        author == "disk"
-            || author.starts_with("agent ")
-            || matches!(self, Self::Users(own) if own == author && own != "user")
+impl Spared {
+    fn attribute(&self, author: &Author) -> Attribution {
+        let Self::Users { operator } = self else {
+            return Attribution::Operation;
+        };
+        if operator.as_ref() == Some(author) && *author != Author::User {
+            return Attribution::Operation;
+        }
+
+        match author {
+            Author::Disk | Author::Agent(_) => Attribution::Operation,
+            // Other tools, such as formatters, act for the user.
+            Author::User | Author::Tool(_) => Attribution::User,
+            // Anyone can run a script, and a command such as Merge brings in others' text.
+            Author::Script(_) | Author::Command | Author::Unknown | Author::Other(_) => {
+                Attribution::Unclear
+            }
+        }
     }
 }
 
@@ -142,7 +165,7 @@ impl Patch {
     }
 
     /// Makes the same change to other contents. Returns none if they conflict.
-    pub(super) fn apply(&self, contents: FileBytes) -> Option<FileBytes> {
+    pub(crate) fn apply(&self, contents: FileBytes) -> Option<FileBytes> {
         if self.is_empty() || contents == self.to {
             return Some(contents);
         }
@@ -159,18 +182,55 @@ impl Patch {
         }
         // Latin-1 has a character for every byte, so any encoding survives.
         let [base, ours, theirs] = all.map(decode_latin1);
-        let merged = line_merge::three_way(&base, &ours, &theirs);
-        let bytes = encode_latin1_lossy(&merged.text).into_owned();
-        merged.conflicts.is_empty().then_some(Some(bytes))
+        let merged = merge_lines(&base, &ours, &theirs)?;
+        Some(Some(encode_latin1_lossy(&merged).into_owned()))
     }
+}
+
+/// Returns none for a conflict.
+fn merge_lines(base: &str, ours: &str, theirs: &str) -> Option<String> {
+    let mut merged = String::new();
+    let mut end = 0;
+    for chunk in chunks(base, ours, theirs) {
+        merged += &base[end..chunk.base.start];
+        merged += match chunk.resolution {
+            Resolution::Ours | Resolution::Same => &ours[chunk.ours],
+            Resolution::Theirs => &theirs[chunk.theirs],
+            Resolution::Conflict => return None,
+        };
+        end = chunk.base.end;
+    }
+    Some(merged + &base[end..])
+}
+
+/// Reads a file and its unsaved text at one of the two snapshots.
+fn layers(
+    archive: &dyn Archive,
+    snapshots: [&Snapshot; 2],
+    file: &Difference<'_>,
+    end: usize,
+) -> Result<Layers> {
+    let draft_at = |end: usize| snapshots[end].unsaved.get(&file.names[end]).copied();
+
+    // A buffer stays behind when another program moves its file.
+    let has_stayed = file.has_new_name()
+        && draft_at(1 - end).is_none()
+        && snapshots[1].unsaved.contains_key(&file.names[0]);
+    let draft = if has_stayed { None } else { draft_at(end) };
+
+    Ok(Layers {
+        disk: archive.entry(file.entries[end])?,
+        mode: file.entries[end].and_then(|entry| entry.mode),
+        unsaved: archive.optional_version(draft)?,
+    })
 }
 
 /// Returns none if one of the user's steps builds on another author's, or if an author is unclear.
 fn replay_user(
-    store: &Store<'_>,
+    archive: &dyn Archive,
     first: FileBytes,
     all: &[Revision],
-    spared: Spared<'_>,
+    spared: &Spared,
 ) -> Result<Option<FileBytes>> {
     let mut own = first.clone();
     let mut step = Patch {
@@ -180,15 +240,19 @@ fn replay_user(
     for revision in all {
         step = Patch {
             from: step.to,
-            to: store.version(revision.version)?,
+            to: archive.optional_version(revision.version)?,
         };
-        if step.is_empty() || spared.is_own(revision) {
+        if step.is_empty() {
             continue;
         }
-        // Anyone can run a script, and a command such as Merge brings in others' text.
-        match step.apply(own).filter(|_| spared.covers(revision)) {
-            Some(next) => own = next,
-            None => return Ok(None),
+
+        match spared.attribute(&revision.author) {
+            Attribution::Operation => {}
+            Attribution::Unclear => return Ok(None),
+            Attribution::User => match step.apply(own) {
+                Some(next) => own = next,
+                None => return Ok(None),
+            },
         }
     }
     Ok(Some(own))
@@ -197,6 +261,27 @@ fn replay_user(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_version_is_attributed_by_its_author_and_that_of_the_operation() {
+        let parse = |text: &str| Author::from(text.to_owned());
+        for (operator, author, expected) in [
+            ("user", "user", Attribution::User),
+            ("tool git", "tool fmt", Attribution::User),
+            ("tool git", "tool git", Attribution::Operation),
+            ("tool git", "disk", Attribution::Operation),
+            ("tool agent", "agent a", Attribution::Operation),
+            ("user (apex web)", "user (apex web)", Attribution::Operation),
+            ("tool git", "user (apex edit)", Attribution::Unclear),
+            ("tool git", "command", Attribution::Unclear),
+            ("tool git", "a later kind", Attribution::Unclear),
+        ] {
+            let spared = Spared::Users {
+                operator: Some(parse(operator)),
+            };
+            assert_eq!(spared.attribute(&parse(author)), expected, "{author}");
+        }
+    }
 
     #[test]
     fn a_patch_keeps_other_changes_or_conflicts() {

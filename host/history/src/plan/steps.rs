@@ -4,211 +4,199 @@ use std::collections::BTreeMap;
 
 use apex_core::protocol::v2::extension::timeline::Remark;
 
+use super::archive::Archive;
 use super::differences::{self, Difference};
-use crate::storage::history::snapshot::Snapshot;
-use crate::storage::history::timeline::Timeline;
-use crate::storage::history::tree::{Entry, Gap, Kind};
-
-/// More ignored files than this in one directory are named by that directory.
-const NAMED_COUNT_MAX: usize = 5;
+use super::goal::cannot_keep;
+use super::moves::Move;
+use super::span::Span;
+use crate::model::paths::{PathSet, parents};
+use crate::model::snapshot::Snapshot;
+use crate::model::tree::{Entry, Gap};
 
 /// The fields are in the order in which the steps are taken.
 #[derive(Default)]
-pub(super) struct Steps<'a> {
+pub(crate) struct Steps<'a> {
     /// Files to edit or remove.
-    pub(super) edits: Vec<(String, Difference<'a>)>,
+    pub(crate) edits: Vec<(String, Difference<'a>)>,
     /// Links, and directories that may turn out to be empty.
-    pub(super) removals: Vec<(String, &'a Entry)>,
-    /// From and to.
-    pub(super) moves: Vec<[String; 2]>,
-    pub(super) creations: Vec<(String, Difference<'a>)>,
+    pub(crate) removals: Vec<(String, &'a Entry)>,
+    pub(crate) moves: Vec<Move>,
+    pub(crate) creations: Vec<(String, Difference<'a>)>,
     /// Of directories and of files without contents, by the name that they end up with.
-    pub(super) modes: Vec<(String, u32)>,
-    pub(super) problems: Vec<Remark>,
-    pub(super) kept: Vec<Remark>,
-}
-
-/// Follows files from the end of a period to the present.
-pub(super) struct Whereabouts<'a> {
-    pub(super) now: &'a Snapshot,
-    moves: BTreeMap<String, String>,
-}
-
-impl<'a> Whereabouts<'a> {
-    pub(super) fn new(after: &'a Snapshot, now: &'a Snapshot) -> Self {
-        let later = differences::between([after, now], true).into_iter();
-        // An editor that saves may move the old file aside.
-        let moves =
-            later.filter(|it| it.names[0] != it.names[1] && now.entry(&it.names[0]).is_none());
-        let moves = moves
-            .map(
-                |Difference {
-                     names: [old, new], ..
-                 }| (old, new),
-            )
-            .collect();
-        Self { now, moves }
-    }
-
-    fn of_name(&self, name: &str) -> String {
-        let ends = [name.len()]
-            .into_iter()
-            .chain(name.rmatch_indices('/').map(|it| it.0));
-        let mut moved =
-            ends.filter_map(|end| Some([self.moves.get(&name[..end])?, &name[end..]].concat()));
-        moved.next().unwrap_or_else(|| name.into())
-    }
-
-    /// Saving gives a file another inode, but its versions follow it.
-    fn of_file(&self, timeline: &Timeline, name: &str, entry: &Entry) -> String {
-        let name = self.of_name(name);
-        let version = entry.version().filter(|_| self.now.entry(&name).is_none());
-        let known = version.and_then(|id| timeline.file_of(id).ok()?);
-        known
-            .map(|it| it.0)
-            .filter(|it| self.now.entry(it).is_some())
-            .unwrap_or(name)
-    }
+    pub(crate) modes: Vec<(String, u32)>,
+    pub(crate) problems: Vec<Remark>,
+    pub(crate) kept: Vec<Remark>,
 }
 
 impl<'a> Steps<'a> {
-    pub(super) fn plan(
-        timeline: &Timeline,
-        all: Vec<Difference<'a>>,
-        places: &Whereabouts<'a>,
-        keeps_new: bool,
+    /// Plans for a whole period, or for `only` some of its paths.
+    pub(crate) fn plan(
+        archive: &dyn Archive,
+        span: &'a Span,
+        only: &PathSet,
+        now: &'a Snapshot,
     ) -> Self {
+        let [_, after] = span.ends(now);
+        let places = Whereabouts::new(after, now);
+
         let mut steps = Self::default();
-        for mut change in all {
+        for mut change in span.differences(now, only) {
             let Some(new) = change.entries[1] else {
                 steps.restore(places.of_name(&change.names[0]), change);
                 continue;
             };
-            let name = places.of_file(timeline, &change.names[1], new);
-            let now = places.now.entry(&name);
+            let name = places.of_file(archive, &change.names[1], new);
+            let present = now.entry(&name);
+
             // The newer snapshot may have had room for it.
-            if let Some(now) = now.filter(|it| {
-                new.hash().is_none() && it.hash().is_some() && differences::is_same(new, it)
-            }) {
-                change.entries[1] = Some(now);
+            let is_copy =
+                |entry: &Entry| entry.hash().is_some() && differences::is_same(new, entry);
+            if new.hash().is_none() && present.is_some_and(is_copy) {
+                change.entries[1] = present;
             }
+
             match change.entries[0] {
-                None if keeps_new => {}
-                None => steps.remove(name, change, now),
-                Some(_) => steps.change(name, change, places),
+                None if span.keeps_new => {}
+                None => steps.remove(name, change, present),
+                Some(_) => steps.change(name, change, &places),
             }
         }
+
         steps.removals.reverse();
-        steps.moves.sort_by(|a, b| a[1].cmp(&b[1]));
+        steps.moves.sort_by(|a, b| a.to.cmp(&b.to));
         steps
     }
 
+    /// Plans for something that is missing at the end of the period.
     fn restore(&mut self, name: String, change: Difference<'a>) {
-        match change.entries[0].map(|old| (old, old.gap())) {
-            None => self.edits.push((name, change)),
-            Some((_, Some(gap))) => self.problems.push(Remark::new(name, gap.to_string())),
-            Some((old, None)) => {
-                let mode = old.mode.filter(|_| old.is_directory());
-                self.modes.extend(mode.map(|it| (name.clone(), it)));
-                self.creations.push((name, change));
-            }
+        let Some(old) = change.entries[0] else {
+            // It has only ever been a buffer.
+            return self.edits.push((name, change));
+        };
+        if let Some(gap) = old.gap() {
+            return self.problems.push(Remark::new(name, gap.to_string()));
         }
+
+        if old.is_directory() {
+            self.modes.extend(old.mode.map(|mode| (name.clone(), mode)));
+        }
+        self.creations.push((name, change));
     }
 
-    fn remove(&mut self, name: String, change: Difference<'a>, now: Option<&Entry>) {
+    /// Plans for something that has appeared during the period.
+    fn remove(&mut self, name: String, change: Difference<'a>, present: Option<&Entry>) {
         let new = change.entries[1].expect("it is new");
-        match (new.gap(), &new.kind) {
-            (_, Kind::Directory(_)) => self.removals.push((name, new)),
-            (None, Kind::File(_)) if !change.is_foreign => self.edits.push((name, change)),
-            _ if now.is_none() => {}
-            (Some(gap), _) => self.kept.push(Remark::new(name, gap.to_string())),
-            _ if change.is_foreign => self
-                .kept
-                .push(Remark::new(name, "it was moved here, not created")),
-            _ if new.is_ignored => self.kept.push(Remark::new(name, Gap::Ignored.to_string())),
-            _ => self.removals.push((name, new)),
+        if new.tree().is_some() {
+            return self.removals.push((name, new));
+        }
+        if new.hash().is_some() && !change.is_foreign {
+            return self.edits.push((name, change));
+        }
+        if present.is_none() {
+            return;
+        }
+
+        if let Some(gap) = new.gap() {
+            self.kept.push(Remark::new(name, gap.to_string()));
+        } else if change.is_foreign {
+            self.kept
+                .push(Remark::new(name, "it was moved here, not created"));
+        } else if new.is_ignored {
+            self.kept.push(Remark::new(name, Gap::Ignored.to_string()));
+        } else {
+            self.removals.push((name, new));
         }
     }
 
+    /// Plans for something that exists at both ends of the period.
     fn change(&mut self, name: String, change: Difference<'a>, places: &Whereabouts<'a>) {
         let [old, new] = change
             .entries
-            .map(|it| it.expect("it has existed at both ends"));
-        let now = places.now.entry(&name);
-        let home = match change.names[0] == change.names[1] {
-            true => name.clone(),
-            false => places.of_name(&change.names[0]),
+            .map(|entry| entry.expect("it has existed at both ends"));
+        let is_as_before = |entry: &Entry| differences::is_same(old, entry);
+        let present = places.now.entry(&name);
+        let home = if change.has_new_name() {
+            places.of_name(&change.names[0])
+        } else {
+            name.clone()
         };
-        if change.has_moved && now.is_some() {
-            self.moves.push([name.clone(), home.clone()]);
-        } else if change.has_moved
-            && !places
-                .now
-                .entry(&home)
-                .is_some_and(|it| differences::is_same(old, it))
-        {
-            self.problems.push(Remark::new(
-                &home,
-                format!("{name}, to which it was moved, is gone"),
-            ));
+
+        if change.has_moved && present.is_some() {
+            self.moves.push(Move {
+                from: name.clone(),
+                to: home.clone(),
+            });
+        } else if change.has_moved && !places.now.entry(&home).is_some_and(is_as_before) {
+            let why = format!("{name}, to which it was moved, is gone");
+            self.problems.push(Remark::new(&home, why));
         }
+
         if old.hash().is_some() && new.hash().is_some() {
-            // A file that has only moved is not read.
-            if change.names[0] == change.names[1]
-                || !change.has_same_contents()
-                || change.has_new_mode()
-                || change.has_other_draft
-            {
+            let has_only_moved = change.has_new_name()
+                && change.has_same_contents()
+                && !change.has_new_mode()
+                && !change.has_other_draft;
+            if !has_only_moved {
                 self.edits.push((name, change));
             }
             return;
         }
-        if !change.has_same_contents() && !now.is_some_and(|it| differences::is_same(old, it)) {
-            let why = match (old.gap(), new.gap()) {
-                (Some(gap), _) => gap.to_string(),
-                (None, gap) => format!(
-                    "its present contents cannot be kept, because {}",
-                    gap.unwrap_or(&Gap::Pending)
-                ),
+
+        if !change.has_same_contents() && !present.is_some_and(is_as_before) {
+            let why = match old.gap() {
+                Some(gap) => gap.to_string(),
+                None => cannot_keep(new.gap().unwrap_or(&Gap::Pending)),
             };
             self.problems.push(Remark::new(&home, why));
-        } else if change.has_other_draft && change.names[0] == change.names[1] {
+        } else if change.has_other_draft && !change.has_new_name() {
             let why = "its unsaved text has changed, but the file is not stored; see its history";
             self.kept.push(Remark::new(&home, why));
         }
-        if change.has_new_mode() && now.is_some_and(|it| it.mode == new.mode) {
+
+        if change.has_new_mode() && present.is_some_and(|entry| entry.mode == new.mode) {
             self.modes.extend(old.mode.map(|mode| (home, mode)));
         }
     }
 }
 
-/// Replaces the many rows of an ignored directory with one.
-pub(super) fn condense<T>(
-    rows: Vec<T>,
-    snapshots: [&Snapshot; 2],
-    name: impl Fn(&T) -> &str,
-    summary: impl Fn(String, Vec<T>) -> T,
-) -> Vec<T> {
-    let is_ignored = |path: &&str| {
-        snapshots
-            .iter()
-            .any(|it| it.entry(path).is_some_and(|it| it.is_ignored))
-    };
-    let mut groups = BTreeMap::<String, Vec<T>>::new();
-    for row in rows {
-        let path = name(&row);
-        let top = path
-            .match_indices('/')
-            .map(|(end, _)| &path[..end])
-            .find(is_ignored);
-        groups
-            .entry(top.unwrap_or(path).into())
-            .or_default()
-            .push(row);
+/// Follows files from the end of a period to the present.
+struct Whereabouts<'a> {
+    now: &'a Snapshot,
+    moves: BTreeMap<String, String>,
+}
+
+impl<'a> Whereabouts<'a> {
+    fn new(after: &'a Snapshot, now: &'a Snapshot) -> Self {
+        let mut moves = BTreeMap::new();
+        for change in differences::between([after, now], true) {
+            let [old, new] = change.names;
+            // An editor that saves may move the old file aside.
+            if old != new && now.entry(&old).is_none() {
+                moves.insert(old, new);
+            }
+        }
+        Self { now, moves }
     }
-    let condense = |(top, rows): (String, Vec<T>)| match rows.len() {
-        ..=NAMED_COUNT_MAX => rows,
-        _ => vec![summary(format!("{top}/"), rows)],
-    };
-    groups.into_iter().flat_map(condense).collect()
+
+    fn of_name(&self, name: &str) -> String {
+        for prefix in parents(name).chain([name]).rev() {
+            if let Some(moved) = self.moves.get(prefix) {
+                return [moved, &name[prefix.len()..]].concat();
+            }
+        }
+        name.into()
+    }
+
+    /// Saving gives a file another inode, but its versions follow it.
+    fn of_file(&self, archive: &dyn Archive, name: &str, entry: &Entry) -> String {
+        let name = self.of_name(name);
+        if self.now.entry(&name).is_some() {
+            return name;
+        }
+
+        let renamed = entry.version().and_then(|id| archive.present_name(id));
+        renamed
+            .filter(|renamed| self.now.entry(renamed).is_some())
+            .unwrap_or(name)
+    }
 }

@@ -13,8 +13,10 @@ use apex_core::text::Text;
 use apex_core::text::charset::Charset;
 use apex_core::text::lines::BOM;
 
-use super::version::{DISK, Kind, NewVersion, Source, Update, now_ms};
-use crate::storage::files::paths::canonical;
+use crate::clock::now_ms;
+use crate::model::author::Author;
+use crate::names::canonical;
+use crate::store::version::{Kind, NewVersion, Source, Update};
 
 pub(super) const PAUSE_MS: u64 = 2_000;
 /// The longest run of edits without a version.
@@ -34,7 +36,7 @@ pub(super) const EDITED: &str = "edited";
 /// The circumstances of an entry.
 pub(super) struct Arrival<'a> {
     pub(super) time_ms: u64,
-    pub(super) author: &'a str,
+    pub(super) author: &'a Author,
     /// Whether each undo group is a change of its own, as opposed to a piece of typing.
     pub(super) is_stepwise: bool,
     pub(super) is_recovery: bool,
@@ -45,7 +47,7 @@ pub(super) struct Arrival<'a> {
 pub(super) struct Follower {
     pub(super) buffer: Buffer,
     /// Who made the present text, and when.
-    author: String,
+    author: Author,
     changed_ms: u64,
     status: Status,
     /// When the present run of edits started, and how many versions it has had.
@@ -64,6 +66,8 @@ pub(super) struct Follower {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Status {
     StoredAt(u64),
+    /// It has not been edited, but the store may lack it.
+    Stale,
     Edited,
     /// Undo or Redo has led to it from a stored text.
     Stepped,
@@ -73,7 +77,7 @@ enum Status {
 struct Moment {
     text: Text,
     charset: Charset,
-    author: String,
+    author: Author,
     time_ms: u64,
 }
 
@@ -81,13 +85,12 @@ impl Follower {
     pub(super) fn new(buffer: Buffer) -> Self {
         Self {
             author: if buffer.is_modified() {
-                "unknown"
+                Author::Unknown
             } else {
-                DISK
-            }
-            .into(),
+                Author::Disk
+            },
             changed_ms: now_ms(),
-            status: Status::StoredAt(0),
+            status: Status::Stale,
             run: None,
             displaced: None,
             shorter: None,
@@ -166,8 +169,10 @@ impl Follower {
         }
         self.keep_shorter(out);
         match (self.status, op) {
-            (Status::StoredAt(_), _) if self.is_growth(op) => self.shorter = Some(self.moment()),
-            (Status::StoredAt(_), _) => self.flush(EDITED, out),
+            (Status::StoredAt(_) | Status::Stale, _) if self.is_growth(op) => {
+                self.shorter = Some(self.moment());
+            }
+            (Status::StoredAt(_) | Status::Stale, _) => self.flush(EDITED, out),
             (_, BufferOp::Edit { splices, group, .. }) => {
                 let is_new_group = group.is_some() && *group != self.buffer.undo_group();
                 if is_new_group {
@@ -176,11 +181,10 @@ impl Follower {
                 let removed: u64 = splices.iter().map(|splice| splice.at.len()).sum();
                 let is_large = removed >= self.buffer.text().len().clamp(2, REMOVED_COUNT_MIN);
                 let is_due =
-                    is_large || at.author != self.author || (is_new_group && at.is_stepwise);
+                    is_large || *at.author != self.author || (is_new_group && at.is_stepwise);
                 let (_, count) = self.run.get_or_insert((at.time_ms, 0));
                 // Taking back an agent's work relies on versions that never mix it with others'.
-                let is_handover =
-                    at.author.starts_with("agent ") != self.author.starts_with("agent ");
+                let is_handover = at.author.is_agent() != self.author.is_agent();
                 if is_handover || (is_due && *count < RUN_VERSION_COUNT_MAX) {
                     *count += 1;
                     self.flush(EDITED, out);
@@ -216,11 +220,12 @@ impl Follower {
         self.former = None;
         self.is_new_file = false;
         if !self.buffer.is_modified() {
-            self.author = DISK.into();
+            self.author = Author::Disk;
             self.changed_ms = now_ms();
             if self.shorter.take().is_some() {
                 // The text is stored before anything but more growth replaces it.
-                (self.status, self.run) = (Status::StoredAt(0), None);
+                self.status = Status::Stale;
+                self.run = None;
                 return;
             }
             let reason = old_digest.map_or("opened", |_| "reloaded");
@@ -236,7 +241,7 @@ impl Follower {
     /// Completes the version that a save of this buffer has written.
     pub(super) fn saved(&mut self, written: Version, new: &mut NewVersion, out: &mut Vec<Update>) {
         self.keep_shorter(out);
-        if self.author != DISK {
+        if self.author != Author::Disk {
             new.author.clone_from(&self.author);
         }
         if new.path != self.path() {
@@ -300,7 +305,7 @@ impl Follower {
         self.keep_shorter(out);
         let version = match self.status {
             Status::StoredAt(at) if at.abs_diff(now_ms()) < REFRESH_MS => return,
-            Status::StoredAt(_) if !self.buffer.is_modified() => {
+            Status::StoredAt(_) | Status::Stale if !self.buffer.is_modified() => {
                 if self.buffer.saved().is_none() {
                     return;
                 }
@@ -320,8 +325,8 @@ impl Follower {
 
     /// Stops assuming that the store has accepted the present text.
     pub(super) const fn mark_stale(&mut self) {
-        if let Status::StoredAt(at) = &mut self.status {
-            *at = 0;
+        if let Status::StoredAt(_) = self.status {
+            self.status = Status::Stale;
         }
     }
 

@@ -1,55 +1,7 @@
-//! File history: the earlier versions of a session's files, and the thread that keeps them.
-//!
-//! The thread follows the entries that go to the journal, so it never sees private text, and the
-//! journal can repeat whatever a crash kept it from storing. See `docs/internals/history.md`.
-
-#[path = "../store/changes.rs"]
-mod changes;
-#[path = "../store/database.rs"]
-mod database;
-#[path = "../store/delta.rs"]
-mod delta;
-#[path = "../store/error.rs"]
-mod error;
-#[path = "follower.rs"]
-mod follower;
-#[path = "keeper.rs"]
-mod keeper;
-#[path = "../store/manifest.rs"]
-mod manifest;
-#[path = "moment.rs"]
-mod moment;
-#[path = "../model/operation.rs"]
-pub(crate) mod operations;
-#[path = "../store/pages.rs"]
-mod pages;
-#[path = "../store/policy.rs"]
-mod policy;
-#[path = "recorder.rs"]
-mod recorder;
-#[path = "requests.rs"]
-mod requests;
-#[path = "../store/retention.rs"]
-mod retention;
-#[path = "../store/salvage.rs"]
-mod salvage;
-#[path = "../model/snapshot.rs"]
-pub(crate) mod snapshot;
-#[path = "../model/stamp.rs"]
-pub(crate) mod stamp;
-#[path = "../store.rs"]
-mod store;
-#[cfg(test)]
-#[path = "../store/tests.rs"]
-mod tests;
-#[path = "timeline.rs"]
-pub(crate) mod timeline;
-#[path = "../model/tree.rs"]
-pub(crate) mod tree;
-#[path = "../store/version.rs"]
-mod version;
+//! The history's thread, and the handle through which other threads give it jobs.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread::{self, Thread};
 use std::time::Duration;
@@ -58,21 +10,22 @@ use apex_core::ids::{AttachmentId, BufferId, Place};
 use apex_core::journal::{Item, Kept};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::state::State;
+use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::versions::VersionRequest;
-use apex_core::protocol::v2::{Answer, ErrorMessage};
 
-use self::database::FileRow;
-use self::keeper::Keeper;
-pub(crate) use self::recorder::describe_author;
-pub(crate) use self::requests::{check_label, root_of};
-pub(crate) use self::store::{Report, is_store_file};
-pub(crate) use self::version::{DISK, hash, now_ms};
-use crate::mailbox::Mailbox;
+use super::keeper::Keeper;
+use super::{recorder, requests};
+use crate::clock::now_ms;
+use crate::error::Result;
+use crate::model::author::Author;
+use crate::store::database::FileRow;
+use crate::store::version::Update;
+use crate::store::{Report, Reporter};
 
 /// How long entries gather, so that most keys wake no thread.
 const GATHER: Duration = Duration::from_millis(250);
 /// How long other work waits for the thread before it continues regardless.
-const WAIT_MAX: Duration = Duration::from_secs(5);
+pub(super) const WAIT_MAX: Duration = Duration::from_secs(5);
 /// How many files are compared with the disk before other jobs get their turn.
 const SCAN_COUNT: usize = 256;
 
@@ -80,36 +33,37 @@ type Job = Box<dyn FnOnce(&mut Keeper) + Send>;
 
 /// A handle to the thread, which does its jobs in order. The default handle has no thread.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct History(Option<(Sender<Job>, Thread)>);
+pub struct History(Option<(Sender<Job>, Thread)>);
 
 impl History {
     /// Starts the thread for a session's directory. The first version creates the store.
-    pub(crate) fn start(dir: &Path, reports: &Mailbox<Report>) -> Self {
-        let keeper = Keeper::new(dir, reports.clone());
+    pub fn start(dir: &Path, report: impl Fn(Report) + Send + Sync + 'static) -> Self {
+        let reporter: Reporter = Arc::new(report);
+        let keeper = Keeper::new(dir, reporter.clone());
         let (sender, jobs) = mpsc::channel();
         let thread = thread::Builder::new().name("history".into());
         match thread.spawn(move || run(keeper, &jobs)) {
             Ok(handle) => Self(Some((sender, handle.thread().clone()))),
             Err(error) => {
                 let problem = format!("cannot start: {error}; restart apexd");
-                reports.post(Report::Problems(vec![problem]));
+                reporter(Report::Problems(vec![problem]));
                 Self(None)
             }
         }
     }
 
     /// Stores what the previous run had only journaled.
-    pub(crate) fn recover(&self, journal: Kept) {
+    pub fn recover(&self, journal: Kept) {
         self.post(move |keeper| keeper.recover(&journal));
     }
 
     /// Starts following a session whose journal continues after `place`.
-    pub(crate) fn begin(&self, state: State, place: Place) {
+    pub fn begin(&self, state: State, place: Place) {
         self.post(move |keeper| keeper.begin(&state, place));
     }
 
     /// Queues the journal's next items. `state` includes them.
-    pub(crate) fn follow(&self, items: &[(Place, Item)], state: &State) {
+    pub fn follow(&self, items: &[(Place, Item)], state: &State) {
         let records = recorder::relevant(items);
         if records.is_empty() {
             return;
@@ -124,24 +78,24 @@ impl History {
     }
 
     /// Records that a buffer was written under a name.
-    pub(crate) fn saved(&self, id: BufferId, buffer: Buffer, name: String) {
+    pub fn saved(&self, id: BufferId, buffer: Buffer, name: String) {
         self.post(move |keeper| keeper.saved(id, &buffer, &name));
     }
 
     /// Stores a file that will be destroyed. Blocks.
-    pub(crate) fn preserve(&self, path: &Path, reason: &'static str) {
+    pub fn preserve(&self, path: &Path, reason: &'static str) {
         let path = path.to_owned();
         self.wait_for(WAIT_MAX, move |keeper| keeper.preserve(&path, reason));
     }
 
     /// Records a new file.
-    pub(crate) fn created(&self, path: &Path, by: AttachmentId) {
+    pub fn created(&self, path: &Path, by: AttachmentId) {
         let path = path.to_owned();
         self.post(move |keeper| keeper.created(&path, by));
     }
 
     /// Records that a file or directory was deleted or rewritten.
-    pub(crate) fn changed(&self, path: &Path, by: AttachmentId) {
+    pub fn changed(&self, path: &Path, by: AttachmentId) {
         let path = path.to_owned();
         let this = self.clone();
         self.post(move |keeper| {
@@ -153,29 +107,29 @@ impl History {
     }
 
     /// Records that a file or directory was renamed. Blocks, because the journal does not know.
-    pub(crate) fn moved(&self, from: &Path, to: &Path) {
-        let update = version::Update::Move(from.to_owned(), to.to_owned());
+    pub fn moved(&self, from: &Path, to: &Path) {
+        let update = Update::Move(from.to_owned(), to.to_owned());
         self.wait_for(WAIT_MAX, move |keeper| keeper.update(update));
     }
 
     /// Lets the next snapshot end the operations that a stopped tool has left running.
-    pub(crate) fn abandon(&self, tool: AttachmentId) {
-        self.post(move |keeper| keeper.store.running.retain(|_, it| it.0 != tool));
+    pub fn abandon(&self, tool: AttachmentId) {
+        self.post(move |keeper| keeper.store.abandon(tool));
     }
 
     /// Serves a request that the session has admitted. Returns false if the thread has stopped.
-    pub(crate) fn request(
+    pub fn request(
         &self,
         from: AttachmentId,
         request: VersionRequest,
-        answer: impl FnOnce(Result<Answer, ErrorMessage>) + Send + 'static,
+        answer: impl FnOnce(Result<Answer>) + Send + 'static,
     ) -> bool {
         let this = self.clone();
         self.post(
             move |keeper| match requests::files_to_scan(keeper, &request) {
                 Ok(files) => {
                     let serve: Job = Box::new(move |it| answer(requests::serve(it, from, request)));
-                    this.scan(keeper, files, DISK.into(), serve);
+                    this.scan(keeper, files, Author::Disk, serve);
                 }
                 Err(error) => answer(Err(error)),
             },
@@ -183,7 +137,7 @@ impl History {
     }
 
     /// Compares files with the disk in slices, because after a snapshot they are a whole project.
-    fn scan(&self, keeper: &mut Keeper, mut files: Vec<FileRow>, author: String, then: Job) {
+    fn scan(&self, keeper: &mut Keeper, mut files: Vec<FileRow>, author: Author, then: Job) {
         let slice = files.split_off(files.len().saturating_sub(SCAN_COUNT));
         // A store that cannot be read fails the request too.
         keeper.scan_files(&slice, &author).ok();
@@ -195,18 +149,18 @@ impl History {
     }
 
     /// Blocks until the versions in all entries so far are stored.
-    pub(crate) fn sync(&self) {
+    pub fn sync(&self) {
         self.wait_for(WAIT_MAX, |_| {});
     }
 
     /// Stores the latest edits, and ends the thread. Blocks.
-    pub(crate) fn stop(&self, is_deleted: bool) {
+    pub fn stop(&self, is_deleted: bool) {
         // A thread that outlived a deleted session would create its store again.
         let limit = if is_deleted { Duration::MAX } else { WAIT_MAX };
         self.wait_for(limit, Keeper::stop);
     }
 
-    fn wait_for(&self, limit: Duration, job: impl FnOnce(&mut Keeper) + Send + 'static) {
+    pub(super) fn wait_for(&self, limit: Duration, job: impl FnOnce(&mut Keeper) + Send + 'static) {
         let (done, finished) = mpsc::channel::<()>();
         self.post(move |keeper| {
             job(keeper);
@@ -218,7 +172,7 @@ impl History {
         }
     }
 
-    fn post(&self, job: impl FnOnce(&mut Keeper) + Send + 'static) -> bool {
+    pub(super) fn post(&self, job: impl FnOnce(&mut Keeper) + Send + 'static) -> bool {
         let thread = self.queue(Box::new(job));
         thread.map(Thread::unpark).is_some()
     }

@@ -14,15 +14,18 @@ use apex_core::model::format::charset_of;
 use apex_core::model::state::State;
 use apex_sys::file::read_bounded;
 
-use super::database::{Database, FileRow, VersionRow};
 use super::follower::{EDITED, Follower, PAUSE_MS};
-use super::policy::{PRIVATE, Policy};
-use super::recorder::{self, Recorder, USER};
-use super::stamp::Stamp;
-use super::store::{Reply, Report, Store};
-use super::version::{Kind, NewVersion, Source, Update, hash, now_ms};
-use crate::mailbox::Mailbox;
-use crate::storage::files::paths::canonical;
+use super::recorder::{self, Recorder};
+use crate::clock::now_ms;
+use crate::error::Result;
+use crate::model::author::Author;
+use crate::model::hash::hash;
+use crate::model::stamp::Stamp;
+use crate::names::canonical;
+use crate::store::database::{Database, FileRow, VersionRow};
+use crate::store::policy::{PRIVATE, Policy};
+use crate::store::version::{Kind, NewVersion, Source, Update};
+use crate::store::{Reporter, Store};
 
 /// How often old versions are removed.
 const MAINTENANCE_MS: u64 = 3_600_000;
@@ -30,7 +33,6 @@ const MAINTENANCE_MS: u64 = 3_600_000;
 const RETRY_MS: u64 = 2_000;
 const ON_DISK: &str = "on disk";
 
-#[derive(Debug)]
 pub(super) struct Keeper {
     pub(super) recorder: Recorder,
     pub(super) store: Store,
@@ -40,10 +42,10 @@ pub(super) struct Keeper {
 }
 
 impl Keeper {
-    pub(super) fn new(dir: &Path, reports: Mailbox<Report>) -> Self {
+    pub(super) fn new(dir: &Path, reporter: Reporter) -> Self {
         Self {
             recorder: Recorder::new(),
-            store: Store::new(dir, reports),
+            store: Store::new(dir, reporter),
             maintained_ms: now_ms(),
             committed_ms: 0,
             is_stopped: false,
@@ -123,7 +125,7 @@ impl Keeper {
             return;
         }
         let mut new = NewVersion::of_text(&path, buffer.text(), charset_of(buffer), "saved");
-        new.author = USER.into();
+        new.author = Author::User;
         new.is_new_file = buffer.saved().is_none_or(|it| canonical(&it.path) != path);
         let mut out = Vec::new();
         if let Some(follower) = self.recorder.follower(id) {
@@ -150,14 +152,14 @@ impl Keeper {
     }
 
     /// Makes the newest versions at or under a path those of the buffers, or else of the disk.
-    pub(super) fn catch_up(&mut self, root: &Path, author: &str) -> Reply<()> {
+    pub(super) fn catch_up(&mut self, root: &Path, author: &Author) -> Result<()> {
         let files = self.known_files(root)?;
         self.scan_files(&files, author)
     }
 
     /// Stores the buffers at or under a path, and returns the files there to compare with the disk.
     /// Reading continues while the disk is full, so a failure to write is only reported.
-    pub(super) fn known_files(&mut self, root: &Path) -> Reply<Vec<FileRow>> {
+    pub(super) fn known_files(&mut self, root: &Path) -> Result<Vec<FileRow>> {
         self.with_followers(|follower, out| {
             if follower.path().starts_with(root) {
                 follower.flush(EDITED, out);
@@ -169,7 +171,7 @@ impl Keeper {
         self.store.read(|db| db.files_under(root))
     }
 
-    pub(super) fn scan_files(&mut self, files: &[FileRow], author: &str) -> Reply<()> {
+    pub(super) fn scan_files(&mut self, files: &[FileRow], author: &Author) -> Result<()> {
         if files.is_empty() {
             return Ok(());
         }
@@ -180,7 +182,7 @@ impl Keeper {
                 continue;
             };
             if let Some(mut new) = self.scan(file, present, open.contains(&file.path))? {
-                new.author = author.into();
+                new.author = author.clone();
                 self.update(Update::Add(new));
                 self.store.bound();
             }
@@ -195,7 +197,7 @@ impl Keeper {
         file: &FileRow,
         present: VersionRow,
         is_open: bool,
-    ) -> Reply<Option<NewVersion>> {
+    ) -> Result<Option<NewVersion>> {
         let metadata = match file.path.metadata().map_err(|error| error.kind()) {
             Ok(metadata) if !is_open || present.kind == Kind::Deleted => metadata,
             Err(ErrorKind::NotFound | ErrorKind::NotADirectory)

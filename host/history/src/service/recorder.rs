@@ -8,25 +8,22 @@ use apex_core::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard, ViewId};
 use apex_core::journal::Item;
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{
-    ApplyLimits, AttachmentKind, BufferKind, BufferOp, Entry, MetaOp, Op,
-};
+use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, MetaOp, Op};
 use apex_core::model::records::{PRIVATE, VIM_MEMORY};
-use apex_core::model::role::Role;
 use apex_core::model::state::{Bookmark, State};
 
 use super::follower::{Arrival, Follower};
-use super::policy::Policy;
-use super::version::Update;
-use crate::storage::files::paths::canonical;
+use crate::model::author::Author;
+use crate::names::canonical;
+use crate::store::policy::Policy;
+use crate::store::version::Update;
 
 const AUTHOR_COUNT_MAX: usize = 8192;
-pub(super) const USER: &str = "user";
 
 #[derive(Debug)]
 pub(super) struct Recorder {
     files: BTreeMap<BufferId, OpenFile>,
-    authors: BTreeMap<AttachmentId, String>,
+    authors: BTreeMap<AttachmentId, Author>,
     /// The last state that was adopted under the current policy.
     adopted: Bookmark,
     limits: ApplyLimits,
@@ -41,17 +38,6 @@ struct OpenFile {
     is_private: bool,
     /// Absent if the buffer is private or too large, or if history is off.
     follower: Option<Follower>,
-}
-
-/// Returns an attachment's name as the author of a change.
-pub(crate) fn describe_author(kind: AttachmentKind, name: &str) -> String {
-    let name = name.replace(char::is_control, " ");
-    match Role::of(kind, &name) {
-        Role::Editor => USER.into(),
-        Role::Command => format!("user ({name})"),
-        Role::Agent => name,
-        _ => format!("tool {name}"),
-    }
 }
 
 /// Returns the entries that a recorder needs.
@@ -108,7 +94,8 @@ impl Recorder {
         let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
         self.has_vim_keys |= top.is_some_and(|it| VIM_MEMORY.members(it).next().is_some());
         for (id, it) in &meta.attachments {
-            self.authors.insert(*id, describe_author(it.kind, &it.name));
+            self.authors
+                .insert(*id, Author::of_attachment(it.kind, &it.name));
         }
         let changed = state.changed_buffers(&mut self.adopted, []).into_iter();
         for (id, buffer) in changed
@@ -141,7 +128,7 @@ impl Recorder {
     ) {
         match (&record.entry.op, record.shard) {
             (Op::Meta(MetaOp::Attach { id, kind, name }), _) => {
-                self.authors.insert(*id, describe_author(*kind, name));
+                self.authors.insert(*id, Author::of_attachment(*kind, name));
                 while self.authors.len() > AUTHOR_COUNT_MAX {
                     self.authors.pop_first();
                 }
@@ -177,13 +164,15 @@ impl Recorder {
             (Op::Buffer(op), Shard::Buffer(id)) => {
                 let entry = &record.entry;
                 let author = match entry.origin {
-                    Some(origin) if origin.author == SERVER => "command".into(),
+                    Some(origin) if origin.author == SERVER => Author::Command,
                     origin => self.author(origin.map_or(entry.attachment, |it| it.author)),
                 };
                 let arrival = Arrival {
                     time_ms,
                     author: &author,
-                    is_stepwise: self.has_vim_keys || author != USER || entry.attachment == SERVER,
+                    is_stepwise: self.has_vim_keys
+                        || author != Author::User
+                        || entry.attachment == SERVER,
                     is_recovery: self.is_recovering,
                     limits: &self.limits,
                 };
@@ -198,8 +187,8 @@ impl Recorder {
     }
 
     /// Only a UI lives long enough to drop out of the table, and the daemon acts for the user.
-    pub(super) fn author(&self, id: AttachmentId) -> String {
-        self.authors.get(&id).map_or(USER, String::as_str).into()
+    pub(super) fn author(&self, id: AttachmentId) -> Author {
+        self.authors.get(&id).cloned().unwrap_or(Author::User)
     }
 
     pub(super) fn follower(&mut self, id: BufferId) -> Option<&mut Follower> {

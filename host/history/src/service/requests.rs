@@ -4,29 +4,35 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::extension::versions::{
     Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, VersionRequest,
 };
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_sys::project;
 use jiff::tz::TimeZone;
 
-use super::changes::{self, Since};
-use super::database::FileRow;
-use super::error::StoreError;
 use super::keeper::Keeper;
 use super::moment;
-use super::policy::{PRIVATE, TOO_LARGE};
-use super::store::Reply;
-use super::version::{DISK, Kind, NewVersion, Source, Update, hash, local_time, now_ms, timestamp};
-use crate::storage::files::{name_of, paths};
+use crate::clock::{local_time, now_ms, timestamp};
+use crate::error::{HistoryError, Result};
+use crate::model::author::Author;
+use crate::model::hash::hash;
+use crate::model::ids::{FileId, VersionId};
+use crate::model::tree::TOO_LARGE;
+use crate::names::{self, name_of};
+use crate::store::changes::{self, Since};
+use crate::store::database::FileRow;
+use crate::store::error::StoreError;
+use crate::store::marks::{self, Marked};
+use crate::store::policy::PRIVATE;
+use crate::store::version::{Kind, NewVersion, Source, Update};
 
 /// The most versions in a list.
 const LISTED_COUNT_MAX: u64 = 20_000;
 
 /// Returns the files that must be compared with the disk before a request is served.
-pub(super) fn files_to_scan(keeper: &mut Keeper, request: &VersionRequest) -> Reply<Vec<FileRow>> {
+pub(super) fn files_to_scan(keeper: &mut Keeper, request: &VersionRequest) -> Result<Vec<FileRow>> {
     match request {
         VersionRequest::Changes { directory, .. } | VersionRequest::Mark { directory, .. } => {
             check_on(keeper)?;
@@ -36,31 +42,28 @@ pub(super) fn files_to_scan(keeper: &mut Keeper, request: &VersionRequest) -> Re
     }
 }
 
-pub(super) fn check_on(keeper: &Keeper) -> Reply<()> {
+pub(super) fn check_on(keeper: &Keeper) -> Result<()> {
     if keeper.store.policy.is_on() {
         return Ok(());
     }
-    fail(
-        ErrorCode::BadOp,
-        "history is switched off; run `apex set history on`",
-    )
+    Err(HistoryError::SwitchedOff)
 }
 
 pub(super) fn serve(
     keeper: &mut Keeper,
     from: AttachmentId,
     request: VersionRequest,
-) -> Reply<Answer> {
+) -> Result<Answer> {
     if !matches!(request, VersionRequest::Forget { .. }) {
         check_on(keeper)?;
     }
     let author = keeper.recorder.author(from);
     match request {
-        VersionRequest::Forget { path } => payload::encode(&forget(keeper, &resolve(&path)?)?),
-        VersionRequest::List { path } => payload::encode(&list(keeper, &resolve(&path)?)?),
+        VersionRequest::Forget { path } => Ok(payload::encode(&forget(keeper, &resolve(&path)?)?)?),
+        VersionRequest::List { path } => Ok(payload::encode(&list(keeper, &resolve(&path)?)?)?),
         VersionRequest::Read { path, id } => {
             // This may exceed the limit of other payloads, but it fits in a frame.
-            let bytes = postcard::to_allocvec(&read(keeper, &resolve(&path)?, id)?);
+            let bytes = postcard::to_allocvec(&read(keeper, &resolve(&path)?, VersionId::new(id))?);
             let bytes = bytes.expect("contents always encode").into();
             Ok(Answer::Piece {
                 bytes,
@@ -71,20 +74,24 @@ pub(super) fn serve(
             let path = show.description.path;
             serve(keeper, from, VersionRequest::Read { path, id })
         }
-        VersionRequest::Changes { directory, since } => {
-            payload::encode(&project_changes(keeper, &root_of(&directory)?, &since)?)
-        }
+        VersionRequest::Changes { directory, since } => Ok(payload::encode(&project_changes(
+            keeper,
+            &root_of(&directory)?,
+            &since,
+        )?)?),
         VersionRequest::Marks { directory } => {
             let root = root_of(&directory)?;
-            let marks = keeper.store.read(|db| changes::marks(db, &root))?;
-            payload::encode(&Vec::from_iter(marks.into_iter().map(|(mark, _)| mark)))
+            let marks = keeper.store.read(|db| marks::list(db, &root))?;
+            Ok(payload::encode(&Vec::from_iter(
+                marks.into_iter().map(|(mark, _)| mark),
+            ))?)
         }
         VersionRequest::Mark { directory, name } => {
             let root = root_of(&directory)?;
             check_label(&name)?;
             keeper
                 .store
-                .write(|db| changes::set_mark(db, &root, &name, &author, None))?;
+                .write(|db| marks::set(db, &root, &name, &author, Marked::Time))?;
             Ok(Answer::Done)
         }
         VersionRequest::Store { path, reason } => {
@@ -111,25 +118,24 @@ pub(super) fn serve(
     }
 }
 
-fn list(keeper: &mut Keeper, path: &Path) -> Reply<Vec<FileVersion>> {
-    keeper.catch_up(path, DISK)?;
+fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
+    keeper.catch_up(path, &Author::Disk)?;
     let Some(file) = admit(keeper, path, 0)? else {
         admit(keeper, path, len_on_disk(path))?;
         // The store's failure may be the reason why it has nothing.
         return keeper.store.commit().map(|()| Vec::new());
     };
-    let filter = "file = ? ORDER BY id DESC LIMIT ?";
     let rows = keeper
         .store
-        .read(|db| db.versions(filter, [file, LISTED_COUNT_MAX]))?;
+        .read(|db| db.recent_versions(file, LISTED_COUNT_MAX))?;
     let open = keeper.recorder.followers().find(|it| it.path() == path);
     let current = open.map(|it| hash(&it.unsaved("").bytes));
     let zone = TimeZone::system();
     let versions = rows.into_iter().map(|row| FileVersion {
-        id: row.id,
+        id: row.id.raw(),
         time_ms: row.time_ms,
         time: local_time(row.time_ms, &zone),
-        author: row.author,
+        author: row.author.into(),
         reason: row.reason,
         added: row.added,
         removed: row.removed,
@@ -142,33 +148,32 @@ fn list(keeper: &mut Keeper, path: &Path) -> Reply<Vec<FileVersion>> {
     Ok(versions.collect())
 }
 
-pub(super) fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents> {
-    let key = [admit(keeper, path, 0)?, Some(id)].map(|it| it.map(u64::cast_signed));
-    let Some(row) = keeper
-        .store
-        .read(|db| db.versions("file = ? AND id = ?", key))?
-        .pop()
-    else {
+fn read(keeper: &mut Keeper, path: &Path, id: VersionId) -> Result<Contents> {
+    let row = match admit(keeper, path, 0)? {
+        Some(file) => keeper.store.read(|db| db.version_of(file, id))?,
+        None => None,
+    };
+    let Some(row) = row else {
         let message = format!(
             "{} has no version {id}; list its versions again",
             path.display()
         );
-        return fail(ErrorCode::NotFound, message);
+        return Err(HistoryError::NotFound(message));
     };
     let bytes = keeper
         .store
         .read(|db| db.contents(&row)?.ok_or(StoreError::Version(id)))?;
     // The contents may be about to replace the present text. Storing that can remove this version.
-    keeper.catch_up(path, DISK)?;
+    keeper.catch_up(path, &Author::Disk)?;
     Ok(Contents {
         bytes: bytes.into(),
         encoding: row.encoding,
     })
 }
 
-fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Reply<ProjectChanges> {
+fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Result<ProjectChanges> {
     let now = timestamp(now_ms()).to_zoned_datetime(TimeZone::system());
-    let marks = keeper.store.read(|db| changes::marks(db, root))?;
+    let marks = keeper.store.read(|db| marks::list(db, root))?;
     let (time_ms, since) = if let Some((mark, since)) = marks.iter().find(|it| it.0.name == since) {
         (mark.time_ms, *since)
     } else if let Some(time) = moment::parse(since, &now) {
@@ -176,7 +181,7 @@ fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Reply<Proje
         (time_ms, Since::Time(time_ms))
     } else {
         let message = format!("{since:?} is neither a mark nor a time; try 1h, 14:30 or a date");
-        return fail(ErrorCode::NotFound, message);
+        return Err(HistoryError::NotFound(message));
     };
     let mut files = Vec::new();
     for file in keeper.store.read(|db| db.changed_files_under(root))? {
@@ -192,7 +197,7 @@ fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Reply<Proje
 }
 
 /// Returns the contents of a file and of its unsaved buffer.
-fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Reply<Vec<NewVersion>> {
+fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Result<Vec<NewVersion>> {
     admit(keeper, path, len_on_disk(path))?;
     let name = path.display();
     let mut versions = match keeper.read_disk(path, Source::Request, reason) {
@@ -201,7 +206,7 @@ fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Reply<Vec
         Err(_) if path.exists() && !path.is_file() => {
             return refuse(path, "it is not a regular file");
         }
-        Err(error) => return fail(ErrorCode::System, format!("cannot read {name}: {error}")),
+        Err(error) => return Err(HistoryError::Failed(format!("cannot read {name}: {error}"))),
     };
     let is_open = keeper.recorder.is_open(path);
     match keeper.recorder.followers().find(|it| it.path() == path) {
@@ -210,12 +215,12 @@ fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Reply<Vec
         _ => {}
     }
     if versions.is_empty() {
-        return fail(ErrorCode::NotFound, format!("no file {name}"));
+        return Err(HistoryError::NotFound(format!("no file {name}")));
     }
     Ok(versions)
 }
 
-fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Reply<Answer> {
+fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<Answer> {
     for version in &versions {
         check_label(&version.reason)?;
         admit(keeper, &version.path, version.bytes.len() as u64)?;
@@ -226,15 +231,9 @@ fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Reply<Answer> {
     keeper.store.commit().map(|()| Answer::Done)
 }
 
-fn forget(keeper: &mut Keeper, path: &Path) -> Reply<u64> {
+fn forget(keeper: &mut Keeper, path: &Path) -> Result<u64> {
     keeper.store.commit().ok();
-    let count = keeper.store.read(|db| {
-        let count = |id| db.number(&format!("SELECT count(*) FROM versions WHERE file = {id}"));
-        db.files_under(path)?
-            .iter()
-            .map(|file| count(file.id))
-            .sum()
-    })?;
+    let count = keeper.store.read(|db| db.version_count_under(path))?;
     for open in keeper
         .recorder
         .followers()
@@ -249,13 +248,13 @@ fn forget(keeper: &mut Keeper, path: &Path) -> Reply<u64> {
             "versions may remain in {}; delete that file",
             damaged.display()
         );
-        return fail(ErrorCode::System, message);
+        return Err(HistoryError::Failed(message));
     }
     Ok(count)
 }
 
 /// Checks that a file may have a version of this size. Returns its id if the store knows it.
-fn admit(keeper: &mut Keeper, path: &Path, len: u64) -> Reply<Option<u64>> {
+fn admit(keeper: &mut Keeper, path: &Path, len: u64) -> Result<Option<FileId>> {
     if let Some(why) = keeper.refusal(path, len) {
         return refuse(path, why);
     }
@@ -270,33 +269,27 @@ fn len_on_disk(path: &Path) -> u64 {
     path.metadata().map_or(0, |it| it.len())
 }
 
-fn resolve(name: &str) -> Reply<PathBuf> {
-    match paths::join("", name) {
-        Ok(name) => Ok(paths::canonical(&name)),
-        Err(error) => fail(ErrorCode::Limit, error.to_string()),
+fn resolve(name: &str) -> Result<PathBuf> {
+    match names::join("", name) {
+        Ok(name) => Ok(names::canonical(&name)),
+        Err(error) => Err(HistoryError::Invalid(error.to_string())),
     }
 }
 
-pub(crate) fn root_of(directory: &str) -> Reply<PathBuf> {
+pub(crate) fn root_of(directory: &str) -> Result<PathBuf> {
     let directory = resolve(directory)?;
     Ok(project::root(&directory).unwrap_or(&directory).to_owned())
 }
 
-pub(crate) fn check_label(label: &str) -> Reply<()> {
+pub(crate) fn check_label(label: &str) -> Result<()> {
     if label.trim().is_empty() || label.len() > LABEL_LEN_MAX || label.contains(char::is_control) {
         let message = format!("invalid name or reason; use one line of 1 to {LABEL_LEN_MAX} bytes");
-        return fail(ErrorCode::Limit, message);
+        return Err(HistoryError::Invalid(message));
     }
     Ok(())
 }
 
-fn refuse<T>(path: &Path, why: &str) -> Reply<T> {
-    fail(
-        ErrorCode::Denied,
-        format!("{} has no history, because {why}", path.display()),
-    )
-}
-
-pub(super) fn fail<T>(code: ErrorCode, message: impl Into<String>) -> Reply<T> {
-    Err(ErrorMessage::new(code, message))
+fn refuse<T>(path: &Path, why: &str) -> Result<T> {
+    let message = format!("{} has no history, because {why}", path.display());
+    Err(HistoryError::Denied(message))
 }

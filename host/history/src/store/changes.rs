@@ -1,77 +1,39 @@
-//! Marks, and what has changed in a project since a mark or a time.
+//! The change of a file since a mark or a time.
 
-use std::path::Path;
-
-use apex_core::protocol::v2::extension::versions::{FileChange, HistoryMark};
-use jiff::tz::TimeZone;
+use apex_core::protocol::v2::extension::versions::FileChange;
 use rusqlite::params;
 
 use super::database::{Database, FileRow, VersionRow};
 use super::delta::Delta;
 use super::error::Result;
-use super::version::{Kind, local_time, now_ms};
-use crate::storage::files::name_of;
-
-const MARK_COUNT_MAX: u64 = 1000;
+use super::version::Kind;
+use crate::model::ids::VersionId;
+use crate::names::name_of;
 
 /// The end of the past.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Since {
+pub(crate) enum Since {
     Time(u64),
-    Version(u64),
+    /// The newest version at that time, if the store had any.
+    Version(Option<VersionId>),
 }
 
-pub(super) fn set_mark(
-    db: &Database,
-    root: &Path,
-    name: &str,
-    author: &str,
-    snapshot: Option<u64>,
-) -> Result {
-    db.sql.execute(
-        "REPLACE INTO marks SELECT ?, ?, ?, ?, ifnull(max(id), 0), NULL, ? FROM versions",
-        params![name_of(root), name, now_ms(), author, snapshot],
-    )?;
-    db.sql.execute(
-        "DELETE FROM marks WHERE rowid NOT IN \
-         (SELECT rowid FROM marks ORDER BY rowid DESC LIMIT ?)",
-        [MARK_COUNT_MAX],
-    )?;
-    Ok(())
-}
-
-/// Returns the marks of a project and of the directories around it, newest first.
-pub(super) fn marks(db: &Database, root: &Path) -> Result<Vec<(HistoryMark, Since)>> {
-    let zone = TimeZone::system();
-    let query = "SELECT name, time_ms, author, last_version FROM marks \
-        WHERE instr(? || '/', rtrim(root, '/') || '/') = 1 ORDER BY rowid DESC";
-    db.rows(query, [name_of(root)], |row| {
-        let mark = HistoryMark {
-            name: row.get(0)?,
-            time_ms: row.get(1)?,
-            time: local_time(row.get(1)?, &zone),
-            author: row.get(2)?,
-        };
-        Ok((mark, Since::Version(row.get(3)?)))
-    })
-}
-
-pub(super) fn of_file(db: &Database, file: &FileRow, since: Since) -> Result<Option<FileChange>> {
+pub(crate) fn of_file(db: &Database, file: &FileRow, since: Since) -> Result<Option<FileChange>> {
     let all = db.versions(
         "file = ? AND kind != ? ORDER BY id",
-        [file.id, Kind::Elsewhere as u64],
+        params![file.id, Kind::Elsewhere as u8],
     )?;
-    let last_old = all.iter().rposition(|it| match since {
-        Since::Time(time_ms) => it.time_ms <= time_ms,
-        Since::Version(id) => it.id <= id,
+    let last_old = all.iter().rposition(|version| match since {
+        Since::Time(time_ms) => version.time_ms <= time_ms,
+        Since::Version(id) => Some(version.id) <= id,
     });
     // A file that was first seen later is assumed to have been the same until then.
-    let existed = all.first().is_some_and(|it| !it.is_new_file);
+    let existed = all.first().is_some_and(|version| !version.is_new_file);
     let (old, new) = all.split_at(last_old.map_or(usize::from(existed), |index| index + 1));
     let Some(newest) = new.last() else {
         return Ok(None);
     };
-    let exists = |it: &&VersionRow| it.kind != Kind::Deleted;
+    let exists = |version: &&VersionRow| version.kind != Kind::Deleted;
     let before = old.last().filter(exists);
     let after = Some(newest).filter(exists);
     if before.zip(after).is_some_and(|(a, b)| a.hash == b.hash) {
@@ -83,7 +45,7 @@ pub(super) fn of_file(db: &Database, file: &FileRow, since: Since) -> Result<Opt
     let mut authors = Vec::new();
     for version in new
         .iter()
-        .filter(|it| it.added + it.removed > 0 || it.len == 0)
+        .filter(|version| version.added + version.removed > 0 || version.len == 0)
     {
         if !authors.contains(&version.author) {
             authors.push(version.author.clone());
@@ -91,10 +53,10 @@ pub(super) fn of_file(db: &Database, file: &FileRow, since: Since) -> Result<Opt
     }
     Ok(Some(FileChange {
         path: name_of(&file.path),
-        before: before.map(|it| it.id),
-        after: newest.id,
+        before: before.map(|version| version.id.raw()),
+        after: newest.id.raw(),
         time_ms: newest.time_ms,
-        authors,
+        authors: authors.into_iter().map(String::from).collect(),
         added: delta.added,
         removed: delta.removed,
         deleted: after.is_none(),

@@ -4,13 +4,18 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::Place;
+use rusqlite::types::{FromSql, ValueRef};
 use rusqlite::{Connection, OptionalExtension as _, Params, Row, params};
 
 use super::delta::{self, Delta};
 use super::error::{Result, StoreError};
-use super::stamp::{MODE_MASK, Stamp};
-use super::version::{DISK, Hash, Kind, NewVersion, Source, hash, now_ms};
-use crate::storage::files::{name_of, path_of};
+use super::version::{Kind, NewVersion, Source};
+use crate::clock::now_ms;
+use crate::model::author::Author;
+use crate::model::hash::{Hash, hash};
+use crate::model::ids::{FileId, VersionId};
+use crate::model::stamp::{MODE_MASK, Stamp};
+use crate::names::{name_of, path_of};
 
 /// Each entry leads to the next format.
 const UPGRADES: [&str; 3] = [
@@ -26,32 +31,32 @@ const PRAGMAS: &str = "PRAGMA secure_delete = ON; PRAGMA synchronous = EXTRA; \
     PRAGMA temp_store = MEMORY; PRAGMA cell_size_check = ON;";
 
 #[derive(Debug)]
-pub(super) struct Database {
+pub(crate) struct Database {
     pub(super) sql: Connection,
 }
 
 #[derive(Debug)]
-pub(super) struct FileRow {
-    pub(super) id: u64,
-    pub(super) path: PathBuf,
-    pub(super) is_private: bool,
-    pub(super) mode: Option<u32>,
+pub(crate) struct FileRow {
+    pub(crate) id: FileId,
+    pub(crate) path: PathBuf,
+    pub(crate) is_private: bool,
+    pub(crate) mode: Option<u32>,
 }
 
 #[derive(Debug)]
-pub(super) struct VersionRow {
-    pub(super) id: u64,
-    pub(super) time_ms: u64,
-    pub(super) seen_ms: u64,
-    pub(super) author: String,
-    pub(super) reason: String,
-    pub(super) kind: Kind,
-    pub(super) is_new_file: bool,
-    pub(super) added: u64,
-    pub(super) removed: u64,
-    pub(super) len: u64,
-    pub(super) hash: Hash,
-    pub(super) encoding: Option<String>,
+pub(crate) struct VersionRow {
+    pub(crate) id: VersionId,
+    pub(crate) time_ms: u64,
+    pub(crate) seen_ms: u64,
+    pub(crate) author: Author,
+    pub(crate) reason: String,
+    pub(crate) kind: Kind,
+    pub(crate) is_new_file: bool,
+    pub(crate) added: u64,
+    pub(crate) removed: u64,
+    pub(crate) len: u64,
+    pub(crate) hash: Hash,
+    pub(crate) encoding: Option<String>,
     depth: u64,
 }
 
@@ -82,21 +87,30 @@ impl Database {
         Ok(rows.collect::<rusqlite::Result<_>>()?)
     }
 
-    pub(super) fn ids(&self, query: &str, parameters: impl Params) -> Result<Vec<u64>> {
+    pub(super) fn column<T: FromSql>(
+        &self,
+        query: &str,
+        parameters: impl Params,
+    ) -> Result<Vec<T>> {
         self.rows(query, parameters, |row| row.get(0))
     }
 
     /// Returns the id of the new row.
-    pub(super) fn insert(&self, statement: &str, parameters: impl Params) -> Result<u64> {
+    pub(super) fn insert<Id: FromSql>(
+        &self,
+        statement: &str,
+        parameters: impl Params,
+    ) -> Result<Id> {
         self.sql.execute(statement, parameters)?;
-        Ok(self.sql.last_insert_rowid().cast_unsigned())
+        let id = Id::column_result(ValueRef::Integer(self.sql.last_insert_rowid()));
+        Ok(id.map_err(rusqlite::Error::from)?)
     }
 
     pub(super) fn number(&self, query: &str) -> Result<u64> {
         Ok(self.sql.query_row(query, [], |row| row.get(0))?)
     }
 
-    pub(super) fn place(&self) -> Result<Place> {
+    pub(crate) fn place(&self) -> Result<Place> {
         self.number("SELECT place FROM progress").map(Place::new)
     }
 
@@ -108,29 +122,29 @@ impl Database {
         Ok(())
     }
 
-    pub(super) fn file(&self, path: &Path) -> Result<Option<FileRow>> {
+    pub(crate) fn file(&self, path: &Path) -> Result<Option<FileRow>> {
         Ok(self.files("path = ?", [name_of(path)])?.pop())
     }
 
-    pub(super) fn has_versions(&self, path: &Path) -> Result<bool> {
+    pub(crate) fn has_versions(&self, path: &Path) -> Result<bool> {
         let filter = "path = ? AND EXISTS (SELECT 1 FROM versions WHERE file = files.id)";
         Ok(!self.files(filter, [name_of(path)])?.is_empty())
     }
 
     /// Returns the files at or under a path, sorted.
-    pub(super) fn files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+    pub(crate) fn files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
         self.files_under_where(path, "1")
     }
 
     /// The same without the files that have only been seen once, as most of a snapshot's have.
-    pub(super) fn changed_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+    pub(crate) fn changed_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
         let has_changed =
             "SELECT count(*) > 1 OR max(is_new_file) FROM versions WHERE file = files.id";
         self.files_under_where(path, has_changed)
     }
 
     /// The same without the files that only snapshots know.
-    pub(super) fn watched_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+    pub(crate) fn watched_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
         let filter = "is_watched AND path > ?1 || '/' AND path < ?1 || '0'";
         let filter =
             format!("id IN (SELECT id FROM files INDEXED BY watched_files WHERE {filter})");
@@ -144,7 +158,7 @@ impl Database {
         self.files(&filter, [name_of(path).trim_end_matches('/')])
     }
 
-    pub(super) fn file_of(&self, version: u64) -> Result<Option<FileRow>> {
+    pub(crate) fn file_of(&self, version: VersionId) -> Result<Option<FileRow>> {
         let filter = "id = (SELECT file FROM versions WHERE id = ?)";
         Ok(self.files(filter, [version])?.pop())
     }
@@ -190,20 +204,76 @@ impl Database {
         })
     }
 
+    pub(crate) fn version(&self, id: VersionId) -> Result<Option<VersionRow>> {
+        Ok(self.versions("id = ?", [id])?.pop())
+    }
+
+    /// Returns a version only if it belongs to this file.
+    pub(crate) fn version_of(&self, file: FileId, id: VersionId) -> Result<Option<VersionRow>> {
+        Ok(self
+            .versions("file = ? AND id = ?", params![file, id])?
+            .pop())
+    }
+
+    pub(crate) fn version_with_hash(&self, path: &Path, hash: Hash) -> Result<Option<VersionRow>> {
+        let filter = "file = (SELECT id FROM files WHERE path = ?) AND hash = ?";
+        Ok(self.versions(filter, params![name_of(path), hash])?.pop())
+    }
+
+    /// Returns a file's versions, newest first.
+    pub(crate) fn recent_versions(&self, file: FileId, count_max: u64) -> Result<Vec<VersionRow>> {
+        self.versions(
+            "file = ? ORDER BY id DESC LIMIT ?",
+            params![file, count_max],
+        )
+    }
+
+    /// Returns a file's versions above `after` and up to `until`, oldest first. It may have been
+    /// renamed, so it is also found by its `known` versions.
+    pub(crate) fn versions_between(
+        &self,
+        path: &Path,
+        known: [Option<VersionId>; 2],
+        [after, until]: [Option<VersionId>; 2],
+    ) -> Result<Vec<VersionRow>> {
+        let filter = "file IN (SELECT id FROM files WHERE path = ? \
+            UNION SELECT file FROM versions WHERE id IN (?, ?)) \
+            AND id > ifnull(?, 0) AND id <= ifnull(?, 0) ORDER BY id";
+        self.versions(
+            filter,
+            params![name_of(path), known[0], known[1], after, until],
+        )
+    }
+
+    pub(crate) fn version_count_under(&self, path: &Path) -> Result<u64> {
+        let count = |id| self.number(&format!("SELECT count(*) FROM versions WHERE file = {id}"));
+        self.files_under(path)?
+            .iter()
+            .map(|file| count(file.id))
+            .sum()
+    }
+
+    /// Returns the newest version of any file.
+    pub(crate) fn last_version(&self) -> Result<Option<VersionId>> {
+        Ok(self
+            .column("SELECT id FROM versions ORDER BY id DESC LIMIT 1", [])?
+            .pop())
+    }
+
     /// Returns a file's newest version of one of these kinds.
-    pub(super) fn newest(&self, file: u64, kinds: &[Kind]) -> Result<Option<VersionRow>> {
+    pub(crate) fn newest(&self, file: FileId, kinds: &[Kind]) -> Result<Option<VersionRow>> {
         let mask: u64 = kinds.iter().map(|kind| 1_u64 << *kind as u8).sum();
         let filter = "file = ? AND (1 << kind) & ? ORDER BY id DESC LIMIT 1";
-        Ok(self.versions(filter, [file, mask])?.pop())
+        Ok(self.versions(filter, params![file, mask])?.pop())
     }
 
     /// Returns the version that describes a file or its buffer now.
-    pub(super) fn present(&self, file: u64) -> Result<Option<VersionRow>> {
+    pub(crate) fn present(&self, file: FileId) -> Result<Option<VersionRow>> {
         self.newest(file, &[Kind::Unsaved, Kind::Saved, Kind::Deleted])
     }
 
     /// Returns a version's contents, or `None` if they are damaged.
-    pub(super) fn contents(&self, version: &VersionRow) -> Result<Option<Vec<u8>>> {
+    pub(crate) fn contents(&self, version: &VersionRow) -> Result<Option<Vec<u8>>> {
         let own = "SELECT base, delta FROM versions WHERE id = ?1 AND ifnull(base, 0) < id";
         if let Some(bytes) = self.apply_chain(own, version)? {
             return Ok(Some(bytes));
@@ -231,7 +301,7 @@ impl Database {
     }
 
     /// Returns the version that has the contents now, unless the file is private.
-    pub(super) fn add(&self, new: &NewVersion) -> Result<Option<u64>> {
+    pub(crate) fn add(&self, new: &NewVersion) -> Result<Option<VersionId>> {
         let hash = hash(&new.bytes);
         let metadata = new.path.metadata().ok();
         let inode = metadata.as_ref().map(|it| it.ino().cast_signed());
@@ -255,7 +325,7 @@ impl Database {
         };
         self.sql.execute(
             "UPDATE versions SET seen_ms = ? WHERE id = ?",
-            [now_ms(), same.id],
+            params![now_ms(), same.id],
         )?;
         if new.source == Source::Buffer {
             let delete = "DELETE FROM backups WHERE id = ?";
@@ -269,7 +339,7 @@ impl Database {
         Ok(Some(same.id))
     }
 
-    fn duplicate(&self, file: u64, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
+    fn duplicate(&self, file: FileId, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
         let mut candidates = Vec::new();
         if new.source == Source::Precaution
             || new.source == Source::Snapshot && new.kind == Kind::Elsewhere
@@ -291,7 +361,7 @@ impl Database {
         }
     }
 
-    fn add_version(&self, file: u64, new: &NewVersion, hash: Hash) -> Result<u64> {
+    fn add_version(&self, file: FileId, new: &NewVersion, hash: Hash) -> Result<VersionId> {
         let previous = self.present(file)?;
         let previous = previous.as_ref();
         // Reading the base back keeps damage from spreading to new versions.
@@ -395,7 +465,7 @@ impl Database {
 
 /// Dates contents that were found in a file by when they got there, which may be long ago.
 fn time_of(new: &NewVersion, previous: Option<&VersionRow>) -> u64 {
-    let is_found = new.author == DISK && new.kind == Kind::Saved;
+    let is_found = new.author == Author::Disk && new.kind == Kind::Saved;
     let previous = previous.filter(|it| is_found && it.kind == Kind::Saved);
     let Some((previous, file)) = previous.zip(new.path.metadata().ok()) else {
         return new.time_ms;

@@ -16,16 +16,16 @@ const COMPRESSED_LEN_MIN: usize = 64;
 type Replacement<'a> = (usize, usize, &'a [u8]);
 
 #[derive(Debug, Default)]
-pub(super) struct Delta<'a> {
+pub(crate) struct Delta<'a> {
     replacements: Vec<Replacement<'a>>,
     /// The numbers of lines.
-    pub(super) added: u64,
-    pub(super) removed: u64,
+    pub(crate) added: u64,
+    pub(crate) removed: u64,
 }
 
 impl<'a> Delta<'a> {
     /// Returns the delta from nothing.
-    pub(super) fn whole(new: &'a [u8]) -> Self {
+    pub(crate) fn whole(new: &'a [u8]) -> Self {
         Self {
             replacements: vec![(0, 0, new)],
             added: line_count(new),
@@ -33,7 +33,7 @@ impl<'a> Delta<'a> {
         }
     }
 
-    pub(super) fn between(old: &[u8], new: &'a [u8]) -> Self {
+    pub(crate) fn between(old: &[u8], new: &'a [u8]) -> Self {
         let mut delta = Self::default();
         let mut old_text = Latin1::new(old);
         let mut new_text = Latin1::new(new);
@@ -58,11 +58,11 @@ impl<'a> Delta<'a> {
     }
 
     /// Returns the number of bytes that it does not share with the old contents.
-    pub(super) fn new_len(&self) -> usize {
+    pub(crate) fn new_len(&self) -> usize {
         self.replacements.iter().map(|(.., new)| new.len()).sum()
     }
 
-    pub(super) fn encode(&self) -> Vec<u8> {
+    pub(crate) fn encode(&self) -> Vec<u8> {
         let bytes = postcard::to_allocvec(&self.replacements).expect("a delta always encodes");
         let is_short = bytes.len() < COMPRESSED_LEN_MIN;
         compress_to_vec(&bytes, if is_short { 0 } else { COMPRESSION_LEVEL })
@@ -70,7 +70,7 @@ impl<'a> Delta<'a> {
 }
 
 /// Returns `None` if the delta is damaged.
-pub(super) fn apply(old: &[u8], encoded: &[u8]) -> Option<Vec<u8>> {
+pub(crate) fn apply(old: &[u8], encoded: &[u8]) -> Option<Vec<u8>> {
     // Positions can take more room than the lines that they replace.
     let len_max = usize::try_from(CONTENTS_LEN_MAX * 16).ok()?;
     let bytes = decompress_to_vec_with_limit(encoded, len_max).ok()?;

@@ -4,10 +4,12 @@ use std::io;
 
 use rusqlite::{Error, ErrorCode};
 
-pub(super) type Result<T = ()> = std::result::Result<T, StoreError>;
+use crate::model::ids::VersionId;
+
+pub(crate) type Result<T = ()> = std::result::Result<T, StoreError>;
 
 #[derive(Debug, thiserror::Error)]
-pub(super) enum StoreError {
+pub(crate) enum StoreError {
     #[error("{0}; make room on its disk, or check its permissions")]
     Sqlite(#[from] Error),
     #[error("{0}; make room on its disk, or check its permissions")]
@@ -15,12 +17,12 @@ pub(super) enum StoreError {
     #[error("it has format {0}, from a newer apex; upgrade apex, or move the file away")]
     Newer(u32),
     #[error("version {0} is damaged; try another version")]
-    Version(u64),
+    Version(VersionId),
 }
 
 impl StoreError {
     /// Returns whether the database itself is damaged, so that trying again is useless.
-    pub(super) const fn is_damage(&self) -> bool {
+    pub(crate) const fn is_damage(&self) -> bool {
         match self {
             Self::Sqlite(Error::SqliteFailure(error, _)) => matches!(
                 error.code,

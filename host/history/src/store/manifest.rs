@@ -5,17 +5,20 @@ use std::collections::BTreeMap;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use serde::Deserialize;
 
+use super::columns::decode;
 use super::database::Database;
 use super::error::Result;
-use super::snapshot::{Extent, Snapshot};
-use super::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree, decode};
+use crate::model::ids::{VersionId, zero_as_none};
+use crate::model::snapshot::{Extent, Snapshot};
+use crate::model::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 
 const DECODED_LEN_MAX: usize = 256 << 20;
 
 #[derive(Deserialize)]
 struct Manifest {
     started_ms: u64,
-    last_version: u64,
+    #[serde(with = "zero_as_none")]
+    last_version: Option<VersionId>,
     /// By relative name.
     rows: BTreeMap<String, Row>,
 }
@@ -25,7 +28,7 @@ struct Row {
     disk: OnDisk,
     /// A hash of the metadata that changes with the contents.
     stamp: u64,
-    unsaved: Option<u64>,
+    unsaved: Option<VersionId>,
 }
 
 #[derive(Deserialize)]
@@ -34,7 +37,7 @@ enum OnDisk {
     Directory,
     Ignored,
     Skipped(String),
-    Stored { version: u64, mode: u32 },
+    Stored { version: VersionId, mode: u32 },
 }
 
 /// Returns none if the manifest is damaged.
@@ -67,7 +70,7 @@ fn convert(db: &Database, row: &Row) -> Result<Option<Entry>> {
         OnDisk::Directory => return Ok(Some(Entry::bare(Kind::Directory(Tree::default())))),
         OnDisk::Ignored => return Ok(Some(Entry::bare(Kind::Unknown))),
         OnDisk::Skipped(why) => (missing(why), None),
-        OnDisk::Stored { version, mode } => match db.versions("id = ?", [version])?.pop() {
+        OnDisk::Stored { version, mode } => match db.version(*version)? {
             Some(found) => (Source::Version(found.id, found.hash), Some(*mode)),
             None => (missing("its version has expired or was forgotten"), None),
         },

@@ -12,12 +12,12 @@ use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 use apex_core::text::wildcard;
 use apex_sys::project;
 
-use super::version::{Hash, hash};
-use crate::storage::files::{name_of, paths};
+use crate::model::hash::{Hash, hash};
+use crate::model::tree::TOO_LARGE;
+use crate::names::{matches_any_spelling, name_of};
 
-pub(super) const DAY_MS: u64 = 24 * 3600 * 1000;
-pub(super) const PRIVATE: &str = "it is private";
-pub(super) const TOO_LARGE: &str = "it is larger than history.file-size";
+pub(crate) const DAY_MS: u64 = 24 * 3600 * 1000;
+pub(crate) const PRIVATE: &str = "it is private";
 /// Files that programs create for one call of an editor.
 const TEMPORARY_PATTERNS: &str = "*/crontab.??????/crontab:*/git-blob-??????/*:*/git-difftool.*/*";
 /// The names of files that usually hold passwords or keys.
@@ -37,7 +37,7 @@ const KEY_MARKS: [&str; 4] = [
 const HEAD_LEN: usize = 8192;
 
 /// Returns whether a file's name or its start suggests that it holds secrets.
-pub(super) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
+pub(crate) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let is_in = |all: &str| all.split(' ').any(|it| wildcard::matches(it, &name));
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD_LEN)]);
@@ -50,7 +50,7 @@ pub(super) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
 pub(crate) struct Policy(BTreeMap<String, String>);
 
 impl Policy {
-    pub(super) fn of(state: &State) -> Self {
+    pub(crate) fn of(state: &State) -> Self {
         let own = state
             .meta()
             .settings
@@ -62,12 +62,12 @@ impl Policy {
         )
     }
 
-    pub(super) fn reads(key: &str) -> bool {
+    pub(crate) fn reads(key: &str) -> bool {
         [SWITCH, DAYS, SIZE, FILE_SIZE, EXCLUDE, PATTERNS_SETTING].contains(&key)
             || TEMPORARY_FILE.parameter(key).is_some()
     }
 
-    pub(super) fn set(&mut self, key: &str, value: Option<&str>) {
+    pub(crate) fn set(&mut self, key: &str, value: Option<&str>) {
         match value {
             Some(value) => self.0.insert(key.into(), value.into()),
             None => self.0.remove(key),
@@ -82,12 +82,12 @@ impl Policy {
         hash(format!("{:?}", Vec::from_iter(own)).as_bytes())
     }
 
-    pub(super) fn is_on(&self) -> bool {
+    pub(crate) fn is_on(&self) -> bool {
         self.value(SWITCH, truth).unwrap_or(true)
     }
 
     /// A mistyped limit is no limit, so that it erases nothing.
-    pub(super) fn age_ms_max(&self) -> u64 {
+    pub(crate) fn age_ms_max(&self) -> u64 {
         self.value(DAYS, history::days)
             .map_or(u64::MAX, |days| days.saturating_mul(DAY_MS))
     }
@@ -103,11 +103,11 @@ impl Policy {
     }
 
     /// Returns why a file of this size gets no versions.
-    pub(super) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
+    pub(crate) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
         let name = name_of(path);
         let matches = |all: &str| {
             all.split(':')
-                .any(|it| paths::matches_any_spelling(it.trim(), &name))
+                .any(|it| matches_any_spelling(it.trim(), &name))
         };
         let is_temporary = |dir: &Path| project::is_shared(dir) || dir == std::env::temp_dir();
         if matches(

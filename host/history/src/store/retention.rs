@@ -1,7 +1,7 @@
 //! Removes versions and snapshots: those that exceed the limits, and those that the user wants
 //! forgotten. A version stays as long as a snapshot needs it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use rusqlite::params;
@@ -10,11 +10,12 @@ use super::database::Database;
 use super::delta::Delta;
 use super::error::Result;
 use super::policy::Policy;
-use super::snapshot::Snapshot;
-use super::tree::{self, Pins};
-use crate::storage::files::name_of;
+use super::snapshots;
+use super::trees::{self, Pins};
+use crate::model::ids::{SnapshotId, TreeId, VersionId};
+use crate::names::name_of;
 
-pub(super) const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
+const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
     FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
 /// Selects the versions that were made in a buffer, which may exist nowhere else.
 const DRAFTS: &str = "author != 'disk' AND id NOT IN backups";
@@ -27,6 +28,18 @@ pub(super) enum Growth {
     Versions,
     /// A snapshot removes neither drafts nor the newest operation.
     Snapshot,
+}
+
+/// The space that the store has for a snapshot.
+#[derive(Debug)]
+pub(crate) enum Capacity {
+    Enough,
+    Limited {
+        /// The bytes that all snapshots can have without removing a draft.
+        len: u64,
+        /// The versions that running operations need, with their lengths.
+        pinned: BTreeMap<VersionId, u64>,
+    },
 }
 
 /// Erases the versions, marks and operations at or under a path. Returns the number of versions.
@@ -45,7 +58,7 @@ pub(super) fn erase(db: &Database, path: &Path) -> Result<u64> {
     }
     if row_count > 0 {
         collect_garbage(db)?;
-        tree::scrub(db, FORGOTTEN)?;
+        trees::scrub(db, FORGOTTEN)?;
     }
     remove_unused_files(db)?;
     Ok(count as u64)
@@ -64,7 +77,8 @@ pub(super) fn expire(db: &Database, policy: &Policy, now_ms: u64) -> Result {
          (SELECT id FROM operations ORDER BY id DESC LIMIT ?)",
         [OPERATION_COUNT_MAX],
     )?;
-    let mut old = db.ids("SELECT id FROM versions WHERE seen_ms < ?", [oldest])?;
+    let mut old: Vec<VersionId> =
+        db.column("SELECT id FROM versions WHERE seen_ms < ?", [oldest])?;
     if count == 0 && old.is_empty() {
         return Ok(());
     }
@@ -74,17 +88,22 @@ pub(super) fn expire(db: &Database, policy: &Policy, now_ms: u64) -> Result {
 }
 
 /// Removes the oldest contents until the store fits, or only one version is left.
-pub(super) fn shrink(db: &Database, policy: &Policy, running: &[u64], growth: Growth) -> Result {
+pub(super) fn shrink(
+    db: &Database,
+    policy: &Policy,
+    running: &[SnapshotId],
+    growth: Growth,
+) -> Result {
     let len_max = policy.store_len_max();
     while db.number(USED_LEN)? > len_max {
         let pins = collect_garbage(db)?;
-        let unpinned = |filter: &str| -> Result<Vec<(u64, u64)>> {
+        let unpinned = |filter: &str| -> Result<Vec<(VersionId, u64)>> {
             let query = format!("SELECT id, seen_ms FROM versions WHERE {filter} ORDER BY 2, 1");
             let mut all = db.rows(&query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
             all.retain(|(id, _)| !pins.versions.contains_key(id));
             Ok(all)
         };
-        let ids = |rows: &[(u64, u64)]| Vec::from_iter(rows.iter().map(|it| it.0));
+        let ids = |rows: &[(VersionId, u64)]| Vec::from_iter(rows.iter().map(|it| it.0));
         let unused = unpinned("id IN backups")?;
         if !unused.is_empty() {
             remove_versions(db, &ids(&unused))?;
@@ -107,7 +126,7 @@ pub(super) fn shrink(db: &Database, policy: &Policy, running: &[u64], growth: Gr
             _ => older,
         };
         let is_older =
-            |(_, time_ms): &(u64, u64)| versions.first().is_none_or(|it| it.1 > *time_ms);
+            |(_, time_ms): &(SnapshotId, u64)| versions.first().is_none_or(|it| it.1 > *time_ms);
         if is_crowding || snapshots.first().is_some_and(is_older) {
             for (id, _) in &snapshots[..snapshots.len().div_ceil(8)] {
                 db.sql.execute("DELETE FROM snapshots WHERE id = ?", [id])?;
@@ -121,9 +140,22 @@ pub(super) fn shrink(db: &Database, policy: &Policy, running: &[u64], growth: Gr
     Ok(())
 }
 
-/// Returns how much of the store no snapshot may take.
-pub(super) fn drafts_len(db: &Database) -> Result<u64> {
-    len_of(db, DRAFTS)
+/// Returns whether a snapshot can add `wanted_len` bytes.
+pub(crate) fn capacity(
+    db: &Database,
+    policy: &Policy,
+    running: &[SnapshotId],
+    wanted_len: u64,
+) -> Result<Capacity> {
+    let len_max = policy.store_len_max() / 8 * 7;
+    if db.number(USED_LEN)? + wanted_len <= len_max {
+        return Ok(Capacity::Enough);
+    }
+
+    Ok(Capacity::Limited {
+        len: len_max.saturating_sub(len_of(db, DRAFTS)?),
+        pinned: pins(db, running)?.versions,
+    })
 }
 
 /// Estimates the space that some versions take, with their spares and indexes.
@@ -137,20 +169,19 @@ fn len_of(db: &Database, filter: &str) -> Result<u64> {
 /// Returns the ids and times of the snapshots that no running operation needs, oldest first.
 fn expendable_snapshots(
     db: &Database,
-    running: &[u64],
+    running: &[SnapshotId],
     spares_last: bool,
-) -> Result<Vec<(u64, u64)>> {
+) -> Result<Vec<(SnapshotId, u64)>> {
     let query = "SELECT id, time_ms FROM snapshots ORDER BY id";
-    let mut all: Vec<(u64, u64)> = db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let mut all: Vec<(SnapshotId, u64)> =
+        db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let mut kept = running.to_vec();
     if spares_last && let Some((newest, _)) = all.pop() {
         let query = "SELECT before FROM operations WHERE after = ? AND before NOT NULL \
             ORDER BY id DESC LIMIT 1";
-        kept.extend(
-            db.ids(query, [newest])?
-                .into_iter()
-                .filter(|_| running.is_empty()),
-        );
+        if running.is_empty() {
+            kept.extend(db.column::<SnapshotId>(query, [newest])?);
+        }
     }
     all.retain(|(id, _)| !kept.contains(id));
     Ok(all)
@@ -167,8 +198,8 @@ pub(super) fn collect_garbage(db: &Database) -> Result<Pins> {
          UNION SELECT ifnull(after, 0) FROM operations \
          UNION SELECT ifnull(snapshot, 0) FROM marks)",
     )?;
-    let pins = pins(db, &db.ids("SELECT id FROM snapshots", [])?)?;
-    for id in db.ids("SELECT id FROM trees", [])? {
+    let pins = pins(db, &db.column("SELECT id FROM snapshots", [])?)?;
+    for id in db.column::<TreeId>("SELECT id FROM trees", [])? {
         if !pins.trees.contains(&id) {
             db.sql.execute("DELETE FROM trees WHERE id = ?", [id])?;
         }
@@ -176,11 +207,11 @@ pub(super) fn collect_garbage(db: &Database) -> Result<Pins> {
     Ok(pins)
 }
 
-pub(super) fn pins(db: &Database, snapshots: &[u64]) -> Result<Pins> {
+fn pins(db: &Database, snapshots: &[SnapshotId]) -> Result<Pins> {
     let mut pins = Pins::default();
     for id in snapshots {
-        if let Some(snapshot) = Snapshot::header(db, *id)? {
-            pins.add(db, snapshot.disk.id)?;
+        if let Some(snapshot) = snapshots::header(db, *id)? {
+            pins.add(db, &snapshot.disk)?;
             let unsaved = snapshot.unsaved.into_values();
             pins.versions.extend(unsaved.map(|id| (id, 0)));
         }
@@ -188,10 +219,11 @@ pub(super) fn pins(db: &Database, snapshots: &[u64]) -> Result<Pins> {
     Ok(pins)
 }
 
-fn remove_versions(db: &Database, ids: &[u64]) -> Result {
+fn remove_versions(db: &Database, ids: &[VersionId]) -> Result {
     let removed = BTreeSet::from_iter(ids);
     let query = "SELECT id, base FROM versions WHERE base NOT NULL";
-    let links: Vec<(u64, u64)> = db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let links: Vec<(VersionId, VersionId)> =
+        db.rows(query, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
     for (id, base) in links {
         if removed.contains(&base) && !removed.contains(&id) {
             store_whole(db, id)?;
@@ -205,8 +237,8 @@ fn remove_versions(db: &Database, ids: &[u64]) -> Result {
 }
 
 /// Makes a version independent of its base. Returns false if it is damaged.
-pub(super) fn store_whole(db: &Database, id: u64) -> Result<bool> {
-    let version = db.versions("id = ?", [id])?.pop();
+pub(super) fn store_whole(db: &Database, id: VersionId) -> Result<bool> {
+    let version = db.version(id)?;
     let Some(bytes) = version.map_or(Ok(None), |it| db.contents(&it))? else {
         return Ok(false);
     };

@@ -7,7 +7,7 @@ use rusqlite::types::Value;
 
 use super::database::Database;
 use super::error::Result;
-use super::{pages, retention, tree};
+use super::{pages, retention, trees};
 
 /// Each table and the types of its columns, by which its rows are recognized: `k` for the row's id,
 /// `i` for a number, `t` for text and `b` for bytes. A capital may be null or absent.
@@ -80,7 +80,7 @@ fn repair(db: &Database) -> Result {
     )?;
     let orphans = "SELECT id FROM versions WHERE base NOT IN (SELECT id FROM versions) \
         AND base NOT NULL ORDER BY id";
-    for id in db.ids(orphans, [])? {
+    for id in db.column(orphans, [])? {
         retention::store_whole(db, id)?;
     }
     db.sql.execute_batch(
@@ -91,5 +91,5 @@ fn repair(db: &Database) -> Result {
     db.sql
         .execute_batch("UPDATE sqlite_sequence SET seq = seq + 100000")?;
     retention::collect_garbage(db)?;
-    tree::scrub(db, "its version was on a damaged page")
+    trees::scrub(db, "its version was on a damaged page")
 }

@@ -1,30 +1,27 @@
-//! Drives the store and a follower directly, with chosen times.
+//! Drives the store directly, with chosen times.
 
 use std::fs;
 use std::path::Path;
+use std::sync::{Arc, mpsc};
 
-use apex_core::ids::{Epoch, GroupId, SERVER, Seq};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
-use apex_core::model::state::State;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
-
-use super::History;
+use super::columns::{decode, encode};
 use super::delta::{self, Delta};
-use super::follower::{Arrival, Follower, PAUSE_MS};
 use super::policy::DAY_MS;
-use super::store::{NAME, Report, Store};
-use super::timeline::Timeline;
-use super::tree::{Gap, Kind};
-use super::version::{NewVersion, Source, Update, hash, now_ms};
-use crate::mailbox::Mailbox;
-use crate::storage::disk::testing::{TempDir, assert_fails};
+use super::version::{NewVersion, Source, Update};
+use super::{NAME, Report, Store};
+use crate::clock::now_ms;
+use crate::model::author::Author;
+use crate::model::hash::hash;
+use crate::model::operation::About;
+use crate::model::paths::Paths;
+use crate::model::snapshot::Snapshot;
+use crate::model::tree::Entry;
+use crate::testing::{TempDir, assert_fails};
 
 const FIXTURE: &[u8] = include_bytes!("../../../../tests/data/history-1.sqlite");
 
 fn open(dir: &TempDir) -> Store {
-    Store::new(dir.path(), Mailbox::new(|_| true))
+    Store::new(dir.path(), Arc::new(drop))
 }
 
 fn add(store: &mut Store, path: impl AsRef<Path>, bytes: &[u8]) {
@@ -74,27 +71,6 @@ fn a_delta_restores_any_bytes() {
             );
         }
     }
-}
-
-#[test]
-fn typing_becomes_a_version_at_a_pause_or_after_a_minute() {
-    let mut follower = Follower::new(Buffer::new(BufferKind::File, "/a".into()));
-    let mut out = Vec::new();
-    for second in 0..70 {
-        let op = BufferOp::Edit {
-            splices: vec![Splice::new(Span::at(0), "x")].into(),
-            group: Some(GroupId::new(1)),
-            dot: None,
-        };
-        let limits = State::new().meta().limits;
-        let (entry, at) = arrive(&op, second * 1000, &limits);
-        assert!(follower.apply(&entry, &op, &at, &mut out));
-    }
-    follower.tick(69_000 + PAUSE_MS, &mut out);
-    let [Update::Add(first), Update::Add(second)] = &out[..] else {
-        panic!("{out:?}")
-    };
-    assert_eq!([first.bytes.len(), second.bytes.len()], [60, 70]);
 }
 
 #[test]
@@ -160,8 +136,11 @@ fn a_file_that_another_program_moved_keeps_its_versions_but_a_copy_gets_none() {
 #[test]
 fn versions_wait_while_the_disk_is_full() {
     let dir = TempDir::new();
-    let (mailbox, mut reports) = Mailbox::channel();
-    let store = &mut Store::new(dir.path(), mailbox);
+    let (sender, reports) = mpsc::channel();
+    let store = &mut Store::new(
+        dir.path(),
+        Arc::new(move |report| drop(sender.send(report))),
+    );
     // The limit ends with the connection, which an error closes.
     execute(store, "PRAGMA max_page_count = 1");
     add(store, "/a", &noise(0, 255));
@@ -207,7 +186,8 @@ fn format_1_stays_readable() {
     assert_eq!(contents(store, "/project/a"), expected);
     assert_eq!(contents(store, "/project/wide"), [b"\xFF\xFEa\0"]);
     let rows = store.read(|db| db.versions("1 ORDER BY id", [])).unwrap();
-    assert_eq!([&rows[1].author, &rows[1].reason], ["user", "saved"]);
+    assert_eq!(rows[1].author, Author::User);
+    assert_eq!(rows[1].reason, "saved");
     assert_eq!(rows[3].encoding.as_deref(), Some("UTF-16LE"));
     let key = store.read(|db| db.file("/project/key".as_ref())).unwrap();
     assert!(key.unwrap().is_private);
@@ -264,111 +244,25 @@ fn a_damaged_page_costs_only_the_versions_on_it() {
     }
 }
 
-fn timeline_of(dir: &TempDir, fixture: &[u8]) -> Timeline {
-    dir.write(NAME, fixture);
-    let history = History::start(dir.path(), &Mailbox::new(|_| true));
-    Timeline::open(&history, "/project".into(), SERVER)
-}
-
 #[test]
-fn the_snapshots_of_format_2_stay_readable() {
-    let dir = TempDir::new();
-    let timeline = timeline_of(
-        &dir,
-        include_bytes!("../../../../tests/data/history-2.sqlite"),
-    );
-    assert_eq!(timeline.names().unwrap(), ["agent-1-end", "agent-1"]);
-    let snapshot = timeline.mark("agent-1").unwrap().unwrap().snapshot.unwrap();
-    let entry = |name| snapshot.entry(name).unwrap();
-    assert!(entry("dir").is_directory() && entry(".git").kind == Kind::Unknown);
-    assert_eq!(
-        entry("link").gap().unwrap().to_string(),
-        "it is a symbolic link"
-    );
-    assert_eq!(entry("a").mode, Some(0o755));
-    assert_eq!(
-        timeline
-            .contents(entry("a").version().unwrap())
-            .unwrap()
-            .text(),
-        "old\n"
-    );
-}
-
-#[test]
-fn the_timeline_of_format_3_stays_readable() {
-    let dir = TempDir::new();
-    let fixture = include_bytes!("../../../../tests/data/history-3.sqlite");
-    let timeline = timeline_of(&dir, fixture);
-    let records = timeline.records().unwrap();
-    let summaries = Vec::from_iter(records.iter().map(|it| it.about.summary.as_str()));
-    let gap = "edits and other changes";
-    let undo = format!("took back \"{gap}\"");
-    let commit = "committed [main d6a235b] two";
-    let expected = [commit, gap, &undo, "mark second", gap, "mark first"];
-    assert_eq!(summaries, expected);
-    assert_eq!(records[2].about.undoes, [2]);
-    let commit = timeline.record(6).unwrap();
-    assert!(commit.about.command == "Git undo" && commit.note.starts_with("[{\"States\""));
-
-    let snapshot = timeline.mark("first").unwrap().unwrap().snapshot.unwrap();
-    let entry = |name| snapshot.entry(name).unwrap();
-    let text = |id| timeline.contents(id).unwrap().text();
-    assert_eq!(text(entry("dir/b").version().unwrap()), "inner\n");
-    assert_eq!(text(snapshot.unsaved["dir/b"]), "typed inner\n");
-    assert_eq!(entry("run").mode, Some(0o755));
-    assert_eq!(entry("link").kind, Kind::Link("a".into()));
-    assert_eq!(entry("build.log").gap(), Some(&Gap::Ignored));
-}
-
-#[test]
-fn a_long_file_that_only_grows_is_stored_before_something_else_replaces_it() {
-    let mut follower = Follower::new(Buffer::new(BufferKind::File, "/log".into()));
-    let (limits, mut lens) = (State::new().meta().limits, Vec::new());
-    let long = "x".repeat(100_000);
-    for (at, added) in [(0, &*long), (100_000, "a"), (100_001, "b"), (0, "c")] {
-        let edit = BufferOp::Edit {
-            splices: vec![Splice::new(Span::at(at), added)].into(),
-            group: Some(GroupId::new(at + 1)),
-            dot: None,
-        };
-        let version = follower.buffer.version().next();
-        let saved = BufferOp::Saved(Saved {
-            version,
-            content: version,
-            digest: [added.as_bytes()[0]; 32],
-            path: "/log".into(),
-            cause: SaveCause::Load,
-        });
-        let mut out = Vec::new();
-        for op in [edit, saved] {
-            let (entry, at) = arrive(&op, 0, &limits);
-            assert!(follower.apply(&entry, &op, &at, &mut out));
+fn the_records_of_format_3_encode_to_their_released_bytes() {
+    fn check<T: serde::Serialize + serde::de::DeserializeOwned>(store: &mut Store, query: &str) {
+        let rows: Vec<Vec<u8>> = store.read(|db| db.column(query, [])).unwrap();
+        assert!(!rows.is_empty());
+        for bytes in rows {
+            assert_eq!(encode(&decode::<T>(&bytes).unwrap()), bytes, "{query}");
         }
-        follower.tick(u64::MAX, &mut out);
-        lens.extend(out.iter().filter_map(|update| match update {
-            Update::Add(new) => Some(new.bytes.len()),
-            _ => None,
-        }));
     }
-    lens.dedup();
-    assert_eq!(lens[lens.len() - 3..], [100_000, 100_002, 100_003]);
-}
 
-fn arrive<'a>(op: &BufferOp, time_ms: u64, limits: &'a ApplyLimits) -> (Entry, Arrival<'a>) {
-    let entry = Entry {
-        seq: Seq::default(),
-        attachment: SERVER,
-        epoch: Epoch::default(),
-        origin: None,
-        op: Op::Buffer(op.clone()),
-    };
-    let arrival = Arrival {
-        time_ms,
-        author: "user",
-        is_stepwise: false,
-        is_recovery: false,
-        limits,
-    };
-    (entry, arrival)
+    let dir = TempDir::new();
+    dir.write(
+        NAME,
+        include_bytes!("../../../../tests/data/history-3.sqlite"),
+    );
+    let store = &mut open(&dir);
+
+    check::<Snapshot>(store, "SELECT snapshot FROM snapshots");
+    check::<Vec<(String, Entry)>>(store, "SELECT entries FROM trees");
+    check::<About>(store, "SELECT operation FROM operations");
+    check::<Paths>(store, "SELECT paths FROM operations");
 }

@@ -4,19 +4,19 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::mem;
 
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::sort::Sort;
-use apex_sys::file::read_bounded;
 use apex_sys::project;
 
-use super::contents::Result;
-use crate::project::git::objects::{OBJECT_LEN_MAX, Staged, has_contents};
-use crate::project::survey::Survey;
-use crate::storage::history::operations::Paths;
-use crate::storage::history::snapshot::{Extent, Snapshot};
-use crate::storage::history::timeline::{Start, Timeline};
-use crate::storage::history::tree::{Entry, Gap, Kind, Source, Tree};
-use crate::storage::history::{hash, now_ms};
+use crate::apply::host::{Host, OBJECT_LEN_MAX, Survey};
+use crate::clock::now_ms;
+use crate::error::{HistoryError, Result};
+use crate::model::hash::{hash, is_git_object_of};
+use crate::model::ids::VersionId;
+use crate::model::paths::Paths;
+use crate::model::snapshot::{Captured, Extent, Snapshot};
+use crate::model::tree::{Entry, Gap, Kind, Source, Tree};
+use crate::service::timeline::{Provenance, Start, Timeline};
+use crate::store::retention::Capacity;
 
 /// A slice ends at this many files, or bytes.
 const SLICE_COUNT: usize = 256;
@@ -39,12 +39,22 @@ pub(super) enum Copies {
     None,
 }
 
+impl Copies {
+    const fn includes(self, is_named: bool) -> bool {
+        match self {
+            Self::All => true,
+            Self::Named => is_named,
+            Self::None => false,
+        }
+    }
+}
+
 pub(super) struct Capture<'a> {
     pub(super) timeline: &'a Timeline,
+    pub(super) host: &'a dyn Host,
     pub(super) paths: &'a Paths,
     pub(super) copies: Copies,
-    /// The author and the reason of new versions.
-    pub(super) origin: [&'a str; 2],
+    pub(super) provenance: Provenance<'a>,
 }
 
 /// A file that has to be read.
@@ -65,8 +75,7 @@ struct Room {
 }
 
 impl Capture<'_> {
-    /// Returns the previous snapshot, and the new one, which has yet to be saved.
-    pub(super) fn run(&self) -> Result<[Snapshot; 2]> {
+    pub(super) fn run(&self) -> Result<Captured> {
         let start = self.timeline.start()?;
         let is_confined = self.paths.is_confined;
         let may_widen =
@@ -76,7 +85,10 @@ impl Capture<'_> {
             Some(result) if result.is_ok() || !is_confined => result?,
             _ => self.read(&start, true)?,
         };
-        Ok([start.previous, new])
+        Ok(Captured {
+            previous: start.previous,
+            new,
+        })
     }
 
     fn read(&self, start: &Start, is_partial: bool) -> Result<Snapshot> {
@@ -84,42 +96,54 @@ impl Capture<'_> {
         let root = &self.timeline.root;
         let fail = |why: &dyn std::fmt::Display| {
             let message = format!("cannot take a snapshot of {}: {why}", root.display());
-            ErrorMessage::new(ErrorCode::System, message)
+            HistoryError::Failed(message)
         };
-        let (policy, started_ms) = (start.digest, now_ms());
+
+        let policy = start.digest;
+        let started_ms = now_ms();
+        let copies = self.copies;
         let keeps = |source: &Source, is_named| match source {
             _ if previous.policy != policy => false,
             Source::Version(..) => true,
-            Source::Git(..) => !self.wants_copy(is_named),
+            Source::Git(..) => !copies.includes(is_named),
             Source::Unlike(..) => false,
             Source::Nowhere(gap) => matches!(gap, Gap::Other(_)) && !is_named,
         };
         let survey = Survey {
-            root,
             started_ms,
             paths: self.paths,
             is_partial,
             keeps: &keeps,
         };
-        let mut disk = survey.run(&previous.disk).map_err(|it| fail(&it))?;
-        let (count, mut pending, stored) = take_stock(&mut disk);
-        let lens = pending.iter().map(|it| it.entry.stamp.len);
-        let len: u64 = lens.filter(|it| *it <= start.policy.file_len_max()).sum();
+        let mut disk = self
+            .host
+            .survey(&survey, &previous.disk)
+            .map_err(|error| fail(&error))?;
+
+        let Stock {
+            count,
+            mut pending,
+            stored,
+        } = take_stock(&mut disk);
+        let lens = pending.iter().map(|file| file.entry.stamp.len);
+        let len: u64 = lens.filter(|len| *len <= start.policy.file_len_max()).sum();
         if self.paths.is_confined
             && !is_partial
             && (pending.len() > CASUAL_COUNT_MAX || len > CASUAL_LEN_MAX)
         {
             return Err(fail(&"too many files have changed"));
         }
+
         let wanted = len + pending.len() as u64 * VERSION_LEN + count * ENTRY_LEN;
         let room = self.room(start, wanted, stored)?;
         let all = room.all.checked_sub(count * ENTRY_LEN);
         let all =
             all.ok_or_else(|| fail(&"history.size has no room for its list of files; raise it"))?;
         self.fill(start, &mut pending, Room { all, ..room })?;
+
         let is_patch = is_partial && previous.extent != Extent::Paths;
         Ok(Snapshot {
-            id: 0,
+            id: None,
             disk,
             unsaved: start.unsaved.clone(),
             extent: match (is_partial, is_patch) {
@@ -137,24 +161,17 @@ impl Capture<'_> {
         })
     }
 
-    const fn wants_copy(&self, is_named: bool) -> bool {
-        matches!(
-            (self.copies, is_named),
-            (Copies::All, _) | (Copies::Named, true)
-        )
-    }
-
     /// A snapshot must push out neither its own versions nor a draft.
-    fn room(&self, start: &Start, wanted: u64, stored: Vec<(u64, u64)>) -> Result<Room> {
+    fn room(&self, start: &Start, wanted: u64, stored: Vec<(VersionId, u64)>) -> Result<Room> {
         let stored_len: u64 = stored.iter().map(|(_, len)| len + VERSION_LEN).sum();
         let unnamed = (start.policy.store_len_max() / 2).saturating_sub(stored_len);
-        let all = self
-            .timeline
-            .room(wanted)?
-            .map_or(u64::MAX, |(room, running)| {
-                let pinned = BTreeMap::from_iter(running.into_iter().chain(stored));
-                room.saturating_sub(pinned.values().map(|len| len + VERSION_LEN).sum())
-            });
+        let all = match self.timeline.capacity(wanted)? {
+            Capacity::Enough => u64::MAX,
+            Capacity::Limited { len, mut pinned } => {
+                pinned.extend(stored);
+                len.saturating_sub(pinned.values().map(|len| len + VERSION_LEN).sum())
+            }
+        };
         Ok(Room { all, unnamed })
     }
 
@@ -162,31 +179,33 @@ impl Capture<'_> {
         if files.is_empty() {
             return Ok(());
         }
-        let staged = LazyCell::new(|| Staged::read(&self.timeline.root));
+
         let is_named = |name: &str| self.paths.named.covers(name);
         let len: u64 = files
             .iter()
-            .map(|it| it.entry.stamp.len + VERSION_LEN)
+            .map(|file| file.entry.stamp.len + VERSION_LEN)
             .sum();
         if len > room.all.min(room.unnamed) {
-            files.order_by_key(|it| {
+            files.order_by_key(|file| {
                 (
-                    !is_named(&it.name),
-                    staged.object(&it.name).is_some(),
-                    it.entry.stamp.len,
+                    !is_named(&file.name),
+                    self.host.staged_object(&file.name).is_some(),
+                    file.entry.stamp.len,
                 )
             });
         }
-        let previous = Some(&start.previous).filter(|it| it.policy == start.digest);
+
+        let previous = Some(&start.previous).filter(|previous| previous.policy == start.digest);
         let by_inode = LazyCell::new(|| {
             let mut all = BTreeMap::new();
             if let Some(previous) = previous {
                 previous
                     .disk
-                    .visit("", &mut |_, _, it| _ = all.insert(it.stamp.inode, it));
+                    .visit("", &mut |_, _, old| _ = all.insert(old.stamp.inode, old));
             }
             all
         });
+
         let is_many = files.len() > SLICE_COUNT;
         let mut slice = Slice::default();
         for Candidate { name, entry } in files {
@@ -197,17 +216,19 @@ impl Capture<'_> {
                 _ if cost > room.all || !is_named && cost > room.unnamed => Some(Gap::NoRoom),
                 _ => None,
             };
-            let may_use_git = obstacle.is_some() || !self.wants_copy(is_named);
+            let may_use_git = obstacle.is_some() || !self.copies.includes(is_named);
+
             // The files of a directory that has moved keep their stamps.
             let moved = || by_inode.get(&entry.stamp.inode).copied();
-            let old = previous.and_then(|it| it.entry(name));
-            let old = old.or_else(|| is_many.then(moved)?.filter(|it| is_unchanged(it, entry)));
-            let old = old.filter(|it| match it.source() {
+            let old = previous.and_then(|previous| previous.entry(name));
+            let old = old.or_else(|| is_many.then(moved)?.filter(|old| is_unchanged(old, entry)));
+            let old = old.filter(|old| match old.source() {
                 Some(Source::Version(..)) => obstacle.is_none(),
                 _ => may_use_git,
             });
-            let object = may_use_git.then(|| staged.object(name)).flatten();
+            let object = may_use_git.then(|| self.host.staged_object(name)).flatten();
             let finding = self.look_at(name, entry, old, object, obstacle);
+
             if matches!(
                 finding,
                 Finding::ToStore(_) | Finding::Known(Source::Version(..))
@@ -219,6 +240,7 @@ impl Capture<'_> {
                 Finding::Known(source) => entry.kind = Kind::File(source),
                 Finding::ToStore(bytes) => slice.push(name, entry, bytes),
             }
+
             if slice.files.len() >= SLICE_COUNT || slice.len >= SLICE_LEN {
                 mem::take(&mut slice).store(self)?;
             }
@@ -237,11 +259,11 @@ impl Capture<'_> {
     ) -> Finding {
         let object = object.filter(|_| entry.stamp.len <= OBJECT_LEN_MAX);
         let known = old
-            .filter(|it| is_unchanged(it, entry))
+            .filter(|old| is_unchanged(old, entry))
             .and_then(Entry::source);
         match (known, object, &obstacle) {
-            (Some(it @ (Source::Version(..) | Source::Git(..))), ..) => {
-                return Finding::Known(it.clone());
+            (Some(source @ (Source::Version(..) | Source::Git(..))), ..) => {
+                return Finding::Known(source.clone());
             }
             (Some(Source::Unlike(checked, _)), Some(object), Some(gap)) if checked == object => {
                 return Finding::Known(Source::Unlike(object.into(), gap.clone()));
@@ -249,7 +271,10 @@ impl Capture<'_> {
             (_, None, Some(gap)) => return Finding::Known(Source::Nowhere(gap.clone())),
             _ => {}
         }
-        let bytes = match read_bounded(&self.timeline.path(name), entry.stamp.len + GROWTH_LEN_MAX)
+
+        let bytes = match self
+            .host
+            .read(&self.timeline.path(name), entry.stamp.len + GROWTH_LEN_MAX)
         {
             Ok(bytes) => bytes,
             Err(error) => {
@@ -257,13 +282,14 @@ impl Capture<'_> {
                 return Finding::Known(Source::Nowhere(why));
             }
         };
+
         let hash = hash(&bytes);
         let same = old
-            .filter(|it| it.hash() == Some(hash))
+            .filter(|old| old.hash() == Some(hash))
             .and_then(Entry::source);
         Finding::Known(match (same, object, obstacle) {
             (Some(source), ..) => source.clone(),
-            (_, Some(object), _) if has_contents(object, &bytes) => {
+            (_, Some(object), _) if is_git_object_of(object, &bytes) => {
                 Source::Git(object.into(), hash)
             }
             (_, object, Some(gap)) => Source::Unlike(object.unwrap_or_default().into(), gap),
@@ -276,23 +302,33 @@ fn is_unchanged(old: &Entry, new: &Entry) -> bool {
     old.stamp == new.stamp && old.stamp.changed_ns != 0
 }
 
-/// Returns the number of entries, the files to read, and the reused versions with their lengths.
-fn take_stock<'a>(tree: &'a mut Tree) -> (u64, Vec<Candidate<'a>>, Vec<(u64, u64)>) {
-    let (mut count, mut pending, mut stored) = (0, Vec::new(), Vec::new());
+/// The contents of a tree that has just been listed.
+#[derive(Default)]
+struct Stock<'a> {
+    count: u64,
+    pending: Vec<Candidate<'a>>,
+    /// The versions that it reuses, with their lengths.
+    stored: Vec<(VersionId, u64)>,
+}
+
+fn take_stock(tree: &mut Tree) -> Stock<'_> {
+    let mut stock = Stock::default();
     let mut rest = vec![(String::new(), tree)];
     while let Some((prefix, tree)) = rest.pop() {
         for (name, entry) in &mut tree.entries {
-            count += 1;
-            stored.extend(entry.version().map(|id| (id, entry.stamp.len)));
+            stock.count += 1;
+            stock
+                .stored
+                .extend(entry.version().map(|id| (id, entry.stamp.len)));
             if entry.gap() == Some(&Gap::Pending) {
                 let name = format!("{prefix}{name}");
-                pending.push(Candidate { name, entry });
+                stock.pending.push(Candidate { name, entry });
             } else if let Kind::Directory(inner) = &mut entry.kind {
                 rest.push((format!("{prefix}{name}/"), inner));
             }
         }
     }
-    (count, pending, stored)
+    stock
 }
 
 /// Files that are stored in one transaction.
@@ -312,7 +348,7 @@ impl<'a> Slice<'a> {
 
     fn store(self, capture: &Capture<'_>) -> Result<()> {
         if !self.files.is_empty() {
-            let sources = capture.timeline.store(self.files, capture.origin)?;
+            let sources = capture.timeline.store(self.files, capture.provenance)?;
             for (entry, source) in self.entries.into_iter().zip(sources) {
                 entry.kind = Kind::File(source);
             }

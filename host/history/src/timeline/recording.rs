@@ -1,39 +1,43 @@
 //! Begins and ends operations. Each snapshot also accounts for the time since the previous one.
 
-use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan, SnapshotSummary};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::capture::{Capture, Copies};
-use super::contents::Result;
-use super::differences::{self, Difference};
-use crate::session::services::files::worker::Session;
-use crate::storage::history::operations::{About, PathSet, Paths, Record};
-use crate::storage::history::snapshot::{Extent, Snapshot};
-use crate::storage::history::timeline::{THIS, Timeline};
-use crate::storage::history::{DISK, now_ms};
+use super::project::Project;
+use crate::clock::now_ms;
+use crate::error::{HistoryError, Result};
+use crate::model::author::Author;
+use crate::model::ids::OperationId;
+use crate::model::operation::{About, Boundary, NewRecord, Record, Stage};
+use crate::model::paths::{PathSet, Paths};
+use crate::model::snapshot::{Captured, Extent, Snapshot};
+use crate::plan::differences::{self, Difference};
+use crate::service::timeline::Provenance;
 
-const NAMED_COUNT_MAX: usize = 1000;
 const SUMMARY_LEN_MAX: usize = 200;
-const REASON: &str = "snapshot";
+/// How many files are looked at to name the authors of the changes between operations.
+const SAMPLE_COUNT: usize = 50;
+/// For contents that a snapshot merely finds.
+const FOUND: Provenance<'_> = Provenance {
+    author: &Author::Disk,
+    reason: "snapshot",
+};
 
-#[derive(Clone, Copy)]
-pub(in crate::session) struct Recorder<'a> {
-    pub(in crate::session) timeline: &'a Timeline,
-    pub(in crate::session) session: &'a Session,
+/// An operation and its first snapshot.
+pub(super) struct Begun {
+    pub(super) record: Record,
+    pub(super) snapshot: Snapshot,
 }
 
-impl Recorder<'_> {
-    /// Returns a record that has no snapshots yet.
-    pub(in crate::session) fn draft(self, plan: Plan) -> Result<Record> {
+impl Project<'_> {
+    pub(super) fn new_record(self, kind: OperationKind, plan: Plan) -> Result<NewRecord> {
         let named = PathSet::of(plan.paths);
-        Ok(Record {
+        Ok(NewRecord {
             time_ms: now_ms(),
             about: About {
-                author: self.timeline.author()?,
-                summary: one_line(&plan.summary),
                 mark: plan.mark,
                 command: plan.command,
-                ..About::default()
+                ..About::new(kind, self.timeline.author()?, one_line(&plan.summary))
             },
             paths: Paths {
                 at_risk: named.clone(),
@@ -42,203 +46,211 @@ impl Recorder<'_> {
                 needs_copies: true,
             },
             note: plan.note,
-            ..Record::default()
         })
     }
 
     /// Takes the first snapshot of an operation, which for a mark is also the last.
-    pub(in crate::session) fn begin(self, record: &mut Record) -> Result<Snapshot> {
-        record.before = THIS;
-        record.after = THIS.filter(|_| record.about.kind == OperationKind::Mark);
-        let reason = match record.paths.named.is_empty() {
-            true => REASON.into(),
-            false => format!(
-                "before {}",
-                record.about.summary.split(' ').next().unwrap_or_default()
-            ),
+    pub(super) fn begin(self, new: NewRecord) -> Result<Begun> {
+        let verb = new.about.summary.split(' ').next().unwrap_or_default();
+        let reason = &format!("before {verb}");
+        let provenance = if new.paths.named.is_empty() {
+            FOUND
+        } else {
+            Provenance { reason, ..FOUND }
         };
-        let pair = self.capture(&record.paths, copies(record), [DISK, &reason])?;
-        let mut records = self.account_for(&pair)?;
-        records.push(record.clone());
-        let (snapshot, id) = self.save(pair, records)?;
-        (record.id, record.before) = (id, Some(snapshot.id));
-        Ok(snapshot)
+        let captured = self.capture(&new.paths, copies(&new.about, &new.paths), provenance)?;
+
+        let mut boundaries = self.account_for(&captured)?;
+        if new.about.kind == OperationKind::Mark {
+            boundaries.push(Boundary::Marks(new));
+        } else {
+            boundaries.push(Boundary::Begins(new));
+        }
+
+        let (snapshot, mut records) = self.save(captured, boundaries)?;
+        let record = records.pop().expect("each boundary has a record");
+        Ok(Begun { record, snapshot })
     }
 
     /// Lets an operation start at the newest snapshot, if that is a whole one.
-    pub(super) fn begin_earlier(self, record: &mut Record) -> Result<Snapshot> {
-        let previous = self.timeline.start()?.previous;
-        if previous.extent != Extent::Whole {
-            return self.begin(record);
+    pub(super) fn begin_earlier(self, new: NewRecord) -> Result<Begun> {
+        let snapshot = self.timeline.start()?.previous;
+        match snapshot.id {
+            Some(before) if snapshot.extent == Extent::Whole => {
+                let record = self.timeline.add(new, Stage::Running { before })?;
+                Ok(Begun { record, snapshot })
+            }
+            _ => self.begin(new),
         }
-        record.before = Some(previous.id);
-        record.id = self.timeline.save(None, vec![record.clone()])?.1;
-        Ok(previous)
     }
 
-    /// Takes the last snapshot of an operation. Returns whether there is anything to remember.
-    pub(in crate::session) fn end(self, record: &mut Record) -> Result<bool> {
-        let pair = self.capture(
-            &record.paths,
-            copies(record),
-            [&record.about.author, REASON],
-        )?;
-        let is_changed = self.close(record, &pair)?;
+    /// Takes the last snapshot of an operation. Returns none if there is nothing to remember.
+    pub(super) fn end(self, mut record: Record) -> Result<Option<Record>> {
+        let provenance = Provenance {
+            author: &record.about.author,
+            ..FOUND
+        };
+        let copies = copies(&record.about, &record.paths);
+        let captured = self.capture(&record.paths, copies, provenance)?;
+
+        let has_changes = self.count_changes(&mut record, &captured);
         let about = &record.about;
-        if !is_changed
-            && record.note.is_empty()
-            && about.problems.is_empty()
-            && about.kept.is_empty()
-            && about.mark.is_empty()
-        {
-            return self.timeline.remove(record.id).map(|()| false);
+        let has_remarks = !about.problems.is_empty() || !about.kept.is_empty();
+        if !has_changes && !has_remarks && record.note.is_empty() && about.mark.is_empty() {
+            self.timeline.remove(record.id)?;
+            return Ok(None);
         }
-        self.save(pair, vec![record.clone()]).map(|_| true)
+
+        let (_, mut records) = self.save(captured, vec![Boundary::Ends(record)])?;
+        Ok(records.pop())
     }
 
     /// Takes a snapshot that belongs to no operation.
     pub(super) fn look(self, copies: Copies) -> Result<Snapshot> {
-        let pair = self.capture(&Paths::default(), copies, [DISK, REASON])?;
-        let records = self.account_for(&pair)?;
-        Ok(self.save(pair, records)?.0)
+        let captured = self.capture(&Paths::default(), copies, FOUND)?;
+        let boundaries = self.account_for(&captured)?;
+        let (snapshot, _) = self.save(captured, boundaries)?;
+        Ok(snapshot)
     }
 
     /// Returns one of the requester's running operations.
-    pub(in crate::session) fn running(self, id: Option<u64>) -> Result<Record> {
-        let mut all = self.timeline.open_records()?.into_iter();
-        let own = Some(self.timeline.requester);
-        let found = all.find(|(it, by)| *by == own && id.is_none_or(|id| id == it.id));
+    pub(super) fn running(self, id: Option<OperationId>) -> Result<Record> {
+        for (record, requester) in self.timeline.open_records()? {
+            if requester == Some(self.timeline.requester) && id.is_none_or(|id| id == record.id) {
+                return Ok(record);
+            }
+        }
+
         let message = "that operation is not running; begin another";
-        found
-            .map(|it| it.0)
-            .ok_or_else(|| ErrorMessage::new(ErrorCode::NotFound, message))
+        Err(HistoryError::NotFound(message.into()))
     }
 
-    fn capture(self, paths: &Paths, copies: Copies, origin: [&str; 2]) -> Result<[Snapshot; 2]> {
-        // This also passes the latest edits to the history.
-        self.session.state()?;
+    fn capture(
+        self,
+        paths: &Paths,
+        copies: Copies,
+        provenance: Provenance<'_>,
+    ) -> Result<Captured> {
+        self.host.refresh()?;
+
         let mut paths = paths.clone();
         if copies == Copies::All {
             paths.at_risk.0.extend(self.timeline.watched()?);
         }
+
         let capture = Capture {
             timeline: self.timeline,
+            host: self.host,
             paths: &paths,
             copies,
-            origin,
+            provenance,
         };
         capture.run()
     }
 
-    fn save(self, pair: [Snapshot; 2], records: Vec<Record>) -> Result<(Snapshot, u64)> {
-        let (snapshot, id) = self.timeline.save(Some(pair), records)?;
-        match snapshot.extent {
-            Extent::Whole => Ok((snapshot, id)),
+    fn save(
+        self,
+        captured: Captured,
+        boundaries: Vec<Boundary>,
+    ) -> Result<(Snapshot, Vec<Record>)> {
+        let (mut snapshot, records) = self.timeline.save_snapshot(captured, boundaries)?;
+        if snapshot.extent != Extent::Whole {
             // It only refers to the directories that it has not read.
-            _ => Ok((self.timeline.snapshot(snapshot.id)?, id)),
+            snapshot = self.timeline.snapshot(snapshot.id.expect("it is saved"))?;
         }
+        Ok((snapshot, records))
     }
 
     /// Ends the operations that were interrupted, or else makes one of all other changes.
-    fn account_for(self, pair: &[Snapshot; 2]) -> Result<Vec<Record>> {
-        let [previous, new] = pair;
-        let state = self.session.state()?;
-        let mut records = Vec::new();
-        let mut is_covered = previous.extent == Extent::Paths || new.extent != Extent::Whole;
+    fn account_for(self, captured: &Captured) -> Result<Vec<Boundary>> {
+        if captured.new.extent != Extent::Whole {
+            return Ok(Vec::new());
+        }
+        self.host.refresh()?;
+
+        let mut interrupted = Vec::new();
+        let mut is_covered = false;
         for (mut record, requester) in self.timeline.open_records()? {
-            let is_running = requester.is_some_and(|it| state.meta().attachments.contains_key(&it));
             is_covered |= !record.paths.is_confined;
-            if !is_running && new.extent == Extent::Whole {
+
+            let is_running = requester.map_or(Ok(false), |id| self.host.is_attached(id))?;
+            if !is_running {
                 record.about.summary += " (interrupted)";
                 record.about.mark.clear();
-                self.close(&mut record, pair)?;
-                records.push(record);
+                self.count_changes(&mut record, captured);
+                interrupted.push(record);
             }
         }
-        if is_covered {
-            return Ok(records);
-        }
-        let mut changes = differences::between([previous, new], true);
-        changes.retain(|it| !records.iter().any(|done| is_within(it, &done.paths)));
-        if changes.iter().any(|it| !it.is_ignored()) {
-            records.push(Record {
-                time_ms: now_ms(),
-                before: Some(previous.id),
-                after: THIS,
-                about: About {
-                    kind: OperationKind::Other,
-                    author: self.authors(&changes, [previous, new])?,
-                    summary: "edits and other changes".into(),
-                    file_count: file_count(&changes),
-                    ..About::default()
-                },
-                ..Record::default()
-            });
-        }
-        Ok(records)
+
+        let others = if is_covered {
+            None
+        } else {
+            self.other_changes(captured, &interrupted)?
+        };
+        Ok(interrupted
+            .into_iter()
+            .map(Boundary::Ends)
+            .chain(others)
+            .collect())
     }
 
-    /// Lets an operation end at a new snapshot. Returns whether it has changed anything.
-    fn close(self, record: &mut Record, [previous, new]: &[Snapshot; 2]) -> Result<bool> {
-        let earlier = record.before.filter(|id| *id != previous.id);
+    /// Returns an operation for the changes since the previous snapshot that no other explains.
+    fn other_changes(self, captured: &Captured, ended: &[Record]) -> Result<Option<Boundary>> {
+        let Captured { previous, new } = captured;
+        let before = match previous.id {
+            Some(id) if previous.extent != Extent::Paths => id,
+            _ => return Ok(None),
+        };
+
+        let mut changes = differences::between([previous, new], true);
+        changes.retain(|change| !ended.iter().any(|record| change.is_within(&record.paths)));
+        if changes.iter().all(Difference::is_ignored) {
+            return Ok(None);
+        }
+
+        changes.retain(is_counted);
+        let author = self.authors(&changes, [previous, new])?;
+        let summary = "edits and other changes".into();
+        let record = NewRecord {
+            time_ms: now_ms(),
+            about: About {
+                file_count: changes.len() as u64,
+                ..About::new(OperationKind::Other, author, summary)
+            },
+            paths: Paths::default(),
+            note: String::new(),
+        };
+        Ok(Some(Boundary::EndsSince(before, record)))
+    }
+
+    /// Sets the file count of an operation that ends now. Returns whether it has changed anything.
+    fn count_changes(self, record: &mut Record, Captured { previous, new }: &Captured) -> bool {
+        let earlier = record.stage.before().filter(|id| Some(*id) != previous.id);
         let earlier = earlier.and_then(|id| self.timeline.snapshot(id).ok());
+
         let mut changes = differences::between([earlier.as_ref().unwrap_or(previous), new], true);
-        changes.retain(|it| is_within(it, &record.paths));
-        record.about.file_count = file_count(&changes);
-        record.after = THIS;
-        Ok(!changes.is_empty())
+        changes.retain(|change| change.is_within(&record.paths));
+        record.about.file_count = changes.iter().filter(|change| is_counted(change)).count() as u64;
+        !changes.is_empty()
     }
 
     /// Names those who have changed the first few files.
-    fn authors(self, changes: &[Difference<'_>], ends: [&Snapshot; 2]) -> Result<String> {
-        const SAMPLE_COUNT: usize = 50;
-        let mut authors = Vec::new();
-        for file in changes
-            .iter()
-            .filter(|it| !it.is_ignored() && !it.is_listed_directory())
-            .take(SAMPLE_COUNT)
-        {
-            let revisions = self
-                .timeline
-                .revisions(file.names.each_ref().map(String::as_str), ends)?;
-            let mut own = Vec::from_iter(
-                revisions
-                    .into_iter()
-                    .map(|it| it.author)
-                    .filter(|it| it != DISK),
-            );
-            own.extend(own.is_empty().then(|| DISK.into()));
-            authors.extend(own);
+    fn authors(self, files: &[Difference<'_>], ends: [&Snapshot; 2]) -> Result<Author> {
+        if files.is_empty() {
+            return Ok(Author::Disk);
         }
-        authors.sort();
-        authors.dedup();
-        Ok(if authors.is_empty() {
-            DISK.into()
-        } else {
-            authors.join(", ")
-        })
+
+        let mut authors = Vec::new();
+        for file in files.iter().take(SAMPLE_COUNT) {
+            let mut revisions = self.timeline.revisions(file.names(), ends)?;
+            revisions.retain(|revision| revision.author != Author::Disk);
+            if revisions.is_empty() {
+                authors.push(Author::Disk);
+            }
+            authors.extend(revisions.into_iter().map(|revision| revision.author));
+        }
+        Ok(Author::list(&authors))
     }
-}
-
-/// A mark has to outlast whatever is done to the repository.
-fn copies(record: &Record) -> Copies {
-    match record.about.kind {
-        OperationKind::Undo => Copies::None,
-        _ if !record.about.mark.is_empty() => Copies::All,
-        _ if record.paths.needs_copies => Copies::Named,
-        _ => Copies::None,
-    }
-}
-
-pub(super) fn is_within(change: &Difference<'_>, paths: &Paths) -> bool {
-    !paths.is_confined || change.names.iter().any(|it| paths.named.touches(it))
-}
-
-fn file_count(changes: &[Difference<'_>]) -> u64 {
-    let files = changes
-        .iter()
-        .filter(|it| !it.is_ignored() && !it.is_listed_directory());
-    files.count() as u64
 }
 
 pub(super) fn one_line(text: &str) -> String {
@@ -246,27 +258,19 @@ pub(super) fn one_line(text: &str) -> String {
     text[..text.floor_char_boundary(SUMMARY_LEN_MAX)].replace(char::is_control, " ")
 }
 
-/// Says which of the files at risk, or with a mark of all that are not ignored, cannot be had back.
-pub(super) fn summarize(record: &Record, snapshot: &Snapshot) -> SnapshotSummary {
-    let mut summary = SnapshotSummary {
-        id: record.id,
-        ..SnapshotSummary::default()
-    };
-    let at_risk = &record.paths.at_risk;
-    snapshot.disk.visit("", &mut |directory, name, entry| {
-        summary.stored_count += u64::from(entry.hash().is_some());
-        let Some(gap) = entry.gap() else {
-            return;
-        };
-        let is_named = || at_risk.covers(&format!("{directory}{name}"));
-        if !record.about.mark.is_empty() && !entry.is_ignored || !at_risk.is_empty() && is_named() {
-            summary.skipped_count += 1;
-            if summary.skipped.len() < NAMED_COUNT_MAX {
-                summary
-                    .skipped
-                    .push((format!("{directory}{name}"), gap.to_string()));
-            }
-        }
-    });
-    summary
+fn copies(about: &About, paths: &Paths) -> Copies {
+    if about.kind == OperationKind::Undo {
+        Copies::None
+    } else if !about.mark.is_empty() {
+        // A mark has to outlast whatever is done to the repository.
+        Copies::All
+    } else if paths.needs_copies {
+        Copies::Named
+    } else {
+        Copies::None
+    }
+}
+
+fn is_counted(change: &Difference<'_>) -> bool {
+    !change.is_ignored() && !change.is_listed_directory()
 }

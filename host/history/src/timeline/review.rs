@@ -2,94 +2,100 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts};
+use apex_core::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Period};
 use apex_core::protocol::v2::extension::versions::Contents;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
-use super::contents::{Result, Store};
-use super::differences::Difference;
-use super::inverse::Inverse;
-use super::span::Span;
-use super::steps;
-use super::target::Target;
-use crate::storage::files::path_of;
-use crate::storage::history::operations::PathSet;
-use crate::storage::history::snapshot::Snapshot;
-use crate::storage::history::tree::{Entry, Kind};
+use super::capture::Copies;
+use super::period;
+use super::project::Project;
+use crate::apply::target::Target;
+use crate::error::{HistoryError, Result};
+use crate::model::paths::PathSet;
+use crate::model::snapshot::Snapshot;
+use crate::model::tree::Kind;
+use crate::names::path_of;
+use crate::plan::archive::FileBytes;
+use crate::plan::differences::Difference;
+use crate::plan::inverse::Inverse;
+use crate::plan::remarks::group_ignored;
+use crate::plan::span::Span;
 
 pub(super) struct Review<'a> {
-    pub(super) store: Store<'a>,
-    pub(super) span: &'a Span,
-    pub(super) after: &'a Snapshot,
+    project: Project<'a>,
+    span: Span,
+    after: Snapshot,
 }
 
-impl Review<'_> {
+impl<'a> Review<'a> {
+    /// Takes a snapshot if the period lasts until now.
+    pub(super) fn of(project: Project<'a>, period: &Period) -> Result<Self> {
+        let mut span = period::load(project.timeline, period)?;
+        let after = match span.after.take() {
+            Some(after) => after,
+            None => project.look(Copies::None)?,
+        };
+        Ok(Self {
+            project,
+            span,
+            after,
+        })
+    }
+
     /// A file that has moved is deleted in one place and new in the other.
-    pub(super) fn files(&self, state: &State) -> Vec<ChangedFile> {
+    pub(super) fn files(&self) -> Result<Vec<ChangedFile>> {
+        self.project.host.refresh()?;
+
         let mut rows = BTreeMap::new();
-        for change in self.span.differences(self.after, &PathSet::default()) {
-            if change.is_listed_directory()
-                && change
-                    .entries
-                    .iter()
-                    .flatten()
-                    .all(|it| it.tree().is_some())
-            {
+        for change in self.span.differences(&self.after, &PathSet::default()) {
+            let mut entries = change.entries.iter().flatten();
+            if change.is_listed_directory() && entries.all(|entry| entry.tree().is_some()) {
                 continue;
             }
-            let Some(result) = self.is_reverted(state, &change).transpose() else {
+            let Some(is_reverted) = self.is_reverted(&change).transpose() else {
                 continue;
             };
-            for name in change.names {
-                let old: Option<ChangedFile> = rows.remove(&name);
-                let row = ChangedFile {
-                    status: self.status(&name).into(),
-                    reverted: result == Ok(true) && old.as_ref().is_none_or(|it| it.reverted),
-                    problem: result
-                        .clone()
-                        .err()
-                        .map(|it| it.message)
-                        .or(old.and_then(|it| it.problem)),
-                    path: name.clone(),
-                };
-                rows.insert(name, row);
+
+            for path in change.names {
+                let row = rows.entry(path.clone()).or_insert_with(|| ChangedFile {
+                    status: self.status(&path).into(),
+                    reverted: true,
+                    problem: None,
+                    path,
+                });
+                row.reverted &= is_reverted == Ok(true);
+                if let Err(error) = &is_reverted {
+                    row.problem = Some(error.to_string());
+                }
             }
         }
-        let summary = |path: String, all: Vec<ChangedFile>| ChangedFile {
-            status: all
-                .iter()
-                .map(|it| it.status.as_str())
-                .reduce(|a, b| if a == b { a } else { "changed" })
-                .unwrap_or_default()
-                .into(),
-            reverted: all.iter().all(|it| it.reverted),
-            problem: all.into_iter().find_map(|it| it.problem),
-            path,
-        };
-        steps::condense(
-            rows.into_values().collect(),
-            self.ends(),
-            |it| &it.path,
-            summary,
-        )
+
+        let rows = rows.into_values().collect();
+        Ok(group_ignored(rows, self.ends(), |row| &row.path, summarize))
     }
 
     pub(super) fn texts(&self, name: &str) -> Result<ChangedTexts> {
-        self.store.timeline.check_readable(name)?;
-        let change = Difference::at(name, self.ends().map(|it| it.entry(name)));
-        let message = "it has no change between these snapshots; list the changes again";
-        let inverse = Inverse::of(&self.store, self.ends(), &change, self.span.spared())?;
-        let inverse = inverse.ok_or_else(|| ErrorMessage::new(ErrorCode::NotFound, message))?;
-        let version = change.entries.into_iter().find_map(|it| it?.version());
-        let encoding = version.and_then(|id| self.store.timeline.contents(id).ok()?.encoding);
-        let decode = |bytes: &Option<Vec<u8>>| {
+        let timeline = self.project.timeline;
+        timeline.check_readable(name)?;
+
+        let change = Difference::at(name, self.ends().map(|end| end.entry(name)));
+        let Some(inverse) = self.inverse(&change)? else {
+            let message = "it has no change between these snapshots; list the changes again";
+            return Err(HistoryError::NotFound(message.into()));
+        };
+
+        let version = change
+            .entries
+            .into_iter()
+            .find_map(|entry| entry?.version());
+        let encoding = version.and_then(|id| timeline.contents(id).ok()?.encoding);
+        let decode = |bytes: &FileBytes| {
             let contents = Contents {
                 bytes: bytes.clone().unwrap_or_default().into(),
                 encoding: encoding.clone(),
             };
             contents.text()
         };
+
         let patch = inverse.main_patch();
         Ok(ChangedTexts {
             before: decode(&patch.to),
@@ -98,14 +104,19 @@ impl Review<'_> {
     }
 
     const fn ends(&self) -> [&Snapshot; 2] {
-        [&self.span.before, self.after]
+        [&self.span.before, &self.after]
+    }
+
+    fn inverse(&self, change: &Difference<'_>) -> Result<Option<Inverse>> {
+        Inverse::of(&self.project, self.ends(), change, &self.span.spared)
     }
 
     fn status(&self, name: &str) -> &'static str {
-        let has = |it: &Snapshot| {
-            it.unsaved.contains_key(name) || it.entry(name).is_some_and(|it| it.tree().is_none())
+        let has_file = |end: &Snapshot| {
+            end.unsaved.contains_key(name)
+                || end.entry(name).is_some_and(|entry| entry.tree().is_none())
         };
-        match self.ends().map(has) {
+        match self.ends().map(has_file) {
             [false, _] => "new",
             [_, false] => "deleted",
             _ => "changed",
@@ -113,31 +124,34 @@ impl Review<'_> {
     }
 
     /// Returns none if only the user has changed the file. The error says why it is not stored.
-    fn is_reverted(&self, state: &State, change: &Difference<'_>) -> Result<Option<bool>> {
-        let [old, new] = change
-            .names
-            .each_ref()
-            .map(|it| self.store.timeline.path(it));
+    fn is_reverted(&self, change: &Difference<'_>) -> Result<Option<bool>> {
+        let Project { timeline, host } = self.project;
+        let [old, new] = change.names().map(|name| timeline.path(name));
         if old != new && change.has_same_contents() {
-            return Ok(Some(
-                old.symlink_metadata().is_ok() && new.symlink_metadata().is_err(),
-            ));
+            return Ok(Some(host.exists(&old) && !host.exists(&new)));
         }
-        match change.entries.map(|it| it.map(|it: &Entry| &it.kind)) {
-            [Some(Kind::Link(target)), _] => {
-                Ok(Some(old.read_link().is_ok_and(|it| it == path_of(target))))
-            }
-            [_, Some(Kind::Link(target))] => {
-                Ok(Some(!new.read_link().is_ok_and(|it| it == path_of(target))))
-            }
-            _ => {
-                let inverse = Inverse::of(&self.store, self.ends(), change, self.span.spared())?;
-                let is_reverted = |it| {
-                    old.is_dir() && change.entries[0].is_none()
-                        || Target::read(state, old).is_ok_and(|now| now.is_reverted(&it))
-                };
-                Ok(inverse.map(is_reverted))
-            }
-        }
+
+        Ok(match change.entries.map(|entry| Some(&entry?.kind)) {
+            [Some(Kind::Link(target)), _] => Some(host.link_target(&old) == Some(path_of(target))),
+            [_, Some(Kind::Link(target))] => Some(host.link_target(&new) != Some(path_of(target))),
+            [before, _] => self.inverse(change)?.map(|inverse| {
+                let is_replaced = before.is_none() && host.is_directory(&old);
+                is_replaced
+                    || Target::read(host, old).is_ok_and(|file| file.present.is_reverted(&inverse))
+            }),
+        })
+    }
+}
+
+/// Returns one row for the files of a directory.
+fn summarize(path: String, files: Vec<ChangedFile>) -> ChangedFile {
+    let statuses = files.iter().map(|file| file.status.as_str());
+    let status = statuses.reduce(|a, b| if a == b { a } else { "changed" });
+
+    ChangedFile {
+        status: status.unwrap_or_default().into(),
+        reverted: files.iter().all(|file| file.reverted),
+        problem: files.into_iter().find_map(|file| file.problem),
+        path,
     }
 }

@@ -3,210 +3,149 @@
 use std::path::Path;
 
 use apex_core::protocol::v2::extension::timeline::{
-    OnConflict, OperationKind, Remark, Reversal, TakenBack,
+    OnConflict, OperationKind, Reversal, TakenBack,
 };
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::name;
 
-use super::contents::{Result, Store};
-use super::recording::{Recorder, one_line};
-use super::span::Span;
-use super::steps::{self, Steps, Whereabouts};
-use super::undo::{Progress, Undo};
-use crate::storage::files::name_of;
-use crate::storage::history::operations::{PathSet, Paths, Record};
-use crate::storage::history::snapshot::Snapshot;
-use crate::storage::history::tree::Entry;
+use super::project::Project;
+use super::recording::{Begun, one_line};
+use super::{describe, period};
+use crate::apply::undo::{Progress, Undo};
+use crate::error::{HistoryError, Result};
+use crate::model::author::Author;
+use crate::model::paths::PathSet;
+use crate::model::snapshot::Snapshot;
+use crate::names::name_of;
+use crate::plan::remarks::condense;
+use crate::plan::span::Span;
+use crate::plan::steps::Steps;
+use crate::store::marks::Marked;
 
-/// The most files that an operation's record names.
-const REMARK_COUNT_MAX: usize = 10_000;
-/// The most conflicts that a refusal names.
-const CONFLICT_COUNT_MAX: usize = 20;
-
-pub(super) fn run(recorder: Recorder<'_>, reversal: &Reversal) -> Result<TakenBack> {
-    let span = Span::of(recorder.timeline, &reversal.period)?;
+pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack> {
+    let timeline = project.timeline;
+    let span = period::load(timeline, &reversal.period)?;
     let only = PathSet::of(&reversal.paths);
-    let mut record = recorder.draft(reversal.plan.clone())?;
+    let mut new = project.new_record(OperationKind::Undo, reversal.plan.clone())?;
+
+    let requester = &new.about.author;
     if only.is_empty()
-        && let Some(tool) = delegate(
-            &span,
-            &recorder.timeline.root,
-            &record,
-            reversal.on_conflict,
-        )?
+        && let Some(tool) = delegate(&span, &timeline.root, requester, reversal.on_conflict)?
     {
         return Ok(tool);
     }
-    if record.about.summary.is_empty() {
-        let part = name::list(&reversal.paths);
-        let part = if only.is_empty() {
-            part
-        } else {
-            format!("{part} in ")
-        };
-        record.about.summary = one_line(&format!("took back {part}{}", span.title));
-    }
-    if let ([name], Some(after)) = (&reversal.paths[..], &span.after)
+    if let [name] = &reversal.paths[..]
+        && let Some(after) = &span.after
         && span.differences(after, &only).is_empty()
     {
         let message = format!("{name} has no change in that time; list the changes again");
-        return Err(ErrorMessage::new(ErrorCode::NotFound, message));
+        return Err(HistoryError::NotFound(message));
     }
-    record.about.kind = OperationKind::Undo;
-    record.paths = paths_of(&span, &only);
+
+    if new.about.summary.is_empty() {
+        new.about.summary = summary(&span, &reversal.paths);
+    }
+    new.paths = span.affected_paths(&only);
     // A refusal must not move the mark.
-    let mark = std::mem::take(&mut record.about.mark);
-    let now = recorder.begin(&mut record)?;
-    let progress = match attempt(recorder, &span, reversal, &now) {
+    let mark = std::mem::take(&mut new.about.mark);
+    let Begun {
+        mut record,
+        snapshot: now,
+    } = project.begin(new)?;
+
+    let progress = match attempt(project, &span, reversal, &now) {
         Ok(Some(progress)) => progress,
         ended => {
-            recorder.timeline.remove(record.id)?;
+            timeline.remove(record.id)?;
             return ended.map(|_| TakenBack::Nothing);
         }
     };
-    if only.is_empty() && !span.keeps_new && !progress.problems.iter().any(|it| it.conflict) {
-        record.about.undoes = span.records.iter().map(|it| it.id).collect();
+
+    let has_conflicts = progress.problems.iter().any(|problem| problem.conflict);
+    if only.is_empty() && !span.keeps_new && !has_conflicts {
+        record.about.undoes = span.records.iter().map(|undone| undone.id).collect();
     }
-    let condense = |remarks| condense(remarks, [&span.before, &now]);
-    record.about.problems = condense(progress.problems);
-    record.about.kept = condense(progress.kept);
+    record.about.problems = condense(progress.problems, [&span.before, &now]);
+    record.about.kept = condense(progress.kept, [&span.before, &now]);
     record.paths.named = PathSet(progress.touched);
     record.paths.is_confined = true;
-    let is_recorded = recorder.end(&mut record).map_err(|error| ErrorMessage {
-        message: format!(
-            "it was taken back, but that was not recorded: {}",
-            error.message
-        ),
-        ..error
-    })?;
-    if !is_recorded {
+
+    let unrecorded = |error| HistoryError::Unrecorded(Box::new(error));
+    let Some(record) = project.end(record).map_err(unrecorded)? else {
         return Ok(TakenBack::Nothing);
-    }
+    };
     if !mark.is_empty() {
-        recorder.timeline.name(mark, now.id)?;
+        timeline.set_mark(mark, Marked::Snapshot(now.id.expect("it is saved")))?;
     }
-    Ok(TakenBack::Done(Box::new(record.describe())))
+    Ok(TakenBack::Done(Box::new(describe::operation(record))))
+}
+
+fn summary(span: &Span, paths: &[String]) -> String {
+    let title = &span.title;
+    if paths.is_empty() {
+        return one_line(&format!("took back {title}"));
+    }
+    one_line(&format!("took back {} in {title}", name::list(paths)))
 }
 
 /// Returns the command line of the tool that has changed more than files, unless that is asking.
 fn delegate(
     span: &Span,
     root: &Path,
-    own: &Record,
+    requester: &Author,
     on_conflict: OnConflict,
 ) -> Result<Option<TakenBack>> {
-    let mut owners = span
-        .records
-        .iter()
-        .map(|it| &it.about)
-        .filter(|it| !it.command.is_empty());
+    let operations = span.records.iter().map(|record| &record.about);
+    let mut owners = operations.filter(|about| !about.command.is_empty());
     let Some(owner) = owners.next() else {
         return Ok(None);
     };
-    if let Some(other) = owners.find(|it| it.author != owner.author) {
-        let message = format!(
+    if let Some(other) = owners.find(|other| other.author != owner.author) {
+        return Err(HistoryError::Denied(format!(
             "{} and {} have both changed more than files; take the operations back one at a time",
             owner.author, other.author
-        );
-        return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        )));
     }
-    let Some(tool) = owner
-        .author
-        .strip_prefix("tool ")
-        .filter(|_| owner.author != own.about.author)
-    else {
-        return Ok(None);
-    };
-    let manner = match on_conflict {
-        _ if span.after.is_none() => "since",
-        OnConflict::Overwrite => "force",
-        _ => "alone",
-    };
-    let line = format!(
-        "{} {} {manner} {}",
-        owner.command,
-        span.first,
-        name_of(root)
-    );
-    Ok(Some(TakenBack::Tool(tool.into(), line)))
-}
 
-/// The snapshot before taking back has to hold whatever may be overwritten.
-fn paths_of(span: &Span, only: &PathSet) -> Paths {
-    let mut paths = Paths::default();
-    let Some(after) = &span.after else {
-        span.before.disk.visit("", &mut |directory, name, entry| {
-            if entry.is_ignored && entry.hash().is_some() {
-                paths.at_risk.0.insert(format!("{directory}{name}"));
-            }
-        });
-        return paths;
+    let tool = match &owner.author {
+        Author::Tool(tool) if owner.author != *requester => tool,
+        _ => return Ok(None),
     };
-    paths.is_confined = true;
-    for change in span.differences(after, only) {
-        let is_stored = change
-            .entries
-            .iter()
-            .flatten()
-            .any(|it| Entry::hash(it).is_some());
-        if is_stored {
-            paths.at_risk.0.extend(change.names.clone());
-        }
-        if !change.is_listed_directory() || change.entries.contains(&None) {
-            paths.named.0.extend(change.names);
-        }
-    }
-    paths
+    let manner = match (&span.after, on_conflict) {
+        (None, _) => "since",
+        (Some(_), OnConflict::Overwrite) => "force",
+        (Some(_), OnConflict::Refuse | OnConflict::Skip) => "alone",
+    };
+
+    let first = span.first.expect("the span has records");
+    let line = format!("{} {first} {manner} {}", owner.command, name_of(root));
+    Ok(Some(TakenBack::Tool(tool.clone(), line)))
 }
 
 /// Returns none after a trial.
 fn attempt(
-    recorder: Recorder<'_>,
+    project: Project<'_>,
     span: &Span,
     reversal: &Reversal,
     now: &Snapshot,
 ) -> Result<Option<Progress>> {
-    let Recorder { timeline, session } = recorder;
-    let after = span.after.as_ref().unwrap_or(now);
-    let changes = span.differences(now, &PathSet::of(&reversal.paths));
-    let steps = Steps::plan(
-        timeline,
-        changes,
-        &Whereabouts::new(after, now),
-        span.keeps_new,
-    );
+    let steps = Steps::plan(&project, span, &PathSet::of(&reversal.paths), now);
     let undo = Undo {
-        store: Store::new(timeline),
-        session,
-        ends: [&span.before, after],
+        host: project.host,
+        archive: &project,
+        span,
         now,
-        spared: span.spared(),
         is_forced: reversal.on_conflict == OnConflict::Overwrite,
     };
+
     if reversal.on_conflict == OnConflict::Refuse {
         let conflicts = undo.conflicts(&steps)?;
         if !conflicts.is_empty() {
-            let named = &conflicts[..conflicts.len().min(CONFLICT_COUNT_MAX)];
-            let mut lines = Remark::lines(named, "is in the way");
-            lines.extend(
-                (conflicts.len() > named.len())
-                    .then(|| format!("and {} more", conflicts.len() - named.len())),
-            );
-            let message = format!("nothing was taken back, because {}", lines.join("; "));
-            return Err(ErrorMessage::new(ErrorCode::ChangedOnDisk, message));
+            return Err(HistoryError::Conflicts(conflicts));
         }
     }
-    (!reversal.is_trial).then(|| undo.run(steps)).transpose()
-}
 
-pub(super) fn condense(remarks: Vec<Remark>, snapshots: [&Snapshot; 2]) -> Vec<Remark> {
-    let summary = |path, all: Vec<Remark>| {
-        Remark::new(path, format!("{} of its files are ignored", all.len()))
-    };
-    let mut all = steps::condense(remarks, snapshots, |it| &it.path, summary);
-    if all.len() > REMARK_COUNT_MAX {
-        let rest = all.split_off(REMARK_COUNT_MAX);
-        all.push(Remark::new(format!("{} more", rest.len()), &rest[0].reason));
+    if reversal.is_trial {
+        return Ok(None);
     }
-    all
+    undo.run(steps).map(Some)
 }

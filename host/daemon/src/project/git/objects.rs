@@ -5,14 +5,10 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use sha1::{Digest, Sha1};
-use sha2::Sha256;
+use apex_history::apply::host::OBJECT_LEN_MAX;
 
 use super::{Config, INDEX_LEN_MAX, Index, PROGRAM, Repository};
 use crate::storage::files::path_of;
-
-/// The largest object that is relied on. It has to fit in memory.
-pub(crate) const OBJECT_LEN_MAX: u64 = 128 << 20;
 
 /// The staged objects of the repository at a root. There are none if it has no readable index.
 #[derive(Debug)]
@@ -27,18 +23,6 @@ impl Staged {
 
     pub(crate) fn object(&self, name: &str) -> Option<&[u8]> {
         self.0.object(path_of(name).as_os_str().as_bytes())
-    }
-}
-
-/// Returns whether an object has exactly these bytes, whatever git's filters would do to them.
-pub(crate) fn has_contents(object: &[u8], bytes: &[u8]) -> bool {
-    fn is_named<D: Digest>(object: &[u8], bytes: &[u8]) -> bool {
-        let header = D::new_with_prefix(format!("blob {}\0", bytes.len()));
-        *header.chain_update(bytes).finalize() == *object
-    }
-    match object.len() == Sha1::output_size() {
-        true => is_named::<Sha1>(object, bytes),
-        false => is_named::<Sha256>(object, bytes),
     }
 }
 

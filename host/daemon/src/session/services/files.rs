@@ -8,6 +8,7 @@ mod agent;
 mod comparing;
 mod errors;
 mod history;
+mod history_host;
 mod line_merge;
 mod loading;
 mod lookup;
@@ -22,8 +23,6 @@ mod saving;
 mod steps;
 #[cfg(test)]
 mod tests;
-#[path = "../../../../history/src/timeline.rs"]
-mod timeline;
 mod tracker;
 mod worker;
 
@@ -42,6 +41,9 @@ use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::extension::timeline::TimelineRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
+use apex_history::service::History;
+pub(in crate::session) use apex_history::timeline::Scope;
+use apex_history::timeline::{self, Served};
 
 use self::history::authors::Authors;
 use self::history::{listing, revert};
@@ -51,9 +53,8 @@ use self::operations::Operation;
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
-pub(in crate::session) use self::timeline::Scope;
 use self::tracker::Tracker;
-use self::worker::{Served, Worker};
+use self::worker::Worker;
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::{Reply, Response};
 use crate::channels::session::Move;
@@ -63,7 +64,6 @@ use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::{guard, path_of};
-use crate::storage::history::History;
 use crate::storage::receipts::Receipts;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
@@ -258,7 +258,9 @@ impl Files {
             );
         }
         self.worker.enqueue(reply, move |session| {
-            timeline::serve(session, &scope, request)
+            history_host::with_project(session, &scope, |project| {
+                timeline::serve(project, &scope, request)
+            })
         });
     }
 

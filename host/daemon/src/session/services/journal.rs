@@ -9,6 +9,7 @@ use apex_core::journal::{Item, Marks};
 use apex_core::model::entry::{Op, TermOp};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
+use apex_history::service::History;
 
 use self::export::ExportSource;
 use crate::channels::reply::Reply;
@@ -16,7 +17,6 @@ use crate::clock::Clock;
 use crate::durations::Durations;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
-use crate::storage::history::History;
 use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::usage::Usage;

@@ -10,13 +10,15 @@ use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::name;
+use apex_history::error::HistoryError;
+use apex_history::service::{History, Report};
 
+use super::history_errors::to_wire;
 use super::journal::Journal;
 use crate::channels::reply::{Peer, Reply, Response};
 use crate::mailbox::Mailbox;
 use crate::session::comparisons;
 use crate::session::context::{Context, Level};
-use crate::storage::history::{History, Report};
 use crate::tasks;
 
 /// The most requests that wait for the history's thread.
@@ -41,8 +43,9 @@ pub(in crate::session) struct Versions {
 
 impl Versions {
     pub(in crate::session) fn new(mailbox: Mailbox<Event>, dir: &Path) -> Self {
+        let reports = mailbox.map(Event::Report);
         Self {
-            history: History::start(dir, &mailbox.map(Event::Report)),
+            history: History::start(dir, move |report| _ = reports.post(report)),
             mailbox,
             request_count: 0,
         }
@@ -76,12 +79,13 @@ impl Versions {
         };
         let mailbox = self.mailbox.clone();
         let client = reply.clone();
-        let answer = move |answer| _ = mailbox.post(event(client, Box::new(answer)));
+        let answer = move |answer: Result<_, HistoryError>| {
+            mailbox.post(event(client, Box::new(answer.map_err(to_wire))));
+        };
         if self.history.request(reply.attachment, request, answer) {
             self.request_count += 1;
         } else {
-            let message = "the file history has stopped; run `apex daemon restart`";
-            ctx.refuse(reply, ErrorCode::System, message);
+            ctx.answer(reply, Err(to_wire(HistoryError::Stopped)));
         }
     }
 

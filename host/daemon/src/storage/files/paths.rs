@@ -1,27 +1,19 @@
 //! Internal: resolves names as the kernel does. Most functions read the file system and may block.
 
 use std::io;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Component, PathBuf};
 
+use apex_core::exec;
 use apex_core::model::state::State;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING, is_private_name};
-use apex_core::text::wildcard::matches_file;
-use apex_core::{exec, limits};
+pub use apex_history::names::canonical;
+pub(crate) use apex_history::names::join;
+use apex_history::names::matches_any_spelling;
 use apex_sys::case;
 use rustix::io::Errno;
 
-use super::{NameError, name_of, path_of};
+use super::{name_of, path_of};
 use crate::storage::disk::{self, DiskError};
-
-/// Returns the absolute name of `name` in `directory`, with `..` left in place.
-pub(crate) fn join(directory: &str, name: &str) -> Result<String, NameError> {
-    super::absolute(directory, name)?;
-    let joined = name_of(&path_of(directory).join(path_of(name)));
-    if joined.len() > limits::NAME_LEN_MAX {
-        return Err(NameError::TooLong);
-    }
-    Ok(joined)
-}
 
 /// Returns the path of a name that may start with `~`.
 pub(crate) fn expand_home(name: &str) -> PathBuf {
@@ -56,12 +48,6 @@ pub(crate) fn normalize(name: &str) -> Result<String, DiskError> {
     Ok(name_of(&case::stored(normal)))
 }
 
-/// Returns the path without symbolic links. For a missing file, this is where Put would create it.
-pub fn canonical(name: &str) -> PathBuf {
-    let path = path_of(name);
-    resolve(&path).unwrap_or(path)
-}
-
 /// Returns the canonical name for each name.
 pub(crate) fn canonical_names(names: &[String]) -> Vec<String> {
     names.iter().map(|name| name_of(&canonical(name))).collect()
@@ -73,31 +59,4 @@ pub(crate) fn is_private(state: &State, canonical: &str) -> bool {
     let mut patterns = patterns.map_or(PATTERNS_DEFAULT, String::as_str).split(':');
     is_private_name(state, canonical)
         || (apex_sys::IS_PORTABLE && patterns.any(|it| matches_any_spelling(it.trim(), canonical)))
-}
-
-/// Matches a pattern that protects files. On the portable layer it ignores case. Never blocks.
-pub(crate) fn matches_any_spelling(pattern: &str, name: &str) -> bool {
-    matches_file(pattern, name)
-        || (apex_sys::IS_PORTABLE && matches_file(&case::fold(pattern), &case::fold(name)))
-}
-
-fn resolve(path: &Path) -> Option<PathBuf> {
-    let mut existing = path.to_owned();
-    let mut missing = Vec::new();
-    // Bounded, because links can change while they are followed.
-    for _ in 0..limits::NAME_LEN_MAX {
-        match case::canonicalize(&existing) {
-            Ok(mut found) => {
-                found.extend(missing.iter().rev());
-                return Some(found);
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                existing = disk::follow_links(&existing).ok()?;
-                missing.push(existing.file_name()?.to_owned());
-                existing.pop();
-            }
-            Err(_) => break,
-        }
-    }
-    None
 }

@@ -11,10 +11,10 @@ use apex_core::journal::{Folder as _, Source as _};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::sort::Sort;
 use apex_core::text::Text;
+use apex_history::service::is_store_file;
 
 use super::directory::{Directory, DirectoryError};
 use crate::clock;
-use crate::storage::history::is_store_file;
 
 const REPORT: &str = "report.txt";
 /// The longest report that is shown, in bytes. A notice must be able to hold it.

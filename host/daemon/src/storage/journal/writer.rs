@@ -19,12 +19,12 @@ use apex_core::ids::{Place, SessionId};
 use apex_core::journal::{
     Checkpoint, Item, JournalError, Marks, Source as _, Writer, write_checkpoint,
 };
+use apex_history::service::{History, is_store_file};
 use tokio::sync::{mpsc, oneshot};
 
 use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError, OpenFiles};
 use crate::mailbox::Mailbox;
-use crate::storage::history::{History, is_store_file};
 
 /// The number of checkpoints after which no older file remains.
 const REWRITE_CHECKPOINT_COUNT: u8 = 2;

@@ -5,20 +5,18 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::timeline::Plan;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_history::service::History;
+use apex_history::timeline::{FileAction, Scope};
 use apex_sys::case;
 
+use super::history_host::with_project;
 use super::rebasing::{self, Names, buffers_under, new_names};
-use super::timeline::recording::Recorder;
 use super::worker::Session;
 use crate::channels::session::Move;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
 use crate::storage::files::name_of;
-use crate::storage::history::operations::{PathSet, Record};
-use crate::storage::history::timeline::Timeline;
-use crate::storage::history::{History, root_of};
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -58,48 +56,18 @@ enum OperationError {
 /// Performs an operation and records it, unless it is part of one that the tool has begun.
 pub(super) fn perform(session: &Session, mut operation: Operation) -> Result<(), ErrorMessage> {
     operation.respell();
-    let (verb, paths) = match &operation {
-        Operation::Create(path, _) | Operation::CreateDirectory(path) => ("create", vec![path]),
-        Operation::Rename(Move { from, to }) => ("rename", vec![from, to]),
-        Operation::Delete(path) | Operation::Trash(path) => ("delete", vec![path]),
+    let action = match &operation {
+        Operation::Create(path, _) | Operation::CreateDirectory(path) => FileAction::Create(path),
+        Operation::Rename(Move { from, to }) => FileAction::Rename { from, to },
+        Operation::Delete(path) | Operation::Trash(path) => FileAction::Delete(path),
         Operation::Follow(_) => return apply(session, &operation),
     };
-    let directory = name_of(paths[0].parent().unwrap_or(paths[0]));
-    let timeline = &Timeline::open(&session.history, root_of(&directory)?, session.requester);
-    let recorder = Recorder { timeline, session };
-    // The trash has a copy too, so a failure of the history stops nothing.
-    let record = recorder
-        .running(None)
-        .is_err()
-        .then(|| begin(recorder, verb, &paths));
-    let result = apply(session, &operation);
-    if let Some(Ok(mut record)) = record
-        && recorder.end(&mut record).is_err()
-    {
-        timeline.remove(record.id).ok();
-    }
-    result
-}
 
-fn begin(recorder: Recorder<'_>, verb: &str, paths: &[&PathBuf]) -> Result<Record, ErrorMessage> {
-    let root = &recorder.timeline.root;
-    let names = Vec::from_iter(
-        paths
-            .iter()
-            .map(|it| name_of(it.strip_prefix(root).unwrap_or(it))),
-    );
-    let mut record = recorder.draft(Plan {
-        summary: format!("{verb} {}", names.join(" to ")),
-        paths: names,
-        is_confined: true,
-        ..Plan::default()
-    })?;
-    record.paths.needs_copies = verb == "delete";
-    // A directory may hold a whole build.
-    if paths[0].is_dir() || verb != "delete" {
-        record.paths.at_risk = PathSet::default();
-    }
-    recorder.begin(&mut record).map(|_| record)
+    let path = action.path();
+    let scope = Scope::Project(name_of(path.parent().unwrap_or(path)));
+    with_project(session, &scope, |project| {
+        Ok(action.record(project, || apply(session, &operation))?)
+    })
 }
 
 fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {

@@ -20,6 +20,7 @@ use apex_core::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
 use apex_core::model::state::State;
 use apex_core::protocol::request::Save;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_history::service::History;
 
 use self::hooks::Hooks;
 use self::job::{Done, Job};
@@ -33,7 +34,6 @@ use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
 use crate::storage::disk::{Stamp, backup, sudo, temporary};
 use crate::storage::files::{Known, paths};
-use crate::storage::history::History;
 use crate::storage::receipts::Receipts;
 use crate::tasks;
 

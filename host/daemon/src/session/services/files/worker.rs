@@ -9,9 +9,10 @@ use std::sync::mpsc::{self, Sender};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId};
 use apex_core::model::proposal::{Change, Landed, Outcome};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::comparison::Show;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::Text;
+use apex_history::service::History;
+use apex_history::timeline::Served;
 
 use super::tracker::Tracker;
 use crate::channels::daemon::DaemonHandle;
@@ -22,20 +23,12 @@ use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::Known;
 use crate::storage::files::known::KnownFiles;
-use crate::storage::history::History;
 
 type Result<T> = std::result::Result<T, ErrorMessage>;
 type Job = Box<dyn FnOnce(&Session) -> Result<Served> + Send>;
 
 /// The most jobs that wait.
 const JOB_COUNT_MAX: usize = 4096;
-
-#[derive(Debug)]
-pub(super) enum Served {
-    Answer(Answer),
-    /// The outcome of showing this comparison is the answer.
-    Show(Box<Show>),
-}
 
 #[derive(Debug)]
 pub(super) enum Event {

@@ -6,14 +6,13 @@ use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::state::State;
-
-use crate::storage::history::describe_author;
+use apex_history::model::author::Author;
 
 const RECORD_COUNT_MAX: usize = 8192;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::session) struct Authors {
-    names: BTreeMap<AttachmentId, String>,
+    names: BTreeMap<AttachmentId, Author>,
     /// Oldest first. A group repeats if others were edited in between.
     pub(super) edits: VecDeque<(GroupId, Millis)>,
 }
@@ -23,7 +22,7 @@ impl Authors {
         let attached = state.meta().attachments.iter();
         Self {
             names: attached
-                .map(|(id, it)| (*id, describe_author(it.kind, &it.name)))
+                .map(|(id, it)| (*id, Author::of_attachment(it.kind, &it.name)))
                 .collect(),
             edits: VecDeque::new(),
         }
@@ -33,7 +32,7 @@ impl Authors {
         for record in records {
             match &record.entry.op {
                 Op::Meta(MetaOp::Attach { id, kind, name }) => {
-                    self.names.insert(*id, describe_author(*kind, name));
+                    self.names.insert(*id, Author::of_attachment(*kind, name));
                     if self.names.len() > RECORD_COUNT_MAX {
                         self.names.pop_first();
                     }
@@ -59,8 +58,9 @@ impl Authors {
         }
         let attached = state.meta().attachments.get(&id);
         attached
-            .map(|it| describe_author(it.kind, &it.name))
+            .map(|it| Author::of_attachment(it.kind, &it.name))
             .or_else(|| self.names.get(&id).cloned())
-            .unwrap_or_else(|| "unknown".into())
+            .unwrap_or(Author::Unknown)
+            .into()
     }
 }

@@ -17,6 +17,7 @@ use apex_core::text::charset::{Charset, EncodeError, NonAscii};
 use apex_core::text::lines::BOM;
 use apex_core::text::name::quote;
 use apex_core::text::{Span, Text};
+use apex_history::service::History;
 
 use crate::lock::lock;
 use crate::session::services::files::{lookup, merge_mark};
@@ -24,7 +25,6 @@ use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
 use crate::storage::disk::{self, Digest, DiskError, Stamp};
 use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
-use crate::storage::history::History;
 use crate::storage::receipts::{Receipt, Receipts};
 
 /// The bytes that are hashed together. A text's own pieces are too short for BLAKE3 to use SIMD.

@@ -1,0 +1,226 @@
+//! Gives the timeline a session's buffers, and a project's files and repository. It all blocks.
+
+use std::cell::{OnceCell, RefCell};
+use std::fs::{self, File, Permissions};
+use std::io;
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, symlink};
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::{AttachmentId, BufferId};
+use apex_core::model::format::charset_of;
+use apex_core::model::proposal::Change;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::ErrorMessage;
+use apex_history::apply::host::{BufferUpdate, Host, OpenBuffer, Survey};
+use apex_history::error::{HistoryError, Result};
+use apex_history::model::stamp::MODE_MASK;
+use apex_history::model::tree::Tree;
+use apex_history::service::Timeline;
+use apex_history::timeline::{Project, Scope};
+
+use super::saving::job::wait_for_turn;
+use super::worker::Session;
+use super::{lookup, rebasing};
+use crate::channels::session::Move;
+use crate::project::git::objects::{Objects, Staged};
+use crate::project::survey;
+use crate::session::services::history_errors::to_wire;
+use crate::storage::disk::save::save;
+use crate::storage::disk::sync_dir;
+use crate::storage::files::{name_of, paths};
+
+/// It lasts for one job of the worker.
+struct SessionHost<'a> {
+    session: &'a Session,
+    root: PathBuf,
+    /// The session at the last refresh.
+    state: RefCell<Option<State>>,
+    staged: OnceCell<Staged>,
+    objects: RefCell<Objects>,
+}
+
+/// Runs a job on the timeline of a project.
+pub(super) fn with_project<T>(
+    session: &Session,
+    scope: &Scope,
+    job: impl FnOnce(Project<'_>) -> Result<T>,
+) -> std::result::Result<T, ErrorMessage> {
+    let root = scope.root().map_err(to_wire)?;
+    let timeline = &Timeline::open(&session.history, root.clone(), session.requester);
+    let host = &SessionHost {
+        session,
+        state: RefCell::default(),
+        staged: OnceCell::new(),
+        objects: RefCell::new(Objects::new(root.clone())),
+        root,
+    };
+
+    job(Project { timeline, host }).map_err(to_wire)
+}
+
+impl SessionHost<'_> {
+    fn state(&self) -> Result<State> {
+        match &*self.state.borrow() {
+            Some(state) => Ok(state.clone()),
+            None => Ok(self.session.state()?),
+        }
+    }
+}
+
+impl Host for SessionHost<'_> {
+    fn root(&self) -> &Path {
+        &self.root
+    }
+
+    fn refresh(&self) -> Result<()> {
+        self.state.replace(Some(self.session.state()?));
+        Ok(())
+    }
+
+    fn is_attached(&self, id: AttachmentId) -> Result<bool> {
+        Ok(self.state()?.meta().attachments.contains_key(&id))
+    }
+
+    fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>> {
+        let state = self.state()?;
+        let found = lookup::buffers_at(&state, path).find_map(|id| Some((id, state.buffer(id)?)));
+
+        Ok(found.map(|(id, buffer)| OpenBuffer {
+            id,
+            name: buffer.name().into(),
+            version: buffer.version(),
+            text: buffer.text().clone(),
+            charset: charset_of(buffer),
+            is_modified: buffer.is_modified(),
+            saved_digest: buffer.saved().map(|saved| saved.digest),
+        }))
+    }
+
+    fn update_buffer(&self, buffer: &OpenBuffer, update: BufferUpdate) -> Result<()> {
+        let mut changes = Vec::new();
+        let mut version = buffer.version;
+        if !update.splices.is_empty() {
+            changes.push(Change::Edit {
+                buffer: buffer.id,
+                base: version,
+                splices: update.splices,
+            });
+            version = version.next();
+        }
+        if let Some(base) = &update.base {
+            let file = (buffer.name.clone(), base.digest);
+            changes.push(rebasing::onto(buffer.id, version, base.is_clean, file));
+        }
+
+        rebasing::propose(self.session, changes)?;
+        if let Some(base) = update.base {
+            self.session.rebased(buffer.id, base.digest, base.text);
+        }
+        Ok(())
+    }
+
+    fn reload_buffer(&self, id: BufferId) -> Result<()> {
+        self.session.propose(vec![Change::GetIfClean(id)])?;
+        Ok(())
+    }
+
+    fn note_deletion(&self, path: &Path) {
+        self.session.history.changed(path, self.session.requester);
+    }
+
+    fn survey(&self, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
+        survey::run(&self.root, survey, previous)
+    }
+
+    fn exists(&self, path: &Path) -> bool {
+        path.symlink_metadata().is_ok()
+    }
+
+    fn is_directory(&self, path: &Path) -> bool {
+        path.is_dir()
+    }
+
+    fn link_target(&self, path: &Path) -> Option<PathBuf> {
+        path.read_link().ok()
+    }
+
+    fn canonical(&self, path: &Path) -> PathBuf {
+        paths::canonical(&name_of(path))
+    }
+
+    fn mode(&self, path: &Path) -> io::Result<u32> {
+        Ok(path.metadata()?.mode() & MODE_MASK)
+    }
+
+    fn read(&self, path: &Path, len_max: u64) -> io::Result<Vec<u8>> {
+        apex_sys::file::read_bounded(path, len_max)
+    }
+
+    fn with_lock(&self, path: &Path, work: &dyn Fn() -> Result<()>) -> Result<()> {
+        let _turn = wait_for_turn(path);
+        work()
+    }
+
+    fn create_file(&self, path: &Path, mode: u32) -> io::Result<()> {
+        File::options()
+            .write(true)
+            .create_new(true)
+            .mode(mode)
+            .open(path)
+            .map(drop)
+    }
+
+    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
+        let pieces = std::iter::once(bytes.to_vec());
+        save(path, pieces, Some(&self.session.backups)).map_err(io::Error::other)?;
+        Ok(())
+    }
+
+    fn set_mode(&self, path: &Path, mode: u32) -> io::Result<()> {
+        fs::set_permissions(path, Permissions::from_mode(mode))
+    }
+
+    fn remove_file(&self, path: &Path) -> io::Result<()> {
+        fs::remove_file(path)
+    }
+
+    fn create_directories(&self, path: &Path) -> io::Result<()> {
+        fs::create_dir_all(path)
+    }
+
+    fn remove_directory(&self, path: &Path) -> io::Result<()> {
+        fs::remove_dir(path)
+    }
+
+    fn create_link(&self, path: &Path, target: &Path) -> io::Result<()> {
+        symlink(target, path)
+    }
+
+    fn rename(&self, from: &Path, to: &Path) -> Result<()> {
+        let moved = Move {
+            from: from.into(),
+            to: to.into(),
+        };
+        // An earlier move may have renamed buffers since the last refresh.
+        let state = self.session.state()?;
+        let mut names = rebasing::new_names(&state, &moved);
+        // A buffer may have stayed at the old name.
+        names.retain(|(_, name)| lookup::named(&state, name).is_none());
+
+        apex_sys::file::rename_new(from, to).map_err(HistoryError::of_new_name)?;
+        sync_dir(to);
+
+        self.session.history.moved(from, to);
+        self.session.announce(moved);
+        Ok(rebasing::rename(self.session, names)?)
+    }
+
+    fn staged_object(&self, name: &str) -> Option<&[u8]> {
+        let staged = self.staged.get_or_init(|| Staged::read(&self.root));
+        staged.object(name)
+    }
+
+    fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>> {
+        self.objects.borrow_mut().read(object)
+    }
+}

@@ -1,0 +1,21 @@
+//! Converts the history's errors for the wire.
+
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_history::error::HistoryError;
+
+pub(super) fn to_wire(error: HistoryError) -> ErrorMessage {
+    let message = error.to_string();
+    let code = match error {
+        HistoryError::SwitchedOff => ErrorCode::BadOp,
+        HistoryError::Conflict(_) | HistoryError::Conflicts(_) => ErrorCode::ChangedOnDisk,
+        HistoryError::Invalid(_) => ErrorCode::Limit,
+        HistoryError::NotFound(_) => ErrorCode::NotFound,
+        HistoryError::Denied(_) => ErrorCode::Denied,
+        HistoryError::Stopped | HistoryError::ChangedAgain | HistoryError::Failed(_) => {
+            ErrorCode::System
+        }
+        HistoryError::Unrecorded(cause) => to_wire(*cause).code,
+        HistoryError::Session(cause) => cause.code,
+    };
+    ErrorMessage::new(code, message)
+}

@@ -1,0 +1,8 @@
+//! Takes the steps of a plan. No other module changes the user's files or buffers, and this one
+//! does so only through [`host::Host`].
+
+pub mod host;
+pub(crate) mod target;
+#[cfg(test)]
+mod tests;
+pub(crate) mod undo;

@@ -1,0 +1,137 @@
+//! The one trait through which the timeline reaches a project's buffers, files and repository.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::{AttachmentId, BufferId, Version};
+use apex_core::text::Text;
+use apex_core::text::charset::Charset;
+use apex_core::text::edit::Splice;
+
+use crate::error::Result;
+use crate::model::paths::Paths;
+use crate::model::tree::{Source, Tree};
+
+/// The largest file or object of git that is relied on. It has to fit in memory.
+pub const OBJECT_LEN_MAX: u64 = 128 << 20;
+
+/// A session and one of its projects. Every method may block, and paths are absolute.
+pub trait Host {
+    /// Returns the project's directory, without symbolic links.
+    fn root(&self) -> &Path;
+
+    // The session.
+
+    /// Passes the latest edits to the history, and takes the view of the session from which
+    /// [`Self::is_attached`] and [`Self::buffer`] answer.
+    fn refresh(&self) -> Result<()>;
+
+    fn is_attached(&self, id: AttachmentId) -> Result<bool>;
+
+    fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>>;
+
+    /// Edits a buffer. Text that was typed since it was read stays.
+    fn update_buffer(&self, buffer: &OpenBuffer, update: BufferUpdate) -> Result<()>;
+
+    /// Makes a buffer read its file again. Fails if it is modified.
+    fn reload_buffer(&self, id: BufferId) -> Result<()>;
+
+    /// Lets the history record that a file is gone.
+    fn note_deletion(&self, path: &Path);
+
+    // Reading files.
+
+    /// Lists the project. The files that have to be read are `Gap::Pending`.
+    fn survey(&self, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree>;
+
+    /// A dangling link exists too.
+    fn exists(&self, path: &Path) -> bool;
+
+    /// Follows links.
+    fn is_directory(&self, path: &Path) -> bool;
+
+    /// Returns none unless the path is a symbolic link.
+    fn link_target(&self, path: &Path) -> Option<PathBuf>;
+
+    /// Returns the path without symbolic links, even if it does not exist.
+    fn canonical(&self, path: &Path) -> PathBuf;
+
+    fn mode(&self, path: &Path) -> io::Result<u32>;
+
+    /// Fails unless the path is a regular file of at most this length.
+    fn read(&self, path: &Path, len_max: u64) -> io::Result<Vec<u8>>;
+
+    // Changing files.
+
+    /// Runs `work` while no buffer is being saved to this file.
+    fn with_lock(&self, path: &Path, work: &dyn Fn() -> Result<()>) -> Result<()>;
+
+    /// Creates an empty file. Fails if the name is taken.
+    fn create_file(&self, path: &Path, mode: u32) -> io::Result<()>;
+
+    /// Replaces a file's contents durably. After a failure, it or a backup has the old ones.
+    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()>;
+
+    fn set_mode(&self, path: &Path, mode: u32) -> io::Result<()>;
+
+    /// Removes a file or a link.
+    fn remove_file(&self, path: &Path) -> io::Result<()>;
+
+    /// Creates a directory and its parents, as far as they are missing.
+    fn create_directories(&self, path: &Path) -> io::Result<()>;
+
+    /// Fails unless the directory is empty.
+    fn remove_directory(&self, path: &Path) -> io::Result<()>;
+
+    /// Fails if the name is taken.
+    fn create_link(&self, path: &Path, target: &Path) -> io::Result<()>;
+
+    /// Moves a file or a directory with its buffers and versions. Fails if the name is taken.
+    fn rename(&self, from: &Path, to: &Path) -> Result<()>;
+
+    // Git.
+
+    /// Returns the object that the index has for a relative name.
+    fn staged_object(&self, name: &str) -> Option<&[u8]>;
+
+    fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>>;
+}
+
+/// A buffer at one of its versions.
+#[derive(Clone, Debug)]
+pub struct OpenBuffer {
+    pub id: BufferId,
+    pub name: String,
+    pub version: Version,
+    pub text: Text,
+    pub charset: Charset,
+    pub is_modified: bool,
+    /// The BLAKE3 hash of the file as the buffer has last read or written it.
+    pub saved_digest: Option<[u8; 32]>,
+}
+
+#[derive(Debug)]
+pub struct BufferUpdate {
+    pub splices: Vec<Splice>,
+    pub base: Option<NewBase>,
+}
+
+/// The contents of a file, which its buffer is to regard as those that it has last read.
+#[derive(Debug)]
+pub struct NewBase {
+    pub digest: [u8; 32],
+    pub text: Text,
+    /// Whether the updated buffer has the same text.
+    pub is_clean: bool,
+}
+
+/// The part of a project to list for a snapshot.
+#[expect(missing_debug_implementations, reason = "it holds a closure")]
+pub struct Survey<'a> {
+    pub started_ms: u64,
+    pub paths: &'a Paths,
+    /// Whether to read only the named paths, and copy the other entries from the previous tree.
+    pub is_partial: bool,
+    /// Decides whether an unchanged file keeps its source. The flag says whether it is named.
+    pub keeps: &'a (dyn Fn(&Source, bool) -> bool + Sync),
+}

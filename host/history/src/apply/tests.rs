@@ -1,0 +1,169 @@
+//! Takes back random operations on a project in memory, and disturbs each step in turn.
+
+mod actions;
+mod memory;
+mod world;
+
+use std::collections::BTreeSet;
+
+use rand::prelude::*;
+
+use self::memory::{Fault, Memory};
+use self::world::{Body, World, is_storable};
+use super::undo::Undo;
+use crate::model::paths::PathSet;
+use crate::plan::span::Span;
+use crate::plan::steps::Steps;
+
+const SEED_COUNT: u64 = 300;
+/// Each of these takes about a hundred undos.
+const FAULT_SEED_COUNT: u64 = 60;
+
+/// An operation, and the project some time after it.
+struct Case {
+    before: World,
+    after: World,
+    now: World,
+    is_forced: bool,
+}
+
+struct Outcome {
+    host: Memory,
+    /// Whether the undo has reported nothing.
+    is_complete: bool,
+}
+
+impl Case {
+    fn random(seed: u64, later_count_max: usize) -> Self {
+        let rng = &mut StdRng::seed_from_u64(seed);
+        let before = actions::after_random(&World::default(), 10..=30, rng);
+        let after = actions::after_random(&before, 1..=8, rng);
+        let now = actions::after_random(&after, 0..=later_count_max, rng);
+        Self {
+            before,
+            after,
+            now,
+            is_forced: rng.random(),
+        }
+    }
+
+    fn undo(&self, fault: Option<(usize, Fault)>) -> Outcome {
+        let mut host = Memory::new(self.now.clone(), fault);
+        let span = Span {
+            before: self.before.snapshot(&mut host.versions),
+            after: Some(self.after.snapshot(&mut host.versions)),
+            ..Span::default()
+        };
+        let now = self.now.snapshot(&mut host.versions);
+
+        let undo = Undo {
+            host: &host,
+            archive: &host,
+            span: &span,
+            now: &now,
+            is_forced: self.is_forced,
+        };
+        let result = undo.run(Steps::plan(&host, &span, &PathSet::default(), &now));
+        let is_complete =
+            result.is_ok_and(|progress| progress.problems.is_empty() && progress.kept.is_empty());
+        Outcome { host, is_complete }
+    }
+
+    fn check_nothing_is_lost(&self, host: &Memory, label: &str) {
+        let left = host.world.borrow().texts();
+
+        // The snapshot before the undo has all other contents.
+        let mut only_copies = self.now.files();
+        only_copies.retain(|text| !is_storable(text));
+        let only_copies = host.written_outside.take().unwrap_or(only_copies);
+        assert!(
+            only_copies.is_subset(&left),
+            "{label}: a file without a copy is gone"
+        );
+
+        if !self.is_forced {
+            let later = &lines(&self.now.texts()) - &lines(&self.after.texts());
+            assert!(
+                later.is_subset(&lines(&left)),
+                "{label}: a later edit is gone"
+            );
+        }
+    }
+
+    /// Checks that taking back the undo itself brings back the contents that it has replaced.
+    fn check_reversible(&self, undone: &World, label: &str) {
+        let reverse = Self {
+            before: self.now.clone(),
+            after: undone.clone(),
+            now: undone.clone(),
+            is_forced: false,
+        };
+        let Outcome { host, is_complete } = reverse.undo(None);
+
+        if is_complete {
+            check_restored(&host.world.borrow(), &self.now, label);
+        }
+    }
+}
+
+/// A new directory can stay behind, empty, if both its entries and its parent had to move.
+fn check_restored(world: &World, expected: &World, label: &str) {
+    let mut listing = world.listing();
+    listing.retain(|(name, body, _)| **body != Body::Directory || expected.body(name).is_some());
+    assert_eq!(listing, expected.listing(), "{label}");
+}
+
+fn lines(texts: &BTreeSet<String>) -> BTreeSet<String> {
+    texts
+        .iter()
+        .flat_map(|text| text.lines())
+        .map(String::from)
+        .collect()
+}
+
+#[test]
+fn an_undo_that_reports_nothing_restores_the_project() {
+    let mut complete_count = 0;
+    for seed in 0..SEED_COUNT {
+        let case = Case::random(seed, 0);
+        let Outcome { host, is_complete } = case.undo(None);
+
+        if is_complete {
+            check_restored(&host.world.borrow(), &case.before, &format!("seed {seed}"));
+            complete_count += 1;
+        }
+    }
+    assert!(complete_count > SEED_COUNT / 2, "only {complete_count}");
+}
+
+#[test]
+fn no_contents_are_lost_whichever_step_fails() {
+    let mut failed_calls = BTreeSet::new();
+    for seed in 0..FAULT_SEED_COUNT {
+        let case = Case::random(seed, 4);
+        let undisturbed = case.undo(None).host;
+        case.check_nothing_is_lost(&undisturbed, &format!("seed {seed}"));
+
+        for (index, call) in undisturbed.calls.take().into_iter().enumerate() {
+            failed_calls.insert(call);
+
+            for fault in [Fault::Error, Fault::Crash, Fault::OutsideWrite] {
+                let label = format!("seed {seed}, {fault:?} at step {index} ({call})");
+                let Outcome { host, is_complete } = case.undo(Some((index, fault)));
+                case.check_nothing_is_lost(&host, &label);
+
+                let world = host.world.into_inner();
+                case.check_reversible(&world, &label);
+                if is_complete && fault != Fault::OutsideWrite {
+                    let expected = undisturbed.world.borrow().files();
+                    assert_eq!(world.files(), expected, "{label}: it was not reported");
+                }
+            }
+        }
+    }
+
+    let every_call = "buffer create_directories create_file create_link git_object mode read \
+        refresh reload_buffer remove_directory remove_file rename set_mode update_buffer version \
+        with_lock write";
+    assert_eq!(failed_calls, every_call.split(' ').collect());
+}

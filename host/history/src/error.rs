@@ -1,0 +1,94 @@
+//! The ways in which a request to the history fails.
+
+use std::io;
+
+use apex_core::protocol::v2::ErrorMessage;
+use apex_core::protocol::v2::extension::timeline::Remark;
+
+/// The most conflicts that a refusal names.
+const CONFLICT_COUNT_MAX: usize = 20;
+
+pub type Result<T> = std::result::Result<T, HistoryError>;
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum HistoryError {
+    #[error("history is switched off; run `apex set history on`")]
+    SwitchedOff,
+    #[error("the file history has stopped; run `apex daemon restart`")]
+    Stopped,
+    /// A later change is in the way of one step.
+    #[error(transparent)]
+    Conflict(#[from] Conflict),
+    /// Later changes to these files are in the way, so no step was taken.
+    #[error("nothing was taken back, because {}", list_conflicts(.0))]
+    Conflicts(Vec<Remark>),
+    /// A file has changed after the snapshot that was to preserve it.
+    #[error("it has just changed again; try once more")]
+    ChangedAgain,
+    #[error("it was taken back, but that was not recorded: {0}")]
+    Unrecorded(Box<Self>),
+    /// A name or a label is malformed.
+    #[error("{0}")]
+    Invalid(String),
+    #[error("{0}")]
+    NotFound(String),
+    /// The settings or the recorded data do not allow it.
+    #[error("{0}")]
+    Denied(String),
+    /// The store or a file cannot be read or written.
+    #[error("{0}")]
+    Failed(String),
+    /// The session has refused something, or an answer does not fit in a message.
+    #[error(transparent)]
+    Session(#[from] ErrorMessage),
+}
+
+/// A later change that taking an operation back would destroy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Conflict {
+    #[error("it has later changes in the same place")]
+    SameLines,
+    #[error("it has edits of yours that cannot be separated")]
+    Entangled,
+    #[error("something else has its name now")]
+    NameTaken,
+    #[error("it now leads elsewhere")]
+    LinkChanged,
+}
+
+impl HistoryError {
+    pub(crate) fn failed(why: impl std::fmt::Display) -> Self {
+        Self::Failed(format!("{why}"))
+    }
+
+    /// Converts the error of a call that needs an unused name.
+    #[must_use]
+    pub fn of_new_name(error: io::Error) -> Self {
+        match error.kind() {
+            io::ErrorKind::AlreadyExists => Conflict::NameTaken.into(),
+            _ => error.into(),
+        }
+    }
+
+    pub(crate) fn to_remark(&self, name: &str) -> Remark {
+        Remark {
+            conflict: matches!(self, Self::Conflict(_)),
+            ..Remark::new(name, self.to_string())
+        }
+    }
+}
+
+impl From<io::Error> for HistoryError {
+    fn from(error: io::Error) -> Self {
+        Self::failed(error)
+    }
+}
+
+fn list_conflicts(conflicts: &[Remark]) -> String {
+    let (named, rest) = conflicts.split_at(conflicts.len().min(CONFLICT_COUNT_MAX));
+    let mut lines = Remark::lines(named, "is in the way");
+    if !rest.is_empty() {
+        lines.push(format!("and {} more", rest.len()));
+    }
+    lines.join("; ")
+}

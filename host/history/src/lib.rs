@@ -1,0 +1,32 @@
+//! The history of a session: file versions, project snapshots, and taking operations back.
+//!
+//! This crate is internal to the daemon, which it reaches only through `apply::host::Host`.
+//! See `docs/internals/history.md`.
+//!
+//! Read in this order; a module imports only modules above it.
+
+#[cfg(test)]
+mod testing;
+
+#[doc(hidden)]
+pub mod error;
+
+#[doc(hidden)]
+pub mod model;
+
+mod plan;
+
+mod clock;
+
+pub mod names;
+
+mod store;
+
+#[doc(hidden)]
+pub mod apply;
+
+#[doc(hidden)]
+pub mod service;
+
+#[doc(hidden)]
+pub mod timeline;

@@ -1,0 +1,146 @@
+//! The table of operations.
+
+use std::path::Path;
+
+use rusqlite::{Params, params};
+
+use super::columns::{decode, encode};
+use super::database::Database;
+use super::error::Result;
+use super::marks::{self, Marked};
+use crate::model::ids::{OperationId, SnapshotId};
+use crate::model::operation::{Boundary, NewRecord, Record, Stage};
+use crate::names::name_of;
+
+/// Stores an operation that begins or ends at a new snapshot.
+pub(crate) fn save_boundary(
+    db: &Database,
+    root: &Path,
+    boundary: &Boundary,
+    snapshot: SnapshotId,
+) -> Result<Record> {
+    let since = |before| Stage::Ended {
+        before,
+        after: snapshot,
+    };
+
+    match boundary {
+        Boundary::Begins(new) => add(db, root, new, Stage::Running { before: snapshot }),
+        Boundary::Marks(new) => add(db, root, new, since(snapshot)),
+        Boundary::EndsSince(before, new) => add(db, root, new, since(*before)),
+        Boundary::Ends(record) => end(db, root, record, snapshot),
+    }
+}
+
+/// Stores a new operation, and sets its mark on its first snapshot.
+pub(crate) fn add(db: &Database, root: &Path, new: &NewRecord, stage: Stage) -> Result<Record> {
+    let NewRecord {
+        time_ms,
+        about,
+        paths,
+        note,
+    } = new.clone();
+    if !about.mark.is_empty() {
+        let marked = stage.before().map_or(Marked::Time, Marked::Snapshot);
+        marks::set(db, root, &about.mark, &about.author, marked)?;
+    }
+
+    let id = db.insert(
+        "INSERT INTO operations VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)",
+        params![
+            name_of(root),
+            time_ms,
+            stage.before(),
+            stage.after(),
+            encode(&about),
+            encode(&paths),
+            note
+        ],
+    )?;
+    Ok(Record {
+        id,
+        stage,
+        time_ms,
+        about,
+        paths,
+        note,
+    })
+}
+
+fn end(db: &Database, root: &Path, record: &Record, after: SnapshotId) -> Result<Record> {
+    let before = record
+        .stage
+        .before()
+        .expect("only a running operation ends");
+    let about = &record.about;
+    if !about.mark.is_empty() {
+        let name = format!("{}-end", about.mark);
+        marks::set(db, root, &name, &about.author, Marked::Snapshot(after))?;
+    }
+
+    db.sql.execute(
+        "REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+        params![
+            record.id,
+            name_of(root),
+            record.time_ms,
+            before,
+            after,
+            encode(about),
+            encode(&record.paths),
+            record.note
+        ],
+    )?;
+    Ok(Record {
+        stage: Stage::Ended { before, after },
+        ..record.clone()
+    })
+}
+
+pub(crate) fn remove(db: &Database, id: OperationId) -> Result {
+    db.sql
+        .execute("DELETE FROM operations WHERE id = ?", [id])?;
+    Ok(())
+}
+
+/// Returns a project's operations without their paths and notes, newest first.
+pub(crate) fn list(db: &Database, root: &Path) -> Result<Vec<Record>> {
+    select(db, "x'', ''", "root = ? ORDER BY id DESC", [name_of(root)])
+}
+
+pub(crate) fn find(db: &Database, root: &Path, id: OperationId) -> Result<Option<Record>> {
+    let key = params![name_of(root), id];
+    Ok(select(db, "paths, note", "root = ? AND id = ?", key)?.pop())
+}
+
+/// Returns the operations that have not ended.
+pub(crate) fn open(db: &Database, root: &Path) -> Result<Vec<Record>> {
+    let filter = "root = ? AND before NOT NULL AND after IS NULL";
+    select(db, "paths, note", filter, [name_of(root)])
+}
+
+fn select(db: &Database, details: &str, filter: &str, key: impl Params) -> Result<Vec<Record>> {
+    let query = format!(
+        "SELECT id, time_ms, before, after, operation, {details} FROM operations WHERE {filter}"
+    );
+    let rows = db.rows(&query, key, |row| {
+        let Some(about) = decode(row.get_ref(4)?.as_blob()?) else {
+            return Ok(None);
+        };
+        let stage = match (row.get(2)?, row.get(3)?) {
+            (None, _) => Stage::WithoutFiles,
+            (Some(before), None) => Stage::Running { before },
+            (Some(before), Some(after)) => Stage::Ended { before, after },
+        };
+
+        Ok(Some(Record {
+            id: row.get(0)?,
+            stage,
+            time_ms: row.get(1)?,
+            about,
+            paths: decode(row.get_ref(5)?.as_blob()?).unwrap_or_default(),
+            note: row.get(6)?,
+        }))
+    })?;
+    Ok(rows.into_iter().flatten().collect())
+}

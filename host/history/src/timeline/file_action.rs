@@ -1,0 +1,70 @@
+//! Records a tool's creation, renaming or deletion of a file as an operation.
+
+use std::path::Path;
+
+use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan};
+
+use super::project::Project;
+use crate::error::Result;
+use crate::model::operation::Record;
+use crate::model::paths::PathSet;
+use crate::service::timeline::relative;
+
+#[derive(Clone, Copy, Debug)]
+pub enum FileAction<'a> {
+    Create(&'a Path),
+    Rename { from: &'a Path, to: &'a Path },
+    Delete(&'a Path),
+}
+
+impl<'a> FileAction<'a> {
+    /// Returns the path that decides to which project it belongs.
+    #[must_use]
+    pub const fn path(self) -> &'a Path {
+        match self {
+            Self::Create(path) | Self::Rename { from: path, .. } | Self::Delete(path) => path,
+        }
+    }
+
+    /// Runs `perform` as an operation, unless it is part of one that the requester has begun.
+    pub fn record<T>(self, project: Project<'_>, perform: impl FnOnce() -> T) -> T {
+        if project.running(None).is_ok() {
+            return perform();
+        }
+        // The trash has a copy too, so a failure of the history stops nothing.
+        let Ok(record) = self.begin(project) else {
+            return perform();
+        };
+
+        let id = record.id;
+        let result = perform();
+        if project.end(record).is_err() {
+            project.timeline.remove(id).ok();
+        }
+        result
+    }
+
+    fn begin(self, project: Project<'_>) -> Result<Record> {
+        let name = |path| relative(&project.timeline.root, path);
+        let (verb, names) = match self {
+            Self::Create(path) => ("create", vec![name(path)]),
+            Self::Rename { from, to } => ("rename", vec![name(from), name(to)]),
+            Self::Delete(path) => ("delete", vec![name(path)]),
+        };
+        let plan = Plan {
+            summary: format!("{verb} {}", names.join(" to ")),
+            paths: names,
+            is_confined: true,
+            ..Plan::default()
+        };
+
+        let is_deletion = matches!(self, Self::Delete(_));
+        let mut new = project.new_record(OperationKind::Change, plan)?;
+        new.paths.needs_copies = is_deletion;
+        // A directory may hold a whole build.
+        if !is_deletion || project.host.is_directory(self.path()) {
+            new.paths.at_risk = PathSet::default();
+        }
+        Ok(project.begin(new)?.record)
+    }
+}
