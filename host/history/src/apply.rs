@@ -2,6 +2,7 @@
 //! does so only through [`host::Host`].
 
 pub mod host;
+mod rename;
 pub(crate) mod target;
 #[cfg(test)]
 mod tests;

@@ -63,7 +63,7 @@ impl Case {
             now: &now,
             is_forced: self.is_forced,
         };
-        let result = undo.run(Steps::plan(&host, &span, &PathSet::default(), &now));
+        let result = undo.run(&Steps::plan(&host, &span, &PathSet::default(), &now));
         let is_complete =
             result.is_ok_and(|progress| progress.problems.is_empty() && progress.kept.is_empty());
         Outcome { host, is_complete }
@@ -166,4 +166,62 @@ fn no_contents_are_lost_whichever_step_fails() {
         refresh reload_buffer remove_directory remove_file rename set_mode update_buffer version \
         with_lock write";
     assert_eq!(failed_calls, every_call.split(' ').collect());
+}
+
+/// Returns the operation that moves the directory `from` to `to`, and removes its old parents.
+fn nested_move(from: &str, to: &str) -> Case {
+    let mut before = World::default();
+    before.create_directories(&format!("{from}/b")).unwrap();
+    before
+        .create(
+            &format!("{from}/file"),
+            Body::File(world::LARGE.into()),
+            0o644,
+        )
+        .unwrap();
+
+    let mut after = before.clone();
+    after.rename(from, "moving").unwrap();
+    after.nodes.retain(|name, _| name.starts_with("moving"));
+    after.create_directories(to).unwrap();
+    after.nodes.remove(to);
+    after.rename("moving", to).unwrap();
+
+    Case {
+        before,
+        now: after.clone(),
+        after,
+        is_forced: false,
+    }
+}
+
+#[test]
+fn a_directory_moves_back_out_of_or_into_its_own_name() {
+    for (from, to) in [("a", "a/b"), ("a/b", "a"), ("a", "a/b/c"), ("a/b/c", "a")] {
+        let label = format!("{from} to {to}");
+        let case = nested_move(from, to);
+        let Outcome { host, is_complete } = case.undo(None);
+        assert!(is_complete, "{label}");
+        assert_eq!(host.world.borrow().listing(), case.before.listing());
+
+        for index in 0..host.calls.take().len() {
+            case.check_nothing_is_lost(&case.undo(Some((index, Fault::Crash))).host, &label);
+
+            let world = case.undo(Some((index, Fault::Error))).host.world.take();
+            let has_file = |directory| world.read(&format!("{directory}/file")).is_ok();
+            assert!(has_file(from) || has_file(to), "{label}, step {index}");
+        }
+    }
+}
+
+#[test]
+fn a_directory_does_not_replace_a_parent_that_has_a_later_file() {
+    let mut case = nested_move("a", "a/b");
+    case.now
+        .create("a/later", Body::File("later".into()), 0o644)
+        .unwrap();
+
+    let Outcome { host, is_complete } = case.undo(None);
+    assert!(!is_complete);
+    assert_eq!(host.world.borrow().listing(), case.now.listing());
 }

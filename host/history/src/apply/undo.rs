@@ -9,6 +9,7 @@ use apex_core::ids::BufferId;
 use apex_core::protocol::v2::extension::timeline::Remark;
 
 use super::host::Host;
+use super::rename;
 use super::target::{Target, check_parents, create_parents};
 use crate::error::{Conflict, HistoryError, Result};
 use crate::model::snapshot::Snapshot;
@@ -18,7 +19,7 @@ use crate::plan::archive::Archive;
 use crate::plan::conflicts;
 use crate::plan::differences::Difference;
 use crate::plan::inverse::{Inverse, Layers};
-use crate::plan::moves::{Move, PendingMoves};
+use crate::plan::moves::PendingMoves;
 use crate::plan::span::Span;
 use crate::plan::steps::Steps;
 
@@ -64,10 +65,10 @@ impl Undo<'_> {
         ))
     }
 
-    pub(crate) fn run(&self, steps: Steps<'_>) -> Result<Progress> {
+    pub(crate) fn run(&self, steps: &Steps<'_>) -> Result<Progress> {
         let mut progress = Progress {
-            problems: steps.problems,
-            kept: steps.kept,
+            problems: steps.problems.clone(),
+            kept: steps.kept.clone(),
             ..Progress::default()
         };
 
@@ -80,7 +81,7 @@ impl Undo<'_> {
             progress.note(name, self.remove(name, entry));
         }
 
-        self.move_all(&steps.moves, &mut progress);
+        self.move_all(steps, &mut progress);
         // The moves have emptied more directories. An old one that has its name again stays.
         for (name, entry) in &steps.removals {
             let was_directory = self
@@ -232,10 +233,16 @@ impl Undo<'_> {
         Ok(self.host.set_mode(&self.checked_path(name)?, mode)?)
     }
 
-    fn move_all(&self, moves: &[Move], progress: &mut Progress) {
-        let mut pending = PendingMoves::new(moves);
-        while let Some(next) = pending.take_ready(|name| self.host.exists(&self.path(name))) {
-            let result = self.rename(&next);
+    fn move_all(&self, steps: &Steps<'_>, progress: &mut Progress) {
+        let exists = |name: &str| self.host.exists(&self.path(name));
+        let is_new_directory = |name: &str| {
+            let mut removals = steps.removals.iter();
+            removals.any(|(new, entry)| new == name && entry.is_directory())
+        };
+
+        let mut pending = PendingMoves::new(&steps.moves);
+        while let Some(next) = pending.take_ready(exists, is_new_directory) {
+            let result = rename::run(self.host, &next);
             if result.is_ok() {
                 pending.follow(&next);
             }
@@ -246,14 +253,6 @@ impl Undo<'_> {
         for blocked in pending.into_blocked() {
             progress.note(&blocked.to, Err(Conflict::NameTaken.into()));
         }
-    }
-
-    fn rename(&self, step: &Move) -> Result<()> {
-        let from = self.checked_path(&step.from)?;
-        let to = self.checked_path(&step.to)?;
-
-        create_parents(self.host, &to).map_err(HistoryError::of_new_name)?;
-        self.host.rename(&from, &to)
     }
 
     fn is_link(&self, name: &str) -> bool {

@@ -147,5 +147,5 @@ fn attempt(
     if reversal.is_trial {
         return Ok(None);
     }
-    undo.run(steps).map(Some)
+    undo.run(&steps).map(Some)
 }
