@@ -141,7 +141,7 @@ impl Store {
         let creates = |update: &Update| match update {
             Update::Add(_) => true,
             Update::Hide(_) => self.policy.is_on(),
-            Update::Move(..) | Update::Erase(_) => false,
+            Update::Discard(_) | Update::Move(..) | Update::Erase(_) => false,
         };
         if !self.pending.iter().any(creates) && !self.exists() {
             self.pending.clear();
@@ -236,6 +236,7 @@ impl Store {
                     Update::Add(new) => {
                         add(db, new, &mut secrets)?;
                     }
+                    Update::Discard(path) => db.supersede_draft(path)?,
                     Update::Move(from, to) => db.rename(from, to)?,
                     Update::Hide(path) => db.hide(path)?,
                     Update::Erase(path) => erased += retention::erase(db, path)?,
@@ -386,6 +387,6 @@ pub(crate) fn add(
 const fn weight(update: &Update) -> usize {
     match update {
         Update::Add(version) => version.bytes.len() + OVERHEAD_LEN,
-        Update::Move(..) | Update::Hide(_) | Update::Erase(_) => 0,
+        Update::Discard(_) | Update::Move(..) | Update::Hide(_) | Update::Erase(_) => 0,
     }
 }

@@ -99,6 +99,22 @@ fn text_that_is_undone_beside_another_typist_is_kept() {
 }
 
 #[test]
+fn no_moment_has_the_text_of_a_buffer_that_was_closed_without_saving() {
+    let (home, _daemon, mut history) = start(b"good");
+    let path = home.files().join("a");
+    Peer::follow(&home)
+        .edit(&path, Span::at(0), "junk ")
+        .unwrap();
+    exec(&home, "a", &["Delete"]);
+    home.file("a", b"later");
+    open(&home, "a");
+
+    assert_eq!(history.texts("a"), ["good", "junk good", "good", "later"]);
+    let versions = history.list("a");
+    assert_eq!(versions[1].time_ms, versions[2].time_ms);
+}
+
+#[test]
 fn quitting_vim_without_saving_keeps_the_text() {
     let (home, _daemon, mut history) = start(b"one\n");
     let mut ui = Pty::apex(&home, &["--keys", "vim", "a"]);

@@ -244,6 +244,7 @@ impl Keeper {
     pub(super) fn update(&mut self, update: Update) {
         match &update {
             Update::Add(new) if !self.accepts(&new.path, new.bytes.len() as u64) => {}
+            Update::Discard(path) if !self.accepts(path, 0) => {}
             _ => self.store.push(update),
         }
     }

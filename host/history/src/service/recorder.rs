@@ -141,6 +141,9 @@ impl Recorder {
             (Op::Meta(MetaOp::ShardDel(Shard::Buffer(id))), _) => {
                 if let Some(mut follower) = self.files.remove(id).and_then(|it| it.follower) {
                     follower.flush("before closing", out);
+                    if follower.buffer.is_modified() {
+                        out.push(Update::Discard(follower.path()));
+                    }
                 }
             }
             (

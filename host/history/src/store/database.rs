@@ -339,6 +339,37 @@ impl Database {
         Ok(Some(same.id))
     }
 
+    /// Repeats the file's last saved version after a draft that was discarded. The repetition gets
+    /// the draft's time, so that only its id selects the draft, and no moment does.
+    pub(super) fn supersede_draft(&self, path: &Path) -> Result {
+        let Some(file) = self.file(path)? else {
+            return Ok(());
+        };
+        let Some(draft) = self
+            .present(file.id)?
+            .filter(|present| present.kind == Kind::Unsaved)
+        else {
+            return Ok(());
+        };
+
+        let saved = self.newest(file.id, &[Kind::Saved])?;
+        let (last, kind, reason) = match (&saved, path.exists()) {
+            (Some(saved), true) => (saved, Kind::Saved, "on disk"),
+            (None, false) => (&draft, Kind::Deleted, "deleted"),
+            // Another program has created or deleted the file, at a time that only a scan can find.
+            (None, true) | (Some(_), false) => return Ok(()),
+        };
+
+        if let Some(bytes) = self.contents(last)? {
+            self.add(&NewVersion {
+                kind,
+                time_ms: draft.time_ms,
+                ..NewVersion::new(path, bytes, Source::Scan, reason)
+            })?;
+        }
+        Ok(())
+    }
+
     fn duplicate(&self, file: FileId, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
         let mut candidates = Vec::new();
         if new.source == Source::Precaution

@@ -11,6 +11,8 @@ use crate::model::author::Author;
 #[derive(Debug)]
 pub(crate) enum Update {
     Add(NewVersion),
+    /// A modified buffer was closed, so its text no longer describes the file.
+    Discard(PathBuf),
     /// A file or directory has a new path.
     Move(PathBuf, PathBuf),
     /// Refuses a file's contents until an ordinary buffer has them.
