@@ -343,7 +343,12 @@ impl History<'_> {
         let directory = self.context.absolute(&project.directory)?;
         let result = json!({"name": name});
         let request = Request::Versions(VersionRequest::Mark { directory, name });
-        self.following.ask_extension(WHAT, request).await?;
+        let answer = self.following.ask_extension(WHAT, request).await?;
+
+        // A daemon without the timeline takes no snapshot, and sends no summary.
+        if let Ok(summary) = payload::decode(&answer) {
+            timeline::warn_of_skipped(&summary);
+        }
         self.print::<0>(&result, [])
     }
 

@@ -8,9 +8,11 @@ use apex_core::ids::WindowId;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::extension::timeline::{
-    OnConflict, Operation, Period, Remark, Reversal, TakenBack, Timeline, TimelineRequest,
+    OnConflict, Operation, Period, Remark, Reversal, SnapshotSummary, TakenBack, Timeline,
+    TimelineRequest,
 };
 use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::text::name;
 use serde::de::DeserializeOwned;
 
 use super::{History, Project, WHAT};
@@ -112,6 +114,24 @@ pub(super) async fn restore(
     }
     let absolute = |it: Remark| Remark::new(format!("{root}/{}", it.path), it.reason);
     Ok(done.problems.into_iter().map(absolute).collect())
+}
+
+/// Names the first few files that a mark cannot bring back.
+pub(super) fn warn_of_skipped(summary: &SnapshotSummary) {
+    const NAMED_COUNT_MAX: usize = 20;
+
+    let named = &summary.skipped[..summary.skipped.len().min(NAMED_COUNT_MAX)];
+    for (path, reason) in named {
+        complain(&format!(
+            "apex: {} was not stored: {reason}\n",
+            name::one_line(path)
+        ));
+    }
+
+    let rest = summary.skipped_count.saturating_sub(named.len() as u64);
+    if rest > 0 {
+        complain(&format!("apex: and {rest} more\n"));
+    }
 }
 
 /// Names every file that has not come back, and fails if there is one.
