@@ -7,6 +7,7 @@ mod columns;
 pub(crate) mod database;
 pub(crate) mod delta;
 pub(crate) mod error;
+mod exclusions;
 mod manifest;
 pub(crate) mod marks;
 pub(crate) mod operations;

@@ -12,6 +12,7 @@ use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 use apex_core::text::wildcard;
 use apex_sys::project;
 
+use super::exclusions::Exclusions;
 use crate::model::hash::{Hash, hash};
 use crate::model::tree::TOO_LARGE;
 use crate::names::{matches_any_spelling, name_of};
@@ -47,19 +48,21 @@ pub(crate) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
 
 /// The session's settings that concern history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Policy(BTreeMap<String, String>);
+pub(crate) struct Policy {
+    settings: BTreeMap<String, String>,
+    /// Compiled from their setting.
+    exclusions: Exclusions,
+}
 
 impl Policy {
     pub(crate) fn of(state: &State) -> Self {
-        let own = state
-            .meta()
-            .settings
-            .iter()
-            .filter(|(key, _)| Self::reads(key));
-        Self(
-            own.map(|(key, value)| (key.clone(), value.clone()))
-                .collect(),
-        )
+        let mut policy = Self::default();
+        for (key, value) in &state.meta().settings {
+            if Self::reads(key) {
+                policy.set(key, Some(value));
+            }
+        }
+        policy
     }
 
     pub(crate) fn reads(key: &str) -> bool {
@@ -68,15 +71,19 @@ impl Policy {
     }
 
     pub(crate) fn set(&mut self, key: &str, value: Option<&str>) {
+        if key == EXCLUDE {
+            self.exclusions = Exclusions::parse(value.unwrap_or_default());
+        }
+
         match value {
-            Some(value) => self.0.insert(key.into(), value.into()),
-            None => self.0.remove(key),
+            Some(value) => self.settings.insert(key.into(), value.into()),
+            None => self.settings.remove(key),
         };
     }
 
     pub(crate) fn digest(&self) -> Hash {
         let own = self
-            .0
+            .settings
             .iter()
             .filter(|it| TEMPORARY_FILE.parameter(it.0).is_none());
         hash(format!("{:?}", Vec::from_iter(own)).as_bytes())
@@ -111,17 +118,17 @@ impl Policy {
         };
         let is_temporary = |dir: &Path| project::is_shared(dir) || dir == std::env::temp_dir();
         if matches(
-            self.0
+            self.settings
                 .get(PATTERNS_SETTING)
                 .map_or(PATTERNS_DEFAULT, String::as_str),
         ) {
             Some(PRIVATE)
-        } else if self.0.get(EXCLUDE).is_some_and(|it| matches(it)) {
+        } else if self.exclusions.covers(path) {
             Some("it matches history.exclude")
         } else if matches(TEMPORARY_PATTERNS)
             || TEMPORARY_FILE
                 .at(PathDigest::of(&name))
-                .get(&self.0)
+                .get(&self.settings)
                 .is_some()
             || path.parent().is_some_and(is_temporary)
         {
@@ -134,7 +141,7 @@ impl Policy {
     }
 
     fn value<T>(&self, key: &str, parse: fn(&str) -> Option<T>) -> Option<T> {
-        match self.0.get(key) {
+        match self.settings.get(key) {
             Some(value) => parse(value),
             None => parse(SETTINGS.iter().find(|it| it.key == key)?.default),
         }
