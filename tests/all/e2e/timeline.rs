@@ -38,20 +38,8 @@ fn start(script: &str) -> Home {
         &format!("git init -q; echo '*.log' >.gitignore\n{script}"),
     );
     home.ok(&["new", "main"]);
-    mark(&home, "m");
+    home.ok(&["history", "mark", "m"]);
     home
-}
-
-/// Sets a mark, and returns its warnings, all of which are about files that it lacks.
-#[track_caller]
-pub(crate) fn mark(home: &Home, name: &str) -> String {
-    let ended = home.run(&["history", "mark", name]);
-    let is_warning = |line: &str| line.contains(" was not stored: ") || line.ends_with(" more");
-    assert!(
-        ended.code == Some(0) && ended.stderr.lines().all(is_warning),
-        "{ended:?}"
-    );
-    ended.stderr
 }
 
 /// Makes an operation of a script's changes, and returns its id.
@@ -131,9 +119,9 @@ fn whatever_is_not_stored_is_named_and_never_deleted() {
     );
     home.ok(&["set", "history.exclude", "*.pem"]);
     assert_eq!(
-        mark(&home, "m"),
-        "apex: key.pem was not stored: it matches history.exclude\n\
-         apex: large was not stored: it is larger than history.file-size\n"
+        home.ok(&["history", "mark", "m"]),
+        "key.pem was not stored: it matches history.exclude\n\
+         large was not stored: it is larger than history.file-size\n"
     );
     let id = change(
         &home,

@@ -16,7 +16,7 @@ use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 
-use crate::e2e::timeline::{mark, sh};
+use crate::e2e::timeline::sh;
 
 const NAMES: [&str; 9] = ["a", "b", "c", "d", "d/e", "d/f", "g/h", "x.log", "d/y.log"];
 const FILE_LEN_MAX: usize = 50_000;
@@ -184,7 +184,7 @@ impl Walk {
         let name = *NAMES.choose(&mut self.random).unwrap();
         let word = self.random.random::<u32>();
         match self.random.random_range(0..12) {
-            0 => drop(mark(&self.home, &word.to_string())),
+            0 => drop(self.home.ok(&["history", "mark", &word.to_string()])),
             1 | 2 => self.run_turn(),
             3 => self.exec(
                 name,

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use apex_core::ids::WindowId;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::timeline::{Remark, Since};
+use apex_core::protocol::v2::extension::timeline::{Remark, Since, SnapshotSummary};
 use apex_core::protocol::v2::extension::versions::{
     Contents, FileVersion, HistoryMark, VersionRequest,
 };
@@ -341,15 +341,22 @@ impl History<'_> {
 
     async fn mark(&mut self, name: String, project: &Project) -> Result<(), CliError> {
         let directory = self.context.absolute(&project.directory)?;
-        let result = json!({"name": name});
+        let mut result = json!({"name": name});
         let request = Request::Versions(VersionRequest::Mark { directory, name });
         let answer = self.following.ask_extension(WHAT, request).await?;
 
         // A daemon without the timeline takes no snapshot, and sends no summary.
-        if let Ok(summary) = payload::decode(&answer) {
-            timeline::warn_of_skipped(&summary);
+        let summary: SnapshotSummary = payload::decode(&answer).unwrap_or_default();
+        if summary.skipped_count > 0 {
+            result["skipped_count"] = summary.skipped_count.into();
+            result["skipped"] = json!(summary.skipped);
         }
-        self.print::<0>(&result, [])
+        self.print(
+            &result,
+            timeline::skipped_lines(&summary)
+                .into_iter()
+                .map(|line| [line]),
+        )
     }
 
     async fn list_marks(&mut self, project: &Project) -> Result<(), CliError> {

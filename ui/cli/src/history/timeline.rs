@@ -12,7 +12,6 @@ use apex_core::protocol::v2::extension::timeline::{
     TimelineRequest,
 };
 use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::text::name;
 use serde::de::DeserializeOwned;
 
 use super::{History, Project, WHAT};
@@ -117,21 +116,18 @@ pub(super) async fn restore(
 }
 
 /// Names the first few files that a mark cannot bring back.
-pub(super) fn warn_of_skipped(summary: &SnapshotSummary) {
+pub(super) fn skipped_lines(summary: &SnapshotSummary) -> Vec<String> {
     const NAMED_COUNT_MAX: usize = 20;
 
-    let named = &summary.skipped[..summary.skipped.len().min(NAMED_COUNT_MAX)];
-    for (path, reason) in named {
-        complain(&format!(
-            "apex: {} was not stored: {reason}\n",
-            name::one_line(path)
-        ));
-    }
+    let named = summary.skipped.iter().take(NAMED_COUNT_MAX);
+    let remarks = Vec::from_iter(named.map(|(path, reason)| Remark::new(path, reason)));
+    let mut lines = Remark::lines(&remarks, "was not stored");
 
-    let rest = summary.skipped_count.saturating_sub(named.len() as u64);
+    let rest = summary.skipped_count.saturating_sub(lines.len() as u64);
     if rest > 0 {
-        complain(&format!("apex: and {rest} more\n"));
+        lines.push(format!("and {rest} more"));
     }
+    lines
 }
 
 /// Names every file that has not come back, and fails if there is one.
