@@ -35,6 +35,7 @@ mod load;
 mod logins;
 mod lsp;
 mod markdown;
+mod overlap;
 mod overlays;
 mod panels;
 mod plumbing;

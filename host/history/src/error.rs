@@ -50,6 +50,8 @@ pub enum Conflict {
     SameLines,
     #[error("it has edits of yours that cannot be separated")]
     Entangled,
+    #[error("another operation has changed it in the same time")]
+    Shared,
     #[error("something else has its name now")]
     NameTaken,
     #[error("it now leads elsewhere")]

@@ -10,6 +10,7 @@ pub(crate) mod differences;
 pub(crate) mod goal;
 pub(crate) mod inverse;
 pub(crate) mod moves;
+pub(crate) mod overlap;
 pub(crate) mod remarks;
 pub(crate) mod span;
 pub(crate) mod steps;

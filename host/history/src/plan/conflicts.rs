@@ -26,7 +26,8 @@ pub(crate) fn find(
         if is_vacated { None } else { now.entry(name) }
     };
 
-    let mut conflicts = Vec::new();
+    let mut conflicts = steps.problems.clone();
+    conflicts.retain(|problem| problem.conflict);
     let mut note = |name: &str, result: Result<()>| {
         // Any other failure is reported by its step, and stops no other step.
         if let Err(error @ HistoryError::Conflict(_)) = result {

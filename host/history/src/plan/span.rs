@@ -2,6 +2,7 @@
 
 use super::differences::{self, Difference};
 use super::inverse::Spared;
+use super::overlap::{Overlap, Ownership};
 use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 use crate::model::paths::{PathSet, Paths};
@@ -19,6 +20,9 @@ pub(crate) struct Span {
     pub(crate) title: String,
     pub(crate) paths: Paths,
     pub(crate) spared: Spared,
+    pub(crate) overlap: Overlap,
+    /// Whether files that other operations have changed as well are taken back.
+    pub(crate) includes_shared: bool,
     /// Whether it is taken back without deleting or moving anything.
     pub(crate) keeps_new: bool,
 }
@@ -29,6 +33,11 @@ impl Span {
         [&self.before, self.after.as_ref().unwrap_or(now)]
     }
 
+    pub(crate) fn ownership(&self, change: &Difference<'_>, now: &Snapshot) -> Ownership {
+        let [_, after] = self.ends(now);
+        self.overlap.ownership(change, after)
+    }
+
     /// Returns the differences, or those that concern some paths.
     pub(crate) fn differences<'a>(
         &'a self,
@@ -36,7 +45,9 @@ impl Span {
         only: &PathSet,
     ) -> Vec<Difference<'a>> {
         let mut all = differences::between(self.ends(now), !self.keeps_new);
-        all.retain(|change| change.is_within(&self.paths));
+        all.retain(|change| {
+            change.is_within(&self.paths) && self.ownership(change, now) != Ownership::Others
+        });
         if only.is_empty() {
             return all;
         }

@@ -8,7 +8,9 @@ use super::archive::Archive;
 use super::differences::{self, Difference};
 use super::goal::cannot_keep;
 use super::moves::Move;
+use super::overlap::Ownership;
 use super::span::Span;
+use crate::error::{Conflict, HistoryError};
 use crate::model::paths::{PathSet, parents};
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::{Entry, Gap};
@@ -40,7 +42,21 @@ impl<'a> Steps<'a> {
         let places = Whereabouts::new(after, now);
 
         let mut steps = Self::default();
+        if only.is_empty() {
+            steps.kept.clone_from(&span.overlap.remarks);
+        }
         for mut change in span.differences(now, only) {
+            if span.ownership(&change, now) == Ownership::Shared {
+                steps
+                    .kept
+                    .retain(|remark| !change.names.contains(&remark.path));
+                if !span.includes_shared {
+                    let conflict = HistoryError::from(Conflict::Shared);
+                    steps.problems.push(conflict.to_remark(&change.names[1]));
+                    continue;
+                }
+            }
+
             let Some(new) = change.entries[1] else {
                 steps.restore(places.of_name(&change.names[0]), change);
                 continue;

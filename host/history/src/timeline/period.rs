@@ -8,6 +8,7 @@ use crate::model::operation::{Record, Stage};
 use crate::model::snapshot::{Extent, Snapshot};
 use crate::plan::differences;
 use crate::plan::inverse::Spared;
+use crate::plan::overlap::Overlap;
 use crate::plan::span::Span;
 use crate::service::Timeline;
 
@@ -46,6 +47,10 @@ fn between_marks(timeline: &Timeline, first: &str, last: &str) -> Result<Span> {
 
     let own = records.first();
     Ok(Span {
+        overlap: match own {
+            Some(record) => overlap(timeline, record, &before)?,
+            None => Overlap::default(),
+        },
         first: own.map(|record| record.id),
         title: own.map_or(first, |record| &record.about.summary).into(),
         spared: Spared::Users {
@@ -95,6 +100,7 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
     if let [only] = &records[..] {
         span.paths = only.paths.clone();
         if only.about.kind == OperationKind::Change {
+            span.overlap = overlap(timeline, only, &span.before)?;
             span.spared = Spared::Users {
                 operator: Some(only.about.author.clone()),
             };
@@ -114,6 +120,27 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
         }
     }
     Ok(Span { records, ..span })
+}
+
+/// Collects the operations that have begun and ended during one whose first snapshot is `start`.
+fn overlap(timeline: &Timeline, outer: &Record, start: &Snapshot) -> Result<Overlap> {
+    let mut overlap = Overlap::default();
+    for listed in timeline.records()?.into_iter().rev() {
+        let Stage::Ended { before, after } = listed.stage else {
+            continue;
+        };
+        let is_inside = listed.id > outer.id && Some(after) < outer.stage.after();
+        let is_deliberate = matches!(
+            listed.about.kind,
+            OperationKind::Change | OperationKind::Undo
+        );
+        // An agent's own requests to the daemon are part of its turn.
+        if is_inside && is_deliberate && !listed.about.author.is_agent() {
+            let ends = [&timeline.snapshot(before)?, &timeline.snapshot(after)?];
+            overlap.add(start, &timeline.record(listed.id)?, ends);
+        }
+    }
+    Ok(overlap)
 }
 
 fn snapshot_or_empty(timeline: &Timeline, id: Option<SnapshotId>) -> Result<Snapshot> {

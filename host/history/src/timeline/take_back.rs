@@ -23,7 +23,8 @@ use crate::store::marks::Marked;
 
 pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack> {
     let timeline = project.timeline;
-    let span = period::load(timeline, &reversal.period)?;
+    let mut span = period::load(timeline, &reversal.period)?;
+    span.includes_shared = reversal.on_conflict == OnConflict::Overwrite;
     let only = PathSet::of(&reversal.paths);
     let mut new = project.new_record(OperationKind::Undo, reversal.plan.clone())?;
 
