@@ -32,7 +32,7 @@ pub async fn pick(call: &Call, title: &str, items: &[Item]) -> Result<Option<usi
         overlays::add_items(picker, 0, batch, false)?;
     }
     overlays::add_items(picker, 0, &[], true)?;
-    let OverlayEvent::Picked(choice) = event(picker).await else {
+    let OverlayEvent::Picked(choice) = Dialog(picker).result().await else {
         return Ok(None);
     };
     let index = choice.index.map(|index| index as usize);
@@ -77,8 +77,26 @@ pub async fn event(overlay: u64) -> OverlayEvent {
     .await
 }
 
+/// An open prompt or picker. It closes if its task is dropped, as by a timeout.
+struct Dialog(u64);
+
+impl Dialog {
+    async fn result(self) -> OverlayEvent {
+        let result = event(self.0).await;
+        // The user has closed it.
+        std::mem::forget(self);
+        result
+    }
+}
+
+impl Drop for Dialog {
+    fn drop(&mut self) {
+        overlays::close(self.0);
+    }
+}
+
 async fn submitted(prompt: u64) -> Option<String> {
-    match event(prompt).await {
+    match Dialog(prompt).result().await {
         OverlayEvent::Submitted(text) => Some(text),
         _ => None,
     }

@@ -3,7 +3,7 @@
 use crate::proposals::{self, Change};
 use crate::{
     BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor, files,
-    session, tasks,
+    input, session, tasks,
 };
 
 /// One invocation of a command.
@@ -55,6 +55,12 @@ impl Call {
     /// Adds to the command's output, which goes to the script or to `+Errors`.
     pub fn print(&self, text: &str) -> Result {
         editor::print(self.call, text)
+    }
+
+    /// Lets the user go on typing while the command continues. Until then, their keys wait for it.
+    pub fn release_keys(&self) {
+        // It fails only for a script, and for an older UI, which cannot release them.
+        input::release_keys(self.call).ok();
     }
 
     /// Runs the rest of the command as a task, whose result ends it. Return this function's result

@@ -6,7 +6,7 @@ use crate::{
     LineMatch, Response, Result, TrustScope, WindowId,
 };
 
-/// The kinds of JSON event that earlier versions of this crate passed on, so tools may rely on them.
+/// The kinds of JSON event that earlier versions of this crate passed on, which tools may use.
 const RELEASED_AS_OTHER: [&str; 7] = [
     "attach",
     "console-input",

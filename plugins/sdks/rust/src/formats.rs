@@ -2,21 +2,6 @@
 
 use std::ops::Range;
 
-/// Internal: defines `text` and `items`, which read a `serde_json::Value` that may be missing.
-#[doc(hidden)]
-#[macro_export]
-macro_rules! lenient_json {
-    () => {
-        pub fn text(value: &serde_json::Value) -> &str {
-            value.as_str().unwrap_or_default()
-        }
-
-        pub fn items(value: &serde_json::Value) -> &[serde_json::Value] {
-            value.as_array().map_or(&[], Vec::as_slice)
-        }
-    };
-}
-
 /// Returns a text as a JSON string.
 pub fn quote(text: &str) -> String {
     let escaped = text.chars().map(|it| match it {

@@ -68,7 +68,8 @@ impl Program {
         process::start(&self.words, &self.directory, &self.environment).map(Process::from_id)
     }
 
-    /// Starts it at once, and collects its output within the limits of [`crate::Jobs`].
+    /// Starts it at once, and collects its output within the limits of [`crate::Jobs`]. Those are
+    /// enforced, and a long input is sent, only while the future is awaited.
     pub fn collect(&self) -> Result<impl Future<Output = Result<Output>> + use<>> {
         let process = self.start()?;
         let job = Job::new(&self.words[0], process.id());

@@ -5,6 +5,8 @@
 //! of this crate, alone or in combinators. It must not keep a `RefCell` borrowed across an `await`,
 //! and the text may change during one.
 
+mod polling;
+
 mod inbox;
 
 use std::cell::{Cell, RefCell};
@@ -15,6 +17,7 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 pub use self::inbox::Inbox;
+use self::polling::poll_until;
 use crate::proposals::{self, Change};
 use crate::{Event, Landed, Level, RequestEvent, Response, Result, log, timers};
 
@@ -25,8 +28,6 @@ const ALARM_TAG: u64 = 3 << 62;
 thread_local! {
     /// The event that is being delivered.
     static EVENT: RefCell<Option<Rc<Event>>> = const { RefCell::new(None) };
-    /// Some combinators poll only those of their futures that have been woken.
-    static WAITING: RefCell<Vec<Waker>> = const { RefCell::new(Vec::new()) };
     /// When the shared timer ends, if it is set.
     static ALARM: Cell<Option<Instant>> = const { Cell::new(None) };
     /// The last tag of [`timer`].
@@ -73,7 +74,7 @@ impl<T> Task<T> {
 
     fn poll(&mut self, event: Option<Rc<Event>>) -> Option<T> {
         let task = self.0.as_mut()?.as_mut();
-        WAITING.take().into_iter().for_each(Waker::wake);
+        polling::wake_all();
         let outer = EVENT.replace(event);
         let progress = task.poll(&mut Context::from_waker(Waker::noop()));
         EVENT.set(outer);
@@ -180,17 +181,6 @@ impl Signal {
             poll_until(|| (self.0.get() != count).then_some(())).await;
         }
     }
-}
-
-async fn poll_until<T>(mut find: impl FnMut() -> Option<T>) -> T {
-    poll_fn(|context| {
-        let Some(found) = find() else {
-            WAITING.with_borrow_mut(|waiting| waiting.push(context.waker().clone()));
-            return Poll::Pending;
-        };
-        Poll::Ready(found)
-    })
-    .await
 }
 
 /// Waits for the first later event for which `find` returns a value. It sees only the events that

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use super::poll_until;
+use super::polling::poll_until;
 use crate::Event;
 
 /// Offers an event to an inbox, and returns whether that still exists.
