@@ -4,9 +4,9 @@ use apex_sdk::comparisons;
 use apex_sdk::panels::Segment;
 use runners::disk;
 
-use crate::json::{clip, one_line};
 use crate::markdown::push;
 use crate::protocol::updates::{CallContent, CallUpdate, Location, Status, ToolKind};
+use crate::text::{clip, one_line};
 
 const DETAIL_LEN_MAX: usize = 28_000;
 /// The most bytes on each side of a change that is kept for a comparison.

@@ -6,10 +6,10 @@ use apex_sdk::{Call, Error, Result};
 use crate::config::Agents;
 use crate::connection::request;
 use crate::dialogue::{Agent, Dialogue};
-use crate::json::one_line;
 use crate::protocol::agent::ListSessions;
 use crate::session::Session;
 use crate::settings::Setting;
+use crate::text::one_line;
 use crate::transcript::Voice;
 
 const CONVERSATION_COUNT_MAX: usize = 500;

@@ -12,7 +12,6 @@ use serde_json::Value;
 
 use crate::config::Program;
 use crate::files::Files;
-use crate::json::clip;
 use crate::peer::{ERRORS_LEN_MAX, Peer};
 use crate::permission::{self, Permission};
 use crate::protocol::agent::{AgentInfo, Cancel, LOAD, PROMPT};
@@ -21,6 +20,7 @@ use crate::protocol::client::{
 };
 use crate::protocol::rpc::{Incoming, Outgoing, Request, RpcError};
 use crate::protocol::updates::{SessionNotification, Status, Update};
+use crate::text::clip;
 use crate::transcript::{Transcript, Voice};
 use crate::updates::Updates;
 

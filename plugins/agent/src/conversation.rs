@@ -10,9 +10,9 @@ use crate::choices;
 use crate::config::Agents;
 use crate::context::Attachment;
 use crate::dialogue::{Dialogue, Message, Phase};
-use crate::json::one_line;
 use crate::review::{self, Reversal};
 use crate::session::{AGENT, ID, LAST_MODE};
+use crate::text::one_line;
 use crate::transcript::{Transcript, Voice};
 
 const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it can read and \

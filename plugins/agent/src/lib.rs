@@ -2,7 +2,7 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
-mod json;
+mod text;
 
 mod protocol;
 

@@ -7,9 +7,9 @@ use serde_json::Value;
 
 use crate::calls::{Change, ToolCall};
 use crate::files;
-use crate::json::one_line;
 use crate::protocol::client::{Outcome, PermissionOption, PermissionResponse};
 use crate::protocol::rpc::Outgoing;
+use crate::text::one_line;
 
 pub const SUFFIX: &str = "/+Request";
 

@@ -10,9 +10,9 @@ use apex_sdk::{Call, Error, Result, files, session, tasks};
 use serde::{Deserialize, Serialize};
 
 use crate::files::{compare as hunks, current_text};
-use crate::json::one_line;
 use crate::merge;
 use crate::session::{REVIEWED, TAKEN_BACK};
+use crate::text::one_line;
 use crate::transcript::{Transcript, Voice, file_count};
 use crate::turns::{self, Turn, UNDO_MARK};
 

@@ -1,8 +1,8 @@
 //! The mode, the model and the other options of a session, in any of the protocol's three forms.
 
-use crate::json::one_line;
 use crate::protocol::agent::ChangeSetting;
 use crate::protocol::state::{ConfigOption, OptionKind, SelectItem, StateChange};
+use crate::text::one_line;
 
 pub const MODE: &str = "mode";
 pub const MODEL: &str = "model";

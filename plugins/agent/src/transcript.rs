@@ -10,9 +10,9 @@ use apex_sdk::panels::Segment;
 use apex_sdk::{Call, Result, session};
 
 use crate::calls::ToolCall;
-use crate::json::one_line;
 use crate::markdown::{self, push};
 use crate::protocol::updates::{CallUpdate, Status, UpdateKind};
+use crate::text::one_line;
 
 pub const SUFFIX: &str = "/+Agent";
 const RIGHT: u32 = 1;

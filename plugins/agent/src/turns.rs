@@ -7,7 +7,7 @@ use apex_sdk::history::{self, Interval};
 use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result, tasks};
 
-use crate::json::one_line;
+use crate::text::one_line;
 
 const PREFIX: &str = "agent-";
 pub const UNDO_MARK: &str = "agent-revert";

@@ -1,9 +1,9 @@
 //! Takes an agent's updates. Unknown kinds and fields are ignored.
 
-use crate::json::one_line;
 use crate::protocol::state::StateChange;
 use crate::protocol::updates::{PlanEntry, Status, Update};
 use crate::settings::{MODE, Setting, Settings};
+use crate::text::one_line;
 use crate::transcript::{Transcript, Voice};
 
 const COMMAND_COUNT_MAX: usize = 1000;
