@@ -52,7 +52,7 @@ fn interleave(scripts: &[&str]) -> (Home, String) {
 fn files(home: &Home) -> String {
     sh(
         home,
-        "grep -r --exclude-dir=.git --exclude=a.txt '' | sort | xargs",
+        "grep -r --exclude-dir=.git --exclude=a.txt '' | LC_ALL=C sort | xargs",
     )
 }
 
@@ -82,10 +82,15 @@ fn the_edits_moves_and_new_files_of_the_others_stay() {
 
 #[test]
 fn a_file_that_both_have_changed_needs_force() {
-    for scripts in [
-        &["echo bad >>b", "echo B >>b; rm c"][..],
-        &["", "echo B >>b; rm c", "echo bad >>b"],
-        &["", "echo B >>b; rm c", "echo bad >>b", "echo B >>b"],
+    let (prepend, append) = ("printf 'bad\\n%s\\n' \"$(cat b)\" >b", "echo B >>b; rm c");
+    for (scripts, forced) in [
+        (&[prepend, append][..], "b:B b:b d/e:d/e\n"),
+        (&["", append, prepend], "b:B b:b d/e:d/e\n"),
+        (
+            &["", append, prepend, "echo C >>b"],
+            "b:B b:C b:b d/e:d/e\n",
+        ),
+        (&["echo bad >b", "echo B >b; rm c"], "b:b d/e:d/e\n"),
     ] {
         let (home, id) = interleave(scripts);
         let before = files(&home);
@@ -98,6 +103,6 @@ fn a_file_that_both_have_changed_needs_force() {
         assert_eq!(files(&home), before);
 
         undo(&home, &["--force", &id]);
-        assert_eq!(files(&home), "b:b d/e:d/e\n");
+        assert_eq!(files(&home), forced, "{scripts:?}");
     }
 }
