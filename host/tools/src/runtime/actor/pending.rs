@@ -646,6 +646,7 @@ mod tests {
             command.set(("t", "")),
             started.set(Launch(1)),
             started.set(Launch::NONE),
+            records::ANSWERS_OFFERS.at(stopping.identity.me).clear(),
             command.clear(),
             started.clear(),
         ] {
