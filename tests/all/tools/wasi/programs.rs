@@ -144,15 +144,16 @@ fn it_formats_only_its_files_and_on_save_only_with_the_permission() {
 #[test]
 fn a_pattern_for_files_does_not_match_their_directory() {
     let home = session();
-    add_changed(&home, "plain", "*.txt", "test_*");
+    add_changed(&home, "plain", r#""*.txt""#, "'test_*', 'test_data/*.sql'");
     fs::create_dir(home.files().join("test_data")).unwrap();
-    for name in ["test_a", "test_data/b"] {
+    for name in ["test_a", "test_data/b", "test_data/c.sql"] {
         home.file(name, b"one\n");
         home.ok(&["open", name]);
     }
 
     assert_has(&exec(&home, "test_a", "Words"), "test_a");
     assert_has(&exec(&home, "test_data/b", "Words"), "works only on test_*");
+    assert_has(&exec(&home, "test_data/c.sql", "Words"), "c.sql");
 }
 
 #[test]

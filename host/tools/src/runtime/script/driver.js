@@ -74,16 +74,16 @@ function serves(buffer) {
 }
 
 /**
- * Applies a pattern without a slash to the last part of a path. The permissions enforce the others.
+ * Applies a pattern without a slash to the last part of a path, and a relative one to any tail.
  * @param {string} pattern
  * @param {string} path
  */
 function matchesFile(pattern, path) {
-  if (pattern.includes("/")) return true;
-
   const literal = pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&");
   const expression = literal.replaceAll("?", ".").replaceAll("*", ".*");
-  return new RegExp(`^${expression}$`, "su").test(path.slice(path.lastIndexOf("/") + 1));
+  const start = /^[*/]/.test(pattern) ? "^" : "(?:^|/)";
+  const name = pattern.includes("/") ? path : path.slice(path.lastIndexOf("/") + 1);
+  return new RegExp(`${start}${expression}$`, "su").test(name);
 }
 
 /** @param {Call} call */
