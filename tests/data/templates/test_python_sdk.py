@@ -20,7 +20,7 @@ SDK = ROOT / "plugins/sdks/python"
 T = TypeVar("T")
 
 TOOL = """\
-import asyncio, json, sys, apex
+import asyncio, contextlib, json, sys, apex
 
 @apex.export_tool
 class Faulty(apex.Tool):
@@ -43,6 +43,10 @@ async def later(expression):
 async def poll(future):
     while not future.done():
         await asyncio.sleep(0)
+
+def managed(error):
+    with contextlib.contextmanager(lambda: (yield))():
+        raise error
 """
 DIVISION = "src/tool.py:7: ZeroDivisionError: division by zero"
 
@@ -126,6 +130,9 @@ class Faults(unittest.TestCase):
             "throw(OSError(chr(0xd800)))": r"src/tool.py:15: OSError: \ud800",
             "throw(apex.Err('text'))": "src/tool.py:15: Err: text",
             "throw(apex.failed('plain'))": "plain",
+            "managed(apex.failed('plain'))": "plain",
+            "throw(ExceptionGroup('', [apex.failed('plain')]))": "plain",
+            "throw(ExceptionGroup('', [OSError('inner')]))": "OSError: inner",
         }.items():
             self.assertEqual(self.error_of(run, expression)[: len(start)], start)
         self.assertIn('File "src/tool.py", line 15, in throw', self.log.getvalue())

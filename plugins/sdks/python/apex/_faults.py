@@ -32,9 +32,10 @@ def attempt(action: Callable[..., T], *arguments: object) -> T | None:
     """Calls the tool's code, and turns every exception other than `Err` into a `Fault`."""
     try:
         return action(*arguments)
-    except BaseException as error:
-        if isinstance(error, Err) and isinstance(error.value, Error):
-            raise
+    except BaseException as error:  # noqa: BLE001 It becomes an `Err` or a `Fault`.
+        cause = _first_of_group(error)
+        if isinstance(cause, Err) and isinstance(cause.value, Error):
+            raise cause from None
         if isinstance(error, SystemExit) and error.code in (None, 0):
             return None
 
@@ -44,7 +45,8 @@ def attempt(action: Callable[..., T], *arguments: object) -> T | None:
             traceback.clear_frames(error.__traceback__)
 
         _print_traceback(error)
-        message = _describe(error)
+        message = _describe(cause)
+        del cause
 
     # Out here, the fault does not keep the exception's frames alive.
     raise Fault(message)
@@ -59,6 +61,13 @@ def show(fault: Fault) -> None:
     _last_shown = str(fault)
     with suppress(Err):
         desk.notify(int(Level.ERROR), str(fault))
+
+
+def _first_of_group(error: BaseException) -> BaseException:
+    """The group that `asyncio.TaskGroup` raises says neither what failed nor where."""
+    while isinstance(error, BaseExceptionGroup):
+        error = error.exceptions[0]
+    return error
 
 
 def _print_traceback(error: BaseException) -> None:

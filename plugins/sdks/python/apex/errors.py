@@ -6,6 +6,9 @@ from componentize_py_types import Err
 from wit_world.imports import desk
 from wit_world.imports.types import Error
 
+# The bindings freeze `Err`, but contextlib assigns to an exception that passes through it.
+del Err.__setattr__
+
 
 class ErrorKind(IntEnum):
     """The values of `Error.code`, which `wit/types.wit` explains."""
