@@ -52,7 +52,10 @@ class Call(Executed):
         return (words[1] if len(words) > 1 else self.argument).strip()
 
     def body(self) -> Buffer:
-        """Returns the buffer in the body of the window where the command ran."""
+        """Returns the buffer in the body of the window where the command ran.
+
+        It is the current version, so call this before any `await` to use it with `body_selection`.
+        """
         for window in session.windows():
             if window.id == self.window and window.body != 0:
                 return Buffer.of(window.body)

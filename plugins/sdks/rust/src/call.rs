@@ -22,6 +22,8 @@ impl Call {
     }
 
     /// Returns the buffer in the body of the window where the command ran.
+    ///
+    /// It is the current version, so call this before any `await` to use it with `body_selection`.
     pub fn body(&self) -> Result<BufferInfo> {
         match session::window(self.window) {
             Some(window) if window.body != 0 => session::buffer(window.body),
