@@ -78,6 +78,27 @@ scenario("a long list has few elements, and scrolls to its end", async (user) =>
   assert.ok((await tab.page.getByRole("treeitem").count()) < 100);
 });
 
+scenario("the rows of a new list are in their places at once", async (user) => {
+  for (const name of ["first", "second"]) user.write(name, `in ${name}\n`);
+  await user.addTool("tree");
+  const tab = await user.open("first");
+  // A mutation is reported before the browser's next display frame.
+  const gaps = await tab.page.evaluateHandle(() => {
+    const gaps: number[] = [];
+    const observer = new MutationObserver(() => {
+      const rows = [...document.querySelectorAll("[role=treeitem]")];
+      const boxes = rows.map((row) => row.getBoundingClientRect());
+      gaps.push(...boxes.slice(1).map(({ top }, index) => top - (boxes[index]?.bottom ?? NaN)));
+      if (rows.length > 0) observer.disconnect();
+    });
+    observer.observe(document.body, { childList: true, subtree: true });
+    return gaps;
+  });
+  await button(tab.page, "File tree").click();
+  await tab.page.getByRole("treeitem", { name: "second" }).waitFor();
+  assert.deepEqual(await gaps.jsonValue(), [0, 0]);
+});
+
 scenario("dividers and scroll bars follow the mouse", async (user) => {
   user.write("long", Array.from({ length: 900 }, (_, it) => `line ${String(it)}.\n`).join(""));
   await user.addTool("tree");

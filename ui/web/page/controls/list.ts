@@ -39,6 +39,8 @@ export class ListView {
     Object.assign(this.element, { id: list.name, ariaLabel: list.label });
     // An empty tree or list is an error to a screen reader.
     this.element.role = list.count === 0 ? "group" : list.isTree ? "tree" : "listbox";
+    // The observer first reports at the next display frame, and the rows need their places now.
+    if (!old) this.measureRow();
     this.showRows(list);
     if (this.mustReveal || list.count !== old?.count) this.fit();
   }
@@ -72,8 +74,12 @@ export class ListView {
 
   private measure(): void {
     this.height = this.element.clientHeight;
-    this.rowHeight = parseFloat(getComputedStyle(this.element).lineHeight) || 1;
+    this.measureRow();
     this.fit();
+  }
+
+  private measureRow(): void {
+    this.rowHeight = parseFloat(getComputedStyle(this.element).lineHeight) || 1;
   }
 
   /** Gives the list its length, and scrolls to the current row if that is due. */
