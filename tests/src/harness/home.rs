@@ -450,7 +450,11 @@ impl Drop for Home {
             let stderr = std::io::stderr();
             writeln!(stderr.lock(), "---- apexd.log ----\n{}", self.log()).ok();
         }
-        fs::remove_dir_all(&self.path).ok();
+
+        // A terminal's holder creates its socket again, which would stop the removal halfway.
+        let aside = self.path.with_extension("removed");
+        let is_moved = fs::rename(&self.path, &aside).is_ok();
+        fs::remove_dir_all(if is_moved { &aside } else { &self.path }).ok();
     }
 }
 
