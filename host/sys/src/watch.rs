@@ -21,8 +21,10 @@ mod tests;
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, mpsc};
 use std::task::{Poll, Waker};
+use std::time::Duration;
 use std::{future, io, mem};
 
 use notify::event::EventKindMask as Events;
@@ -188,7 +190,7 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
 
     fn callback(&self, key: K) -> Callback {
         let inbox = Arc::clone(&self.inbox);
-        Arc::new(move || {
+        Arc::new(move |_| {
             let mut inbox = lock(&inbox);
             inbox.keys.insert(key.clone());
             if let Some(waker) = inbox.waker.take() {
@@ -227,6 +229,43 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
             Err(error) => watch.error = Some(error),
         }
     }
+}
+
+/// Internal: watches a directory, but not the way to it, for any change of its entries. `report`
+/// runs on an event thread and must not block. It gets the entry's name, or none if the watch may
+/// have ended or missed something.
+#[doc(hidden)]
+pub fn entries(directory: &Path, report: impl Fn(Option<&OsStr>) + Send + Sync + 'static) -> Watch {
+    let callback: Callback = Arc::new(report);
+    let mut watch = Watch::default();
+    Watcher::<()>::default().add(&mut watch, directory, ENTRIES | WRITES, [(None, &callback)]);
+    watch
+}
+
+/// Internal: waits until [`entries`] has reported all the changes so far. Returns false if that
+/// has not happened in time.
+#[doc(hidden)]
+#[must_use]
+pub fn flush(wait_max: Duration) -> bool {
+    static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
+
+    // The kernel has one queue, so the event for this directory follows all earlier ones.
+    let number = NEXT_NUMBER.fetch_add(1, Ordering::Relaxed);
+    let name = format!("apex-watch-{}-{number}", std::process::id());
+    let marker = std::env::temp_dir().join(name);
+    if std::fs::create_dir(&marker).is_err() {
+        return false;
+    }
+
+    let (sender, removal) = mpsc::channel();
+    let watch = entries(&marker, move |entry| {
+        if entry.is_none() {
+            sender.send(()).ok();
+        }
+    });
+    std::fs::remove_dir(&marker).is_ok()
+        && watch.check().is_ok()
+        && removal.recv_timeout(wait_max).is_ok()
 }
 
 impl Watch {

@@ -131,6 +131,7 @@ impl Status {
             group: group.parse().ok()?,
             session: parse_pid(session),
             ignores_hang_up: contains(ignored_signals.parse().ok()?, Signal::HUP),
+            is_working: matches!(state, "R" | "D"),
         })
     }
 }

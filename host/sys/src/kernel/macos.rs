@@ -82,6 +82,8 @@ impl Entry {
             // SAFETY: it takes no pointer. rustix's wrapper assumes that the result is never 0.
             session: pid(unsafe { libc::getsid(self.0) }),
             ignores_hang_up: contains(ignored.into(), Signal::HUP),
+            // This kernel calls a process running even while all of its threads sleep.
+            is_working: false,
         })
     }
 

@@ -37,8 +37,12 @@ const MODE: RecursiveMode = if cfg!(target_os = "macos") {
 /// The event threads lock this, so it must not be held during a call to `notify`.
 pub(super) static TABLE: Mutex<Table> = Mutex::new(Table(BTreeMap::new()));
 
-/// Runs on an event thread, so it must not block, subscribe or unsubscribe.
-pub(super) type Callback = Arc<dyn Fn() + Send + Sync>;
+/// Runs on an event thread, so it must not block, subscribe or unsubscribe. It gets the name of the
+/// entry that the event is about, or none if it is about the watched path itself.
+pub(super) type Callback = Arc<dyn Fn(Option<&OsStr>) + Send + Sync>;
+
+/// A callback to run, and whether the event is about an entry of its path.
+type Call = (Callback, bool);
 
 /// One of the two `notify` watchers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -145,17 +149,19 @@ impl Source {
 
     /// Runs on the watcher's event thread, which sleeps while there are no events.
     fn dispatch(self, event: notify::Result<Event>) {
-        let callbacks: Vec<_> = match event {
-            Ok(event) if !event.need_rescan() => match &*event.paths {
-                [path] => lock(&TABLE).callbacks(self, path, event.kind),
-                // It repeats both halves of a rename.
-                _ => return,
-            },
+        let event = event.ok().filter(|event| !event.need_rescan());
+        let (calls, name) = match event.as_ref().map(|event| (&*event.paths, event.kind)) {
+            Some(([path], kind)) => (lock(&TABLE).callbacks(self, path, kind), path.file_name()),
+            // It repeats both halves of a rename.
+            Some(_) => return,
             // Events may have been lost.
-            _ => lock(&TABLE).0.iter().map(callback).collect(),
+            None => (
+                Vec::from_iter(lock(&TABLE).0.iter().map(|row| call(row, None))),
+                None,
+            ),
         };
-        for callback in callbacks {
-            callback();
+        for (callback, is_entry) in calls {
+            callback(if is_entry { name } else { None });
         }
     }
 }
@@ -189,7 +195,7 @@ impl Table {
     }
 
     /// An event does not say whether it comes from the watch of the path or that of its parent.
-    fn callbacks(&self, source: Source, path: &Path, kind: EventKind) -> Vec<Callback> {
+    fn callbacks(&self, source: Source, path: &Path, kind: EventKind) -> Vec<Call> {
         let is_gone = matches!(
             kind,
             EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_))
@@ -207,12 +213,15 @@ impl Table {
             // These watches have ended, or follow an inode that is no longer at their path.
             rows.extend(self.tree(path));
         }
-        rows.into_iter().map(callback).collect()
+        rows.into_iter()
+            .map(|row| call(row, path.parent()))
+            .collect()
     }
 }
 
-fn callback((_, subscriber): Row<'_>) -> Callback {
-    Arc::clone(&subscriber.callback)
+/// `parent` is the directory of the event's path.
+fn call((key, subscriber): Row<'_>, parent: Option<&Path>) -> Call {
+    (Arc::clone(&subscriber.callback), Some(&*key.path) == parent)
 }
 
 fn errno(error: &io::Error) -> Errno {

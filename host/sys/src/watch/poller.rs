@@ -89,7 +89,7 @@ fn run() {
         for polled in round.iter().filter_map(Weak::upgrade) {
             let now = fingerprint(&polled.path, polled.detail);
             if polled.fingerprint.swap(now, Ordering::Relaxed) != now {
-                (polled.callback.0)();
+                (polled.callback.0)(None);
             }
         }
         cost = used().saturating_sub(start);

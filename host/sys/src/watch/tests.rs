@@ -4,9 +4,7 @@ mod inotify;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::pin::pin;
-use std::sync::mpsc;
 use std::task::{Context, Wake};
-use std::time::Duration;
 
 use super::*;
 use crate::testing::TempDir;
