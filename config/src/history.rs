@@ -7,6 +7,7 @@ pub const DAYS: &str = "history.days";
 pub const SIZE: &str = "history.size";
 pub const FILE_SIZE: &str = "history.file-size";
 pub const EXCLUDE: &str = "history.exclude";
+pub const COMMANDS: &str = "history.commands";
 
 /// Parses a positive number of days.
 #[must_use]

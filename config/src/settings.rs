@@ -313,6 +313,9 @@ pub const SETTINGS: &[Setting] = &[
         .checked(history::check_file_size),
     Setting::new(history::EXCLUDE, UNSET)
         .help("Colon-separated patterns of files that get no versions."),
+    Setting::new(history::COMMANDS, "on")
+        .help("`off` keeps the commands of shells out of the timeline.")
+        .switch(),
     Setting::of_role(ToolRole::Files).help("The tool that finds files."),
     Setting::of_role(ToolRole::Search).help("The tool that searches the project."),
     Setting::of_role(ToolRole::Tree).help("The tool that shows the file tree."),

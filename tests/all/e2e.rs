@@ -43,6 +43,8 @@ mod term_input;
 pub(super) mod terminals;
 mod time_travel;
 pub(crate) mod timeline;
+pub(crate) mod timeline_git;
+pub(crate) mod timeline_shell;
 mod versions;
 mod vim;
 mod watchers;

@@ -12,7 +12,7 @@ use crate::toolchain;
 /// The programs that `test` hides from its tests, so that a test which needs one fails on every
 /// machine until it is listed in [`NEEDS`].
 const HIDDEN: &str = "chromium fish go gofmt gpg less make node npm npx openssl python python3 rg \
-                      shellcheck ssh ssh-keygen top vi vim xdotool xterm Xvfb";
+                      shellcheck ssh ssh-keygen top vi vim xdotool xterm Xvfb zsh";
 
 /// Something that some integration and installation tests need.
 #[derive(Debug)]
@@ -88,6 +88,12 @@ pub(crate) const NEEDS: &[Need] = &[
             "e2e::win::fish_",
         ],
         programs: "fish less setpriv top vim",
+        install: || Ok(()),
+    },
+    Need {
+        what: "fish and zsh",
+        tests: &["e2e::timeline_shell::other_shells_"],
+        programs: "fish zsh",
         install: || Ok(()),
     },
     Need {

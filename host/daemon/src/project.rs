@@ -3,6 +3,7 @@
 //! These functions access the disk. Project files are untrusted input, so reads are bounded.
 
 pub mod buffers;
+pub(crate) mod changes;
 mod editorconfig;
 pub(crate) mod file_watch;
 mod filter;

@@ -12,6 +12,7 @@ mod comparisons;
 mod config;
 mod context;
 mod diverged;
+mod launches;
 mod plumbing;
 mod rescue;
 mod services;
@@ -44,10 +45,12 @@ use apex_core::replica::authority::{Authority, Output};
 use apex_sys::allocator;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};
+use tokio::time::Instant;
 
 use self::callers::Callers;
 pub(crate) use self::config::{Config, Origin};
 use self::context::Context;
+use self::launches::Prepared;
 use self::project_settings::ProjectSettings;
 use self::services::Launcher;
 use self::services::commands::{self, Commands};
@@ -83,6 +86,7 @@ enum Event {
     Commands(commands::Event),
     Tools(tools::Event),
     Versions(versions::Event),
+    Prepared(Box<Prepared>),
     /// A project's settings may have changed.
     Project(PathDigest),
     /// The journal's thread has made progress, or has failed.
@@ -117,6 +121,7 @@ struct Session {
     waiters: Waiters,
     journal: Journal,
     versions: Versions,
+    prepared: Mailbox<Box<Prepared>>,
     /// The inputs of clients that wait until the journal has started.
     held: Vec<Queued>,
     active_at: Millis,
@@ -183,6 +188,7 @@ impl Session {
                 versions.history.clone(),
             ),
             versions,
+            prepared: events.map(Event::Prepared),
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
@@ -231,7 +237,7 @@ impl Session {
             match catch_unwind(AssertUnwindSafe(|| self.step(event, &mut queue))) {
                 Ok(Ok(count)) if count >= STEP_MESSAGE_COUNT_MAX => yield_now().await,
                 Ok(Ok(_)) => {}
-                Ok(Err(stop)) => return self.stop(stop, None, queue).await,
+                Ok(Err(stop)) => return Box::pin(self.stop(stop, None, queue)).await,
                 Err(panic) => {
                     let message = rescue::panic_message(panic.as_ref());
                     let reason = format!("the session failed ({message})");
@@ -240,7 +246,7 @@ impl Session {
                         is_deleted: false,
                         stopped: oneshot::channel().0,
                     };
-                    return self.stop(stop, Some(message), queue).await;
+                    return Box::pin(self.stop(stop, Some(message), queue)).await;
                 }
             }
         }
@@ -345,7 +351,16 @@ impl Session {
                 }
                 self.files.event(ctx, event);
             }
-            Event::Processes(event) => self.processes.event(ctx, event),
+            Event::Prepared(prepared) => self.launch(*prepared),
+            Event::Processes(event) => {
+                if let Some(process) = event.exited() {
+                    self.files.process_exited(process);
+                }
+                self.processes.event(ctx, event);
+            }
+            Event::Terminals(terminals::Event::Shell(term, event)) => {
+                self.files.shell_event(ctx.state(), term, event);
+            }
             Event::Terminals(event) => self.terminals.event(ctx, event),
             Event::Commands(event) => self.commands.event(ctx, event),
             Event::Tools(event) => {
@@ -512,6 +527,50 @@ impl Session {
     }
 
     fn request(&mut self, reply: Reply, request: Request) {
+        if matches!(
+            request,
+            Request::Process(ProcessRequest::Run(_) | ProcessRequest::Pipe(_))
+        ) {
+            // The command must see the files that were saved before it.
+            self.files.flush_saves(&mut self.ctx);
+        }
+
+        let directory = launches::directory(&request);
+        let root = directory.and_then(|name| self.files.recorded_root(self.ctx.state(), name));
+        let Some(root) = root else {
+            return self.serve(reply, request);
+        };
+
+        let mailbox = self.prepared.clone();
+        let prepared = Box::new(Prepared {
+            reply,
+            request,
+            root: root.clone(),
+        });
+        self.files
+            .prepare_command(root, move || _ = mailbox.post(prepared));
+    }
+
+    fn launch(
+        &mut self,
+        Prepared {
+            reply,
+            request,
+            root,
+        }: Prepared,
+    ) {
+        let Request::Process(request) = request else {
+            return self.serve(reply, request);
+        };
+
+        let at = Instant::now();
+        if let Some(process) = self.processes.request(&mut self.ctx, reply, request) {
+            self.files
+                .process_started(self.ctx.state(), process, root, at);
+        }
+    }
+
+    fn serve(&mut self, reply: Reply, request: Request) {
         let ctx = &mut self.ctx;
         match request {
             Request::Active(buffer) => {
@@ -536,13 +595,7 @@ impl Session {
             Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
                 ctx.answer(&reply, Ok(Answer::Done));
             }
-            Request::Process(request) => {
-                if matches!(request, ProcessRequest::Run(_) | ProcessRequest::Pipe(_)) {
-                    // The command must see the files that were saved before it.
-                    self.files.flush_saves(ctx);
-                }
-                self.processes.request(ctx, reply, request);
-            }
+            Request::Process(request) => _ = self.processes.request(ctx, reply, request),
             Request::Terminal(request) => self.terminals.request(ctx, &reply, request),
             Request::Command(request) => self.commands.request(ctx, reply, request),
             Request::Tool(request) => {
@@ -844,6 +897,7 @@ fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
 /// Returns how soon the journal needs the entries that an event may cause.
 fn urgency(event: &Event) -> Urgency {
     match event {
+        Event::Terminals(terminals::Event::Shell(..)) => Urgency::None,
         Event::Terminals(event) => match event.frame() {
             Some(frame) if frame.scrolled.is_empty() && frame.recalled == 0 => Urgency::Later,
             Some(_) => Urgency::Soon,

@@ -10,6 +10,7 @@
 //! 4. A holder process keeps the pty open, so that the next daemon can adopt the terminal.
 
 mod activity;
+mod command_lines;
 mod error;
 mod holder;
 mod holders;
@@ -38,6 +39,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
 use self::activity::{Foreground, Throttle};
+use self::command_lines::CommandLines;
+pub(crate) use self::command_lines::{ShellEvent, is_interactive_shell};
 pub use self::error::TerminalError;
 pub use self::holder::{HOLDER_NAME, run_holder};
 pub(crate) use self::holders::{Held, Holders};
@@ -123,6 +126,8 @@ pub struct Terminal {
     /// Receives the events that are not journaled.
     observer: Option<Mailbox<Activity>>,
     foreground: Foreground,
+    /// None unless a session follows the shell's commands.
+    commands: Option<CommandLines>,
     notifications: Throttle,
     polled_at: Instant,
     /// When input was last written.
@@ -233,6 +238,7 @@ impl Terminal {
             shared: Shared::default(),
             observer: None,
             foreground: Foreground::new(shown.modes),
+            commands: None,
             notifications: Throttle::default(),
             polled_at: now,
             entered_at: now,
@@ -257,6 +263,11 @@ impl Terminal {
         self.observer = Some(observer);
         self.screen.palette = shared.palette.clone();
         self.shared = shared.clone();
+    }
+
+    /// Reports where the commands start and end. The terminal is in `directory`.
+    pub(crate) fn follow_commands(&mut self, observer: Mailbox<ShellEvent>, directory: String) {
+        self.commands = Some(CommandLines::new(observer, directory, &self.command));
     }
 
     /// Returns the frame that brings the session up to date with an adopted terminal.
@@ -332,7 +343,12 @@ impl Terminal {
                     tokio::task::block_in_place(|| self.read_flood());
                 }
                 Wake::Readable => self.read(READ_LEN_MAX, false),
-                Wake::Written => self.entered_at = Instant::now(),
+                Wake::Written => {
+                    self.entered_at = Instant::now();
+                    if let Some(commands) = &mut self.commands {
+                        commands.on_input(&self.program.keys, &self.screen);
+                    }
+                }
                 Wake::EchoPoll => {
                     self.polled_at = Instant::now();
                     self.inspect();
@@ -393,7 +409,12 @@ impl Terminal {
     }
 
     fn next_poll(&self) -> Option<Instant> {
-        let (last, is_settling) = (self.polled_at, self.foreground.is_settling());
+        let last = self.polled_at;
+        let is_settling = self.foreground.is_settling()
+            || self
+                .commands
+                .as_ref()
+                .is_some_and(CommandLines::is_settling);
         if last < self.entered_at + ECHO_POLL_SPAN || is_settling {
             Some(last + ECHO_POLL)
         } else if last < self.resumed_at {
@@ -405,6 +426,7 @@ impl Terminal {
 
     /// Reads up to so many bytes, as far as there are some.
     fn read(&mut self, most: usize, is_last: bool) {
+        let keys = self.keys();
         let mut len = 0;
         while len < most {
             let Read::Bytes(bytes) = self.program.read(is_last) else {
@@ -412,7 +434,10 @@ impl Terminal {
             };
             len += bytes.len();
             self.log.record(bytes);
-            self.screen.feed(bytes);
+            match &mut self.commands {
+                Some(commands) => commands.feed(&keys, &mut self.screen, bytes),
+                None => self.screen.feed(bytes),
+            }
             self.needs_inspection |= bytes.contains(&b'\n');
             self.is_changed = true;
             if !is_last && self.program.is_short() {
@@ -514,10 +539,11 @@ impl Terminal {
         self.needs_inspection = false;
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         self.set_system_mode(mode::JOBS, self.program.has_jobs());
-        if self
-            .foreground
-            .observe(self.program.foreground_name(), Instant::now())
-        {
+        let foreground = self.program.foreground_name();
+        if let Some(commands) = &mut self.commands {
+            commands.inspect(&self.program, &self.screen, foreground.as_deref());
+        }
+        if self.foreground.observe(foreground, Instant::now()) {
             self.announce(Activity::Running(self.foreground.name()));
         }
         let directory = self.screen.directory();
@@ -559,6 +585,8 @@ impl Terminal {
     /// Tells what the program printed last, and then its end.
     async fn finish(mut self, code: i32, permit: Option<oneshot::Receiver<()>>, report: &Report) {
         self.read(LAST_LEN_MAX, true);
+        // Whoever learns of the exit must find the command in the timeline.
+        self.commands = None;
         self.notifications = Throttle::default();
         self.pass_notification();
         self.is_flooding = false;

@@ -4,6 +4,7 @@ use std::io;
 
 use apex_core::protocol::v2::ErrorMessage;
 use apex_core::protocol::v2::extension::timeline::Remark;
+use apex_core::text::name::one_line;
 
 /// The most conflicts that a refusal names.
 const CONFLICT_COUNT_MAX: usize = 20;
@@ -22,11 +23,25 @@ pub enum HistoryError {
     /// Later changes to these files are in the way, so no step was taken.
     #[error("nothing was taken back, because {}", list_conflicts(.0))]
     Conflicts(Vec<Remark>),
+    /// The repository has changed in a way that the undo cannot pass.
+    #[error(transparent)]
+    Obstacle(#[from] Obstacle),
+    /// These files, or parts of the repository, changed during a command, but perhaps not by it.
+    #[error(
+        "nothing was taken back, because something else may have changed {}; take back single \
+         files, or all of them with `History undo!` or --force",
+        list_names(.0)
+    )]
+    Unclear(Vec<String>),
+    #[error("the project is not trusted; run `apex trust`, and take it back again")]
+    Untrusted,
     /// A file has changed after the snapshot that was to preserve it.
     #[error("it has just changed again; try once more")]
     ChangedAgain,
     #[error("it was taken back, but that was not recorded: {0}")]
     Unrecorded(Box<Self>),
+    #[error("nothing was undone, because {0}")]
+    NotUndone(Box<Self>),
     /// A name or a label is malformed.
     #[error("{0}")]
     Invalid(String),
@@ -52,10 +67,34 @@ pub enum Conflict {
     Entangled,
     #[error("another operation has changed it in the same time")]
     Shared,
+    #[error("something other than that command may have changed it")]
+    Unclear,
     #[error("something else has its name now")]
     NameTaken,
     #[error("it now leads elsewhere")]
     LinkChanged,
+}
+
+/// A state of the repository that keeps its refs and its index from being restored.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Obstacle {
+    #[error("{0} has moved on since; take back the later changes first")]
+    MovedOn(String),
+    #[error("{0} has been staged or unstaged since; take that back first")]
+    Staged(String),
+    #[error("{0} is checked out now; switch to another branch first")]
+    CheckedOut(String),
+    #[error("{0} is checked out in another work tree")]
+    CheckedOutElsewhere(String),
+    #[error("git {0} is in progress; continue or abort it first")]
+    InProgress(String),
+    #[error("git cannot return to the middle of that {0}; the timeline has its files")]
+    CannotResume(String),
+    #[error("another operation has changed {0} in the same time; force takes back both")]
+    Shared(String),
+    /// It says which commit has been pushed, and where.
+    #[error("{0}; to remove it here all the same, use `History undo!` or --force")]
+    Pushed(String),
 }
 
 impl HistoryError {
@@ -74,7 +113,7 @@ impl HistoryError {
 
     pub(crate) fn to_remark(&self, name: &str) -> Remark {
         Remark {
-            conflict: matches!(self, Self::Conflict(_)),
+            conflict: matches!(self, Self::Conflict(_) | Self::Obstacle(_)),
             ..Remark::new(name, self.to_string())
         }
     }
@@ -93,4 +132,13 @@ fn list_conflicts(conflicts: &[Remark]) -> String {
         lines.push(format!("and {} more", rest.len()));
     }
     lines.join("; ")
+}
+
+pub(crate) fn list_names(names: &[String]) -> String {
+    let (named, rest) = names.split_at(names.len().min(CONFLICT_COUNT_MAX));
+    let named = Vec::from_iter(named.iter().map(|name| one_line(name))).join(", ");
+    match rest.len() {
+        0 => named,
+        count => format!("{named} and {count} more"),
+    }
 }

@@ -5,6 +5,7 @@ pub mod hash;
 pub mod ids;
 pub(crate) mod operation;
 pub mod paths;
+pub(crate) mod repository;
 pub(crate) mod snapshot;
 pub mod stamp;
 pub mod tree;

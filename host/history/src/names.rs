@@ -25,8 +25,12 @@ pub fn path_of(name: &str) -> PathBuf {
 /// Returns the name of a path.
 #[must_use]
 pub fn name_of(path: &Path) -> String {
+    name_of_bytes(path.as_os_str().as_bytes())
+}
+
+pub(crate) fn name_of_bytes(bytes: &[u8]) -> String {
     let mut decoder = Decoder::default();
-    let mut name = decoder.decode(path.as_os_str().as_bytes());
+    let mut name = decoder.decode(bytes);
     name.push_str(&decoder.finish());
     name
 }

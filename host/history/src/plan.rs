@@ -2,7 +2,8 @@
 //! come out. Nothing here touches a file, a buffer, the database or the clock.
 //!
 //! A `span` selects the `differences` between two snapshots, which become `steps`. For each file,
-//! the `inverse` of its change and its present contents give a `goal`.
+//! the `inverse` of its change and its present contents give a `goal`. The changes to
+//! git's state are a `transition`.
 
 pub(crate) mod archive;
 pub(crate) mod conflicts;
@@ -10,7 +11,9 @@ pub(crate) mod differences;
 pub(crate) mod goal;
 pub(crate) mod inverse;
 pub(crate) mod moves;
+pub(crate) mod notes;
 pub(crate) mod overlap;
 pub(crate) mod remarks;
 pub(crate) mod span;
 pub(crate) mod steps;
+pub(crate) mod transition;

@@ -11,6 +11,7 @@ mod exclusions;
 mod manifest;
 pub(crate) mod marks;
 pub(crate) mod operations;
+pub(crate) mod origins;
 mod pages;
 pub(crate) mod policy;
 pub(crate) mod retention;
@@ -37,6 +38,7 @@ use self::retention::Growth;
 use self::version::{NewVersion, Update};
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result as Reply};
+use crate::model::author::Author;
 use crate::model::ids::{OperationId, SnapshotId, VersionId};
 use crate::model::operation::{Record, Stage};
 
@@ -47,6 +49,8 @@ const DAMAGED_PREFIX: &str = "history.sqlite.damaged-";
 const PENDING_LEN_MAX: usize = 64 << 20;
 /// What a version counts in addition to its contents.
 const OVERHEAD_LEN: usize = 1 << 10;
+/// Looking removes nothing from the store, until it has this many times its size.
+const LOOKING_FACTOR: u64 = 2;
 
 /// News for the session.
 #[derive(Debug, PartialEq, Eq)]
@@ -141,7 +145,7 @@ impl Store {
     pub(crate) fn commit(&mut self) -> Reply<()> {
         let creates = |update: &Update| match update {
             Update::Add(_) => true,
-            Update::Hide(_) => self.policy.is_on(),
+            Update::Hide(_) | Update::Inherit(..) => self.policy.is_on(),
             Update::Discard(_) | Update::Move(..) | Update::Erase(_) => false,
         };
         if !self.pending.iter().any(creates) && !self.exists() {
@@ -154,10 +158,18 @@ impl Store {
     }
 
     /// Applies the limits and records the progress, if there is a store.
-    pub(crate) fn maintain(&mut self, now_ms: u64) {
+    pub(crate) fn maintain(&mut self, now_ms: u64, is_new_policy: bool) {
         if self.exists() && self.hold.is_none() {
             let policy = self.policy.clone();
-            self.write(|db| retention::expire(db, &policy, now_ms)).ok();
+            let running = self.running_snapshots();
+            let tidy = |db: &Database| {
+                retention::expire(db, &policy, now_ms)?;
+                if is_new_policy {
+                    retention::shrink(db, &policy, &running, Growth::Versions)?;
+                }
+                Ok(())
+            };
+            self.write(tidy).ok();
         }
         self.report();
     }
@@ -199,10 +211,10 @@ impl Store {
         self.hold = Some(Hold::default());
     }
 
-    /// Ends the hold, and makes room for what was added during it.
-    pub(crate) fn release(&mut self) {
+    /// Ends the hold. Makes room for what was added during it, unless the user has only looked.
+    pub(crate) fn release(&mut self, has_only_looked: bool) {
         let len = self.dir.join(NAME).metadata().map_or(0, |file| file.len());
-        let is_over = len > self.policy.store_len_max();
+        let is_over = len > self.tolerated_len(has_only_looked);
         let has_erased = self.hold.as_ref().is_some_and(|hold| hold.has_erased);
 
         if is_over || has_erased {
@@ -219,6 +231,13 @@ impl Store {
         self.hold = None;
     }
 
+    /// Looking at the history opens files and takes snapshots, which must not push out the very
+    /// versions that the user is looking for. The next edit makes room for them instead.
+    fn tolerated_len(&self, has_only_looked: bool) -> u64 {
+        let factor = if has_only_looked { LOOKING_FACTOR } else { 1 };
+        self.policy.store_len_max().saturating_mul(factor)
+    }
+
     /// Writes the waiting updates and one more change, durably. A failure is also reported.
     pub(crate) fn write<T>(&mut self, mut change: impl FnMut(&Database) -> Result<T>) -> Reply<T> {
         if let Some(hold) = &mut self.hold {
@@ -227,6 +246,10 @@ impl Store {
                 .iter()
                 .any(|update| matches!(update, Update::Erase(_)));
         }
+
+        let is_edit =
+            |update: &Update| matches!(update, Update::Add(new) if new.author != Author::Disk);
+        let len_max = self.tolerated_len(!self.pending.iter().any(is_edit));
 
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
@@ -240,11 +263,12 @@ impl Store {
                     Update::Discard(path) => db.supersede_draft(path)?,
                     Update::Move(from, to) => db.rename(from, to)?,
                     Update::Hide(path) => db.hide(path)?,
+                    Update::Inherit(path, origin) => origins::set(db, path, origin)?,
                     Update::Erase(path) => erased += retention::erase(db, path)?,
                 }
             }
             let value = change(db)?;
-            if this.hold.is_none() {
+            if this.hold.is_none() && db.number(retention::USED_LEN)? > len_max {
                 retention::shrink(
                     db,
                     &this.policy,
@@ -388,6 +412,10 @@ pub(crate) fn add(
 const fn weight(update: &Update) -> usize {
     match update {
         Update::Add(version) => version.bytes.len() + OVERHEAD_LEN,
-        Update::Discard(_) | Update::Move(..) | Update::Hide(_) | Update::Erase(_) => 0,
+        Update::Discard(_)
+        | Update::Move(..)
+        | Update::Hide(_)
+        | Update::Inherit(..)
+        | Update::Erase(_) => 0,
     }
 }

@@ -3,14 +3,17 @@
 //! See `docs/internals/history.md`.
 
 mod capture;
+pub mod commands;
 mod describe;
 mod file_action;
 mod period;
 mod project;
 mod recording;
+mod repository;
 mod review;
 mod since;
 mod take_back;
+mod withholding;
 
 use std::path::PathBuf;
 
@@ -64,6 +67,7 @@ impl Scope {
 /// Serves a request for the project at the root of `scope`.
 pub fn serve(project: Project<'_>, scope: &Scope, request: TimelineRequest) -> Result<Served> {
     let done = |()| Served::Answer(Answer::Done);
+    project.timeline.is_look.set(is_look(&request));
 
     match request {
         TimelineRequest::Begin(plan) => answer(&begin(project, plan)?),
@@ -96,6 +100,19 @@ pub fn serve(project: Project<'_>, scope: &Scope, request: TimelineRequest) -> R
             recreate(project, path, VersionId::new(id)).map(done)
         }
     }
+}
+
+const fn is_look(request: &TimelineRequest) -> bool {
+    matches!(
+        request,
+        TimelineRequest::Names
+            | TimelineRequest::List { .. }
+            | TimelineRequest::Note(_)
+            | TimelineRequest::Changes(_)
+            | TimelineRequest::Texts(..)
+            | TimelineRequest::Compare(..)
+            | TimelineRequest::Since(_)
+    )
 }
 
 fn answer(value: &impl serde::Serialize) -> Result<Served> {

@@ -1,9 +1,10 @@
 //! Reads a git repository's own files. The project may not be trusted and its configuration can
-//! name programs, so git itself is run only to read objects.
+//! name programs, so git itself is run only as `plumbing` describes.
 
 mod config;
 mod index;
 pub(crate) mod objects;
+pub(crate) mod plumbing;
 
 use std::ffi::OsStr;
 use std::io;
@@ -102,6 +103,32 @@ pub fn state_files(directory: &Path) -> Vec<PathBuf> {
         }
     }
     paths
+}
+
+/// Visits the directories that hold the HEAD, the refs, the stashes and the index of the repository
+/// at a root, each before it is listed. Most of them need not exist.
+pub(super) fn visit_state_directories(root: &Path, mut visit: impl FnMut(&Path)) {
+    let Some(repository) = Repository::open(root, &Config::of_user()) else {
+        return;
+    };
+
+    let own = &repository.git_directory;
+    for name in ["", "reftable", "rebase-merge", "rebase-apply", "sequencer"] {
+        visit(&own.join(name));
+    }
+    let common = &repository.common_directory;
+    for name in ["", "reftable", "refs", "logs/refs", "info"] {
+        visit(&common.join(name));
+    }
+
+    let mut rest =
+        Vec::from(["refs/heads", "refs/tags", "refs/notes"].map(|name| common.join(name)));
+    while let Some(directory) = rest.pop() {
+        visit(&directory);
+        let entries = directory.read_dir().into_iter().flatten().flatten();
+        let inner = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+        rest.extend(inner.map(|entry| entry.path()));
+    }
 }
 
 /// Returns the path that a file contains after a prefix.

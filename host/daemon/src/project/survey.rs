@@ -14,6 +14,7 @@ use apex_history::model::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
 use apex_sys::project::VCS_MARKERS;
 use rayon::prelude::*;
 
+use super::changes::Pass;
 use super::filter::{Filter, Rules};
 use crate::storage::files::name_of;
 
@@ -26,6 +27,7 @@ const SETTLED_MS: u64 = 3000;
 
 struct Reader<'a> {
     survey: &'a Survey<'a>,
+    pass: Option<&'a Pass<'a>>,
     filter: Filter,
     count: AtomicUsize,
 }
@@ -41,10 +43,17 @@ struct Place<'a> {
     allowance: Option<&'a AtomicUsize>,
 }
 
-/// Returns a tree in which the files that have to be read are [`Gap::Pending`]. Blocks.
-pub(crate) fn run(root: &Path, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
+/// Returns a tree in which the files that have to be read are [`Gap::Pending`]. With a `pass`, only
+/// the directories that have changed are listed. Blocks.
+pub(crate) fn run(
+    root: &Path,
+    survey: &Survey<'_>,
+    previous: &Tree,
+    pass: Option<&Pass<'_>>,
+) -> io::Result<Tree> {
     let reader = Reader {
         survey,
+        pass,
         filter: Filter::new(root),
         count: AtomicUsize::new(0),
     };
@@ -69,6 +78,24 @@ pub(crate) fn run(root: &Path, survey: &Survey<'_>, previous: &Tree) -> io::Resu
 
 impl Reader<'_> {
     fn directory(&self, path: &Path, at: Place<'_>) -> io::Result<Kind> {
+        // Nothing in an ignored directory is stored, so it is not worth a watch.
+        let pass = self.pass.filter(|_| at.allowance.is_none());
+        if let Some(pass) = pass {
+            if let Some(previous) = at.previous
+                && self.survey.may_reuse
+                && pass.is_unchanged(at.prefix)
+            {
+                let copy = previous.deep_copy();
+                let mut count = 0;
+                copy.visit("", &mut |_, _, entry| {
+                    count += usize::from(!entry.is_ignored);
+                });
+                self.count.fetch_add(count, Ordering::Relaxed);
+                return Ok(Kind::Directory(copy));
+            }
+            pass.watch(at.prefix, path);
+        }
+
         let paths = self.survey.paths;
         let own = at.prefix.trim_end_matches('/');
         let allowance = at.allowance.filter(|_| !paths.at_risk.touches(own));
@@ -95,6 +122,12 @@ impl Reader<'_> {
         let chunk_len = if rules.is_some() { 1 } else { usize::MAX };
         let read = |(name, it): (String, DirEntry)| {
             let entry = self.entry(&name, &it, rules.as_deref(), at)?;
+            if let Some(pass) = pass
+                && entry.is_ignored
+                && !VCS_MARKERS.contains(&name.as_str())
+            {
+                pass.ignore(at.prefix, it.file_name());
+            }
             Some((name, entry))
         };
         let found = found.into_par_iter().with_min_len(chunk_len);

@@ -37,6 +37,21 @@ pub(super) fn name(session: Pid, job: Pid) -> Option<String> {
     Some(first?.name.replace(char::is_control, ""))
 }
 
+/// Returns whether a job's first process is a shell that sleeps, but not for a child in that job.
+pub(super) fn is_waiting_shell(session: Pid, job: Pid) -> bool {
+    let shell = Process::from(job);
+    let is_asleep =
+        member(&shell, session).is_some_and(|status| is_shell(&status.name) && !status.is_working);
+    if !is_asleep {
+        return false;
+    }
+
+    // A helper of the prompt runs for as long as the shell, but away from the terminal.
+    let children = shell.children();
+    let mut children = children.iter().filter_map(|child| member(child, session));
+    !children.any(|child| child.group == job.as_raw_pid() && uses_terminal(&child))
+}
+
 /// Waits for the exit of a session's first process, which need not be a child.
 pub(super) async fn wait(pid: Pid) {
     while member(&pid.into(), pid).is_some() {

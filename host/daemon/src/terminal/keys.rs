@@ -9,8 +9,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use apex_core::protocol::v2::extension::terminal::{Input, Position};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use rustix::io::Errno;
+use rustix::process::Pid;
+use rustix::termios::{LocalModes, tcgetattr, tcgetpgrp};
 use tokio::net::unix::pipe;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 use super::error::TerminalError;
 use super::ledger::{InputError, Ledger};
@@ -22,8 +25,25 @@ pub struct Keys {
     pub(super) master: OwnedFd,
     ledger: Mutex<Ledger>,
     is_typed: AtomicBool,
+    typing: Mutex<Typing>,
     /// Signalled when input is queued or a line is entered.
     changed: Notify,
+}
+
+/// The input since the last look at it.
+#[derive(Debug, Default)]
+pub(super) struct Typing {
+    pub(super) has_keys: bool,
+    /// The first line that was entered.
+    pub(super) entered: Option<Entered>,
+}
+
+/// The moment just before a line reached the pty.
+#[derive(Debug)]
+pub(super) struct Entered {
+    pub(super) at: Instant,
+    pub(super) foreground: Option<Pid>,
+    pub(super) has_line_editor: bool,
 }
 
 impl Keys {
@@ -32,6 +52,7 @@ impl Keys {
             master,
             ledger: Mutex::new(Ledger::open(ledger)?),
             is_typed: AtomicBool::new(false),
+            typing: Mutex::default(),
             changed: Notify::new(),
         })
     }
@@ -42,6 +63,7 @@ impl Keys {
     /// [`TerminalError::Full`] if the queue has no room.
     pub fn put(&self, bytes: &[u8]) -> Result<(), TerminalError> {
         self.is_typed.store(true, Ordering::Relaxed);
+        self.note(bytes);
         self.accept(None, bytes).map_err(|_| TerminalError::Full)
     }
 
@@ -49,6 +71,7 @@ impl Keys {
     pub(crate) fn receive(&self, input: &Input) -> Option<Result<Answer, ErrorMessage>> {
         self.is_typed
             .fetch_or(!input.bytes.is_empty(), Ordering::Relaxed);
+        self.note(&input.bytes);
         match self.accept(input.position, &input.bytes) {
             Ok(()) => input.wants_reply.then_some(Ok(Answer::Done)),
             Err(error) => Some(Err(ErrorMessage::new(ErrorCode::Limit, error.to_string()))),
@@ -70,6 +93,28 @@ impl Keys {
             self.changed.notify_one();
         }
         Ok(())
+    }
+
+    fn note(&self, bytes: &[u8]) {
+        let mut typing = lock(&self.typing);
+        typing.has_keys |= !bytes.is_empty();
+        if typing.entered.is_none() && memchr::memchr2(b'\r', b'\n', bytes).is_some() {
+            typing.entered = Some(Entered {
+                at: Instant::now(),
+                foreground: tcgetpgrp(&self.master).ok(),
+                has_line_editor: self.has_line_editor(),
+            });
+        }
+    }
+
+    /// Returns whether the program reads single keys, as a shell does at its prompt.
+    pub(super) fn has_line_editor(&self) -> bool {
+        tcgetattr(&self.master)
+            .is_ok_and(|termios| !termios.local_modes.contains(LocalModes::ICANON))
+    }
+
+    pub(super) fn take_typing(&self) -> Typing {
+        std::mem::take(&mut lock(&self.typing))
     }
 
     /// Returns whether something was typed since the last call.

@@ -39,6 +39,15 @@ pub(super) enum Read<'a> {
     End,
 }
 
+/// A shell that has the terminal, and seems to wait for a line.
+#[derive(Debug)]
+pub(super) struct WaitingShell {
+    pub(super) pid: Pid,
+    /// Whether it reads single keys.
+    pub(super) has_line_editor: bool,
+    pub(super) directory: Option<String>,
+}
+
 /// A program on a pty.
 pub(super) struct Program {
     /// Of the first process: it leads the session of all that it starts.
@@ -84,6 +93,21 @@ impl Program {
         tcgetpgrp(&self.keys.master)
             .ok()
             .filter(|group| *group != self.pid)
+    }
+
+    /// The shell need not be the first process, because one shell can start another.
+    pub(super) fn waiting_shell(&self) -> Option<WaitingShell> {
+        let pid = tcgetpgrp(&self.keys.master).ok()?;
+        if !jobs::is_waiting_shell(self.pid, pid) {
+            return None;
+        }
+
+        let directory = apex_sys::process::Process::from(pid).working_directory();
+        Some(WaitingShell {
+            pid,
+            has_line_editor: self.keys.has_line_editor(),
+            directory: directory.as_deref().map(files::name_of),
+        })
     }
 
     /// Returns whether the pty is in canonical mode with echo off.

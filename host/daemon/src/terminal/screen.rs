@@ -26,7 +26,7 @@ use std::mem::take;
 use alacritty_terminal::event::{Event, WindowSize};
 use alacritty_terminal::grid::{Dimensions, Grid};
 use alacritty_terminal::index::Line;
-use alacritty_terminal::term::cell::Cell;
+use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Config, MIN_COLUMNS, Term, TermMode};
 use apex_core::limits;
 use apex_core::model::entry::TermLine;
@@ -174,6 +174,34 @@ impl Screen {
         let count = take(&mut self.taken) + take(&mut self.hidden_count);
         self.recall(count);
         self.take_scrolled();
+    }
+
+    /// Returns the text of the cursor's line, with the rows that have wrapped into its row.
+    pub(super) fn cursor_line(&self, ends_at_cursor: bool) -> String {
+        let grid = self.term.grid();
+        let cursor = grid.cursor.point;
+        let wraps = |line: Line| {
+            grid[line][grid.last_column()]
+                .flags
+                .contains(Flags::WRAPLINE)
+        };
+
+        let mut first = cursor.line;
+        while first > grid.topmost_line() && wraps(first - 1) {
+            first -= 1;
+        }
+
+        let mut text = String::new();
+        for line in (first.0..=cursor.line.0).map(Line) {
+            let row = &grid[line];
+            let cells = if ends_at_cursor && line == cursor.line {
+                &row[..cursor.column]
+            } else {
+                &row[..]
+            };
+            text.extend(cells.iter().map(|cell| cell.c));
+        }
+        text
     }
 
     /// Takes what the program prints.

@@ -1,5 +1,6 @@
 //! The one trait through which the timeline reaches a project's buffers, files and repository.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -9,6 +10,7 @@ use apex_core::text::charset::Charset;
 use apex_core::text::edit::Splice;
 
 use crate::error::Result;
+use crate::model::ids::SnapshotId;
 use crate::model::paths::Paths;
 use crate::model::tree::{Source, Tree};
 
@@ -27,6 +29,9 @@ pub trait Host {
     fn refresh(&self) -> Result<()>;
 
     fn is_attached(&self, id: AttachmentId) -> Result<bool>;
+
+    /// Returns the snapshot from which a running command of a shell will account for the changes.
+    fn command_baseline(&self) -> Option<SnapshotId>;
 
     fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>>;
 
@@ -95,6 +100,28 @@ pub trait Host {
     fn staged_object(&self, name: &str) -> Option<&[u8]>;
 
     fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>>;
+
+    /// Returns the repository whose work tree starts at the root, if there is one.
+    fn git(&self) -> Option<&dyn Git>;
+}
+
+/// A project's repository. Names of files are relative to git's own directory.
+pub trait Git {
+    /// Runs git without hooks, and returns its output. The error has git's message.
+    fn run(&self, arguments: &[&str], input: &[u8]) -> io::Result<Vec<u8>>;
+
+    /// Returns whether the user allows the project's code to run.
+    fn is_trusted(&self) -> bool;
+
+    /// Returns true only if its state is known to be as in the project's newest snapshot.
+    fn is_unchanged(&self) -> bool;
+
+    /// Reads the regular files with these names, and those in the directories with these names.
+    /// One that is too large has no contents.
+    fn read_files(&self, names: &[&str]) -> io::Result<BTreeMap<String, Option<Vec<u8>>>>;
+
+    /// Removes the files and directories with these names, and writes other files in their place.
+    fn replace_files(&self, names: &[&str], files: &BTreeMap<String, Vec<u8>>) -> io::Result<()>;
 }
 
 /// A buffer at one of its versions.
@@ -132,6 +159,8 @@ pub struct Survey<'a> {
     pub paths: &'a Paths,
     /// Whether to read only the named paths, and copy the other entries from the previous tree.
     pub is_partial: bool,
+    /// Whether the previous tree may stand in for a directory in which nothing has happened since.
+    pub may_reuse: bool,
     /// Decides whether an unchanged file keeps its source. The flag says whether it is named.
     pub keeps: &'a (dyn Fn(&Source, bool) -> bool + Sync),
 }

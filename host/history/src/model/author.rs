@@ -19,6 +19,8 @@ pub enum Author {
     Tool(String),
     /// A command that the daemon has run, such as a pipe or `Merge`.
     Command,
+    /// A program that the user has run in a terminal or as a command.
+    Shell,
     /// The contents were found in the file.
     Disk,
     /// The text was there before the history followed its buffer.
@@ -68,6 +70,7 @@ impl From<String> for Author {
         match text.as_str() {
             "user" => Self::User,
             "command" => Self::Command,
+            "shell" => Self::Shell,
             "disk" => Self::Disk,
             "unknown" => Self::Unknown,
             _ => Self::Other(text),
@@ -89,6 +92,7 @@ impl fmt::Display for Author {
             Self::Agent(name) => write!(f, "agent {name}"),
             Self::Tool(name) => write!(f, "tool {name}"),
             Self::Command => f.write_str("command"),
+            Self::Shell => f.write_str("shell"),
             Self::Disk => f.write_str("disk"),
             Self::Unknown => f.write_str("unknown"),
             Self::Other(text) => f.write_str(text),
@@ -108,6 +112,7 @@ mod tests {
             ("agent tool x", Author::Agent("tool x".into())),
             ("tool user", Author::Tool("user".into())),
             ("command", Author::Command),
+            ("shell", Author::Shell),
             ("disk", Author::Disk),
             ("unknown", Author::Unknown),
             ("disk, user", Author::list(&[Author::User, Author::Disk])),

@@ -7,6 +7,10 @@ use super::author::Author;
 use super::ids::{OperationId, SnapshotId};
 use super::paths::Paths;
 
+/// The command with which the tool for git has its operations taken back. It asks the user where
+/// that is needed, and leaves the rest to the history.
+pub(crate) const GIT_UNDO: &str = "Git undo";
+
 /// An operation that has yet to be stored.
 #[derive(Clone, Debug)]
 pub(crate) struct NewRecord {
@@ -66,6 +70,15 @@ pub(crate) struct About {
     pub(crate) kept: Vec<Remark>,
 }
 
+impl Record {
+    /// Returns whether the changes to git's state in its time are its own.
+    pub(crate) fn owns_repository(&self) -> bool {
+        !self.paths.is_confined
+            || self.about.is_for_git_undo()
+            || self.about.kind == OperationKind::Undo
+    }
+}
+
 impl Stage {
     pub(crate) const fn before(self) -> Option<SnapshotId> {
         match self {
@@ -99,5 +112,14 @@ impl About {
             problems: Vec::new(),
             kept: Vec::new(),
         }
+    }
+
+    pub(crate) fn is_for_git_undo(&self) -> bool {
+        self.command == GIT_UNDO
+    }
+
+    /// Returns whether it is a shell's command that may not have made all the changes in its time.
+    pub(crate) fn is_unclear_command(&self) -> bool {
+        self.author == Author::Shell && self.kind == OperationKind::Other
     }
 }

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use super::repository::GIT_NAME;
+
 /// The relative paths that an operation is about.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Paths {
@@ -19,6 +21,13 @@ pub struct Paths {
 /// Files, and directories with everything in them.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct PathSet(pub BTreeSet<String>);
+
+impl Paths {
+    /// Returns whether the operation has named only the repository, as a commit does.
+    pub(crate) fn spares_untracked(&self) -> bool {
+        self.named.0.len() == 1 && self.named.covers(GIT_NAME)
+    }
+}
 
 impl PathSet {
     pub fn of(names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::hash::Hash;
-use super::ids::{SnapshotId, VersionId, zero_as_none};
+use super::ids::{OperationId, SnapshotId, VersionId, zero_as_none};
+use super::repository::GitState;
 use super::tree::{Entry, Tree};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -24,6 +25,12 @@ pub(crate) struct Snapshot {
     pub(crate) last_version: Option<VersionId>,
     /// Identifies the settings that decided which files are stored.
     pub(crate) policy: Hash,
+    /// None if the project had no repository that could be read, and before format 4.
+    #[serde(skip)]
+    pub(crate) repository: Option<GitState>,
+    /// The newest operation when it was saved.
+    #[serde(skip)]
+    pub(crate) last_operation: Option<OperationId>,
 }
 
 /// A snapshot that has yet to be saved, and the one with which it shares unchanged directories.

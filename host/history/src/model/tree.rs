@@ -62,6 +62,10 @@ pub enum Gap {
     TooLarge,
     NoRoom,
     Other(String),
+    /// The operation cannot destroy it.
+    Untracked,
+    /// It was ignored, and is likely to be so again.
+    Secret,
 }
 
 impl fmt::Display for Gap {
@@ -72,6 +76,8 @@ impl fmt::Display for Gap {
             Self::TooLarge => TOO_LARGE,
             Self::NoRoom => "it does not fit in history.size",
             Self::Other(why) => why,
+            Self::Untracked => "a commit copies no untracked files",
+            Self::Secret => "it was ignored, and seems to hold secrets",
         })
     }
 }
@@ -147,6 +153,22 @@ impl PartialEq for Tree {
 }
 
 impl Tree {
+    /// Unlike a clone, the copy has the entries.
+    #[must_use]
+    pub fn deep_copy(&self) -> Self {
+        let copy = |(name, entry): &(String, Entry)| {
+            let mut copy = entry.clone();
+            if let Some(tree) = entry.tree() {
+                copy.kind = Kind::Directory(tree.deep_copy());
+            }
+            (name.clone(), copy)
+        };
+        Self {
+            id: self.id,
+            entries: self.entries.iter().map(copy).collect(),
+        }
+    }
+
     pub fn child(&self, name: &str) -> Option<&Entry> {
         let index = self
             .entries

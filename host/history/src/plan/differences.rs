@@ -63,6 +63,11 @@ impl<'a> Difference<'a> {
         matches!(modes, [Some(old), Some(new)] if old != new)
     }
 
+    /// Returns whether more than its unsaved text has changed.
+    pub(crate) fn is_on_disk(&self) -> bool {
+        self.has_new_name() || self.has_new_mode() || !self.has_same_contents()
+    }
+
     pub(crate) fn is_ignored(&self) -> bool {
         let is_unstored = |entry: &&Entry| entry.is_ignored && entry.hash().is_none();
         self.entries.iter().any(Option::is_some) && self.entries.iter().flatten().all(is_unstored)
@@ -146,9 +151,7 @@ pub(crate) fn between(ends: [&Snapshot; 2], follows_moves: bool) -> Vec<Differen
     let gone = olds.iter().filter(|(name, _)| !claimed.contains(*name));
     all.extend(gone.map(|(name, old)| Difference::at(name, [Some(*old), None])));
     drop_unknown(&mut all);
-    all.retain(|change| {
-        change.has_new_name() || !change.has_same_contents() || change.has_new_mode()
-    });
+    all.retain(Difference::is_on_disk);
     add_buffers(&mut all, ends);
     all.sort_by(|a, b| a.names[1].cmp(&b.names[1]));
     all
@@ -259,7 +262,7 @@ fn add_buffers<'a>(all: &mut Vec<Difference<'a>>, ends: [&'a Snapshot; 2]) {
 }
 
 /// Returns whether two entries are one inode. Without a time of birth, its number may be reused.
-fn is_identical(old: &Entry, new: &Entry) -> bool {
+pub(crate) fn is_identical(old: &Entry, new: &Entry) -> bool {
     let a = &old.stamp;
     let b = &new.stamp;
     a.inode != 0

@@ -68,15 +68,18 @@ impl Inverse {
         file: &Difference<'_>,
         spared: &Spared,
     ) -> Result<Option<Self>> {
-        let ends = [
+        let mut ends = [
             layers(archive, snapshots, file, 0)?,
             layers(archive, snapshots, file, 1)?,
         ];
-        let [old, new] = &ends;
-        let revisions = match spared {
+        let mut revisions = match spared {
             Spared::Nothing => Vec::new(),
             Spared::Users { .. } => archive.revisions(file.names(), snapshots)?,
         };
+        if spared.is_of_shell() {
+            forget_discarded_drafts(&mut ends, &mut revisions);
+        }
+        let [old, new] = &ends;
 
         // A draft that was never saved must not take the place of its file.
         let is_save = |revision: &Revision| revision.is_saved && revision.author != Author::Disk;
@@ -139,6 +142,15 @@ impl Layers {
 }
 
 impl Spared {
+    pub(crate) const fn is_of_shell(&self) -> bool {
+        matches!(
+            self,
+            Self::Users {
+                operator: Some(Author::Shell)
+            }
+        )
+    }
+
     fn attribute(&self, author: &Author) -> Attribution {
         let Self::Users { operator } = self else {
             return Attribution::Operation;
@@ -148,7 +160,7 @@ impl Spared {
         }
 
         match author {
-            Author::Disk | Author::Agent(_) => Attribution::Operation,
+            Author::Disk | Author::Agent(_) | Author::Shell => Attribution::Operation,
             // Other tools, such as formatters, act for the user.
             Author::User | Author::Tool(_) => Attribution::User,
             // Anyone can run a script, and a command such as Merge brings in others' text.
@@ -223,6 +235,23 @@ fn layers(
         mode: file.entries[end].and_then(|entry| entry.mode),
         unsaved: archive.optional_version(draft)?,
     })
+}
+
+/// Leaves out the unsaved text that the user has discarded. A command's first snapshot may be much
+/// older than the command, and a program cannot discard a draft, so that text must not return.
+fn forget_discarded_drafts(ends: &mut [Layers; 2], revisions: &mut Vec<Revision>) {
+    // A modified buffer only gives way to its file's contents if the user says so.
+    let mut kept: Vec<Revision> = Vec::new();
+    for revision in revisions.drain(..) {
+        if revision.is_saved && revision.author == Author::Disk {
+            while kept.pop_if(|earlier| !earlier.is_saved).is_some() {}
+            if kept.is_empty() {
+                ends[0].unsaved = None;
+            }
+        }
+        kept.push(revision);
+    }
+    *revisions = kept;
 }
 
 /// Returns none if one of the user's steps builds on another author's, or if an author is unclear.

@@ -1,13 +1,15 @@
 //! Finds the changes that other operations have made during an operation, so that they stay.
 //!
 //! Each of those has its own snapshots. A path belongs to them alone if it is the same at both ends
-//! of every gap between them. Otherwise nobody can tell whose change is whose.
+//! of every gap between them. Otherwise nobody can tell whose change is whose. Nor can anybody
+//! tell for the time in which two operations ran of which neither encloses the other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::protocol::v2::extension::timeline::Remark;
 
 use super::differences::{self, Difference};
+use crate::model::ids::SnapshotId;
 use crate::model::operation::Record;
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::Entry;
@@ -20,6 +22,8 @@ pub(crate) enum Ownership {
     Own,
     Others,
     Shared,
+    /// No other operation claims it, but this one may not have made it either.
+    Unclear,
 }
 
 #[derive(Default)]
@@ -28,6 +32,14 @@ pub(crate) struct Overlap {
     /// The files of the operations that did not say which ones they change. The enclosing operation
     /// may have written one of them at the same moment, so the user is told.
     pub(crate) remarks: Vec<Remark>,
+    /// The operations inside it whose changes to git's state are their own, oldest first.
+    pub(crate) enclosed: Vec<Record>,
+    /// The times in which git's state may have been changed by this operation or by another.
+    pub(crate) unclear_times: Vec<[SnapshotId; 2]>,
+    /// The paths that have changed in such a time.
+    unclear_names: BTreeSet<String>,
+    /// Whether even the paths that no other operation has changed may not be its own.
+    pub(crate) is_unclear: bool,
 }
 
 /// A path that other operations have changed.
@@ -41,14 +53,9 @@ struct Claim {
 impl Overlap {
     /// Adds the next operation, with its two snapshots. `start` is the enclosing one's first.
     pub(crate) fn add(&mut self, start: &Snapshot, inner: &Record, ends: [&Snapshot; 2]) {
-        let mut names = BTreeSet::new();
-        for change in differences::between(ends, true) {
-            // The versions of unsaved text have their authors.
-            let is_on_disk =
-                change.has_new_name() || change.has_new_mode() || !change.has_same_contents();
-            if is_on_disk && change.is_within(&inner.paths) {
-                names.extend(change.names);
-            }
+        let names = changed_names(inner, ends);
+        if inner.owns_repository() {
+            self.enclosed.push(inner.clone());
         }
 
         if !inner.paths.is_confined && !names.is_empty() {
@@ -83,9 +90,20 @@ impl Overlap {
         }
     }
 
+    /// Adds a time in which another operation has run that may or may not have made the changes.
+    pub(crate) fn add_unclear(&mut self, other: &Record, ends: [&Snapshot; 2]) {
+        self.unclear_names.extend(changed_names(other, ends));
+        if other.owns_repository()
+            && let [Some(first), Some(last)] = ends.map(|end| end.id)
+        {
+            self.unclear_times.push([first, last]);
+        }
+    }
+
     /// Judges a difference of the enclosing operation, whose last snapshot is `end`.
     pub(crate) fn ownership(&self, change: &Difference<'_>, end: &Snapshot) -> Ownership {
         match change.names().map(|name| self.ownership_of(name, end)) {
+            [Ownership::Own, Ownership::Own] if self.is_unclear => Ownership::Unclear,
             [Ownership::Own, Ownership::Own] => Ownership::Own,
             [Ownership::Others, Ownership::Others] if !change.has_other_draft => Ownership::Others,
             _ => Ownership::Shared,
@@ -93,6 +111,9 @@ impl Overlap {
     }
 
     fn ownership_of(&self, name: &str, end: &Snapshot) -> Ownership {
+        if self.unclear_names.contains(name) {
+            return Ownership::Shared;
+        }
         let Some(claim) = self.claims.get(name) else {
             return Ownership::Own;
         };
@@ -101,6 +122,16 @@ impl Overlap {
         }
         Ownership::Others
     }
+}
+
+/// Leaves out unsaved text, because its versions have their authors.
+fn changed_names(operation: &Record, ends: [&Snapshot; 2]) -> BTreeSet<String> {
+    let mut changes = differences::between(ends, true);
+    changes.retain(|change| change.is_on_disk() && change.is_within(&operation.paths));
+    changes
+        .into_iter()
+        .flat_map(|change| change.names)
+        .collect()
 }
 
 fn is_same(old: Option<&Entry>, new: Option<&Entry>) -> bool {

@@ -1,8 +1,10 @@
 //! The two snapshots of a period, and the differences that belong to it.
 
+use super::archive::Archive;
 use super::differences::{self, Difference};
-use super::inverse::Spared;
+use super::inverse::{Inverse, Spared};
 use super::overlap::{Overlap, Ownership};
+use crate::model::author::Author;
 use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 use crate::model::paths::{PathSet, Paths};
@@ -36,6 +38,44 @@ impl Span {
     pub(crate) fn ownership(&self, change: &Difference<'_>, now: &Snapshot) -> Ownership {
         let [_, after] = self.ends(now);
         self.overlap.ownership(change, after)
+    }
+
+    /// Returns whether git's state is the history's to restore. A tool that has its own command
+    /// for taking back an operation restores everything but the files.
+    pub(crate) fn includes_repository(&self) -> bool {
+        let is_tools =
+            |record: &Record| !record.about.command.is_empty() && !record.about.is_for_git_undo();
+        if self.keeps_new || self.records.iter().any(is_tools) {
+            return false;
+        }
+        match (&self.after, &self.records[..]) {
+            (Some(_), [only]) => only.owns_repository(),
+            _ => true,
+        }
+    }
+
+    /// Returns whether a file has only been edited by the user, so that it stays as it is.
+    pub(crate) fn is_users(
+        &self,
+        archive: &dyn Archive,
+        change: &Difference<'_>,
+        now: &Snapshot,
+    ) -> bool {
+        let ends = self.ends(now);
+        let mut entries = change.entries.iter().flatten();
+        if change.has_new_name() || entries.any(|entry| entry.hash().is_none()) {
+            return false;
+        }
+
+        // This spares most files the reading of their contents.
+        let revisions = archive.revisions(change.names(), ends).unwrap_or_default();
+        if revisions
+            .iter()
+            .all(|revision| revision.author == Author::Disk)
+        {
+            return false;
+        }
+        matches!(Inverse::of(archive, ends, change, &self.spared), Ok(None))
     }
 
     /// Returns the differences, or those that concern some paths.

@@ -28,6 +28,8 @@ pub(crate) struct Steps<'a> {
     pub(crate) modes: Vec<(String, u32)>,
     pub(crate) problems: Vec<Remark>,
     pub(crate) kept: Vec<Remark>,
+    /// The files that are left alone until the user says that the operation has changed them.
+    pub(crate) unclear: Vec<String>,
 }
 
 impl<'a> Steps<'a> {
@@ -46,15 +48,8 @@ impl<'a> Steps<'a> {
             steps.kept.clone_from(&span.overlap.remarks);
         }
         for mut change in span.differences(now, only) {
-            if span.ownership(&change, now) == Ownership::Shared {
-                steps
-                    .kept
-                    .retain(|remark| !change.names.contains(&remark.path));
-                if !span.includes_shared {
-                    let conflict = HistoryError::from(Conflict::Shared);
-                    steps.problems.push(conflict.to_remark(&change.names[1]));
-                    continue;
-                }
+            if !steps.admit(archive, span, only, &change, now) {
+                continue;
             }
 
             let Some(new) = change.entries[1] else {
@@ -81,6 +76,57 @@ impl<'a> Steps<'a> {
         steps.removals.reverse();
         steps.moves.sort_by(|a, b| a.to.cmp(&b.to));
         steps
+    }
+
+    /// Returns whether a change is the period's to take back, and otherwise notes why not.
+    fn admit(
+        &mut self,
+        archive: &dyn Archive,
+        span: &Span,
+        only: &PathSet,
+        change: &Difference<'_>,
+        now: &Snapshot,
+    ) -> bool {
+        let name = &change.names[1];
+
+        // A program changes only files.
+        if span.spared.is_of_shell() && !change.is_on_disk() {
+            return false;
+        }
+
+        // Logs and the like grow during any command, which is no reason for its undo to fail.
+        if span.spared.is_of_shell()
+            && change.is_ignored()
+            && change.entries[1].is_some()
+            && !change.has_new_name()
+        {
+            if !change.is_listed_directory() {
+                let gap = change.entries[1].and_then(Entry::gap);
+                let why = gap.unwrap_or(&Gap::Ignored).to_string();
+                self.kept.push(Remark::new(name, why));
+            }
+            return false;
+        }
+
+        match span.ownership(change, now) {
+            Ownership::Own | Ownership::Others => true,
+            Ownership::Shared => {
+                self.kept
+                    .retain(|remark| !change.names.contains(&remark.path));
+                if !span.includes_shared {
+                    let conflict = HistoryError::from(Conflict::Shared);
+                    self.problems.push(conflict.to_remark(name));
+                }
+                span.includes_shared
+            }
+            Ownership::Unclear => {
+                let is_confirmed = span.includes_shared || !only.is_empty();
+                if !is_confirmed && change.is_on_disk() && !span.is_users(archive, change, now) {
+                    self.unclear.push(name.clone());
+                }
+                is_confirmed
+            }
+        }
     }
 
     /// Plans for something that is missing at the end of the period.

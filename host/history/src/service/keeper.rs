@@ -23,6 +23,7 @@ use crate::model::hash::hash;
 use crate::model::stamp::Stamp;
 use crate::names::canonical;
 use crate::store::database::{Database, FileRow, VersionRow};
+use crate::store::origins::{self, Origins};
 use crate::store::policy::{PRIVATE, Policy};
 use crate::store::version::{Kind, NewVersion, Source, Update};
 use crate::store::{Reporter, Store};
@@ -36,6 +37,7 @@ const ON_DISK: &str = "on disk";
 pub(super) struct Keeper {
     pub(super) recorder: Recorder,
     pub(super) store: Store,
+    origins: Origins,
     maintained_ms: u64,
     committed_ms: u64,
     pub(super) is_stopped: bool,
@@ -46,6 +48,7 @@ impl Keeper {
         Self {
             recorder: Recorder::new(),
             store: Store::new(dir, reporter),
+            origins: Origins::new(),
             maintained_ms: now_ms(),
             committed_ms: 0,
             is_stopped: false,
@@ -59,6 +62,7 @@ impl Keeper {
             return;
         }
         let state = &journal.checkpoint.state;
+        self.origins = self.store.read(origins::load).unwrap_or_default();
         self.store.policy = Policy::of(state);
         self.recorder.is_recovering = true;
         self.recorder.adopt(state, &self.store.policy);
@@ -74,6 +78,9 @@ impl Keeper {
     }
 
     pub(super) fn begin(&mut self, state: &State, place: Place) {
+        if self.store.exists() {
+            self.origins = self.store.read(origins::load).unwrap_or_default();
+        }
         self.store.policy = Policy::of(state);
         self.recorder.adopt(state, &self.store.policy);
         // A save may have reached the file but not the journal.
@@ -88,7 +95,7 @@ impl Keeper {
         }
         // This can go back, if the store was ahead of the journal at a crash.
         self.store.place = place;
-        self.store.maintain(now_ms());
+        self.store.maintain(now_ms(), false);
     }
 
     pub(super) fn follow(
@@ -112,7 +119,7 @@ impl Keeper {
             self.recorder.adopt(state, &self.store.policy);
         }
         if before.is_some_and(|it| it != self.store.policy) {
-            self.store.maintain(now);
+            self.store.maintain(now, true);
         }
     }
 
@@ -233,7 +240,31 @@ impl Keeper {
     /// Returns why a file of this size gets no versions.
     pub(super) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
         let private = self.recorder.is_open_privately(path).then_some(PRIVATE);
-        private.or_else(|| self.store.policy.refusal(path, len))
+        let policy = &self.store.policy;
+        private
+            .or_else(|| policy.refusal(path, len))
+            .or_else(|| policy.exclusion(self.origins.get(path)?))
+    }
+
+    /// Keeps a file that another program has renamed private or excluded, if it was.
+    pub(super) fn follow_rename(&mut self, from: &Path, to: &Path) -> Result<()> {
+        self.inherit_exclusion(from, to);
+
+        let file = self.store.read(|db| db.file(from))?;
+        if file.is_some_and(|file| file.is_private) {
+            self.update(Update::Hide(to.into()));
+        }
+        Ok(())
+    }
+
+    fn inherit_exclusion(&mut self, from: &Path, to: &Path) {
+        let is_excluded = |path: &&Path| self.store.policy.exclusion(path).is_some();
+        let earlier = self.origins.get(from).map(PathBuf::as_path);
+        let origin = [from].into_iter().chain(earlier).find(is_excluded);
+        if let Some(origin) = origin.map(Path::to_owned) {
+            self.origins.insert(to.into(), origin.clone());
+            self.store.push(Update::Inherit(to.into(), origin));
+        }
     }
 
     fn accepts(&self, path: &Path, len: u64) -> bool {
@@ -242,6 +273,12 @@ impl Keeper {
 
     /// Every version passes the policy here.
     pub(super) fn update(&mut self, update: Update) {
+        match &update {
+            Update::Move(from, to) => self.inherit_exclusion(from, to),
+            Update::Erase(erased) => self.origins.retain(|path, _| !path.starts_with(erased)),
+            _ => {}
+        }
+
         match &update {
             Update::Add(new) if !self.accepts(&new.path, new.bytes.len() as u64) => {}
             Update::Discard(path) if !self.accepts(path, 0) => {}
@@ -283,13 +320,13 @@ impl Keeper {
         }
         if now.abs_diff(self.maintained_ms) >= MAINTENANCE_MS {
             self.maintained_ms = now;
-            self.store.maintain(now);
+            self.store.maintain(now, false);
         }
     }
 
     pub(super) fn stop(&mut self) {
         self.flush_edits();
-        self.store.maintain(now_ms());
+        self.store.maintain(now_ms(), false);
         self.is_stopped = true;
     }
 }

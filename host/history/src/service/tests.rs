@@ -1,5 +1,8 @@
 //! Drives a follower with chosen times, and reads the timelines of released stores.
 
+use std::path::Path;
+use std::sync::Arc;
+
 use apex_core::ids::{Epoch, GroupId, SERVER, Seq};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
@@ -12,8 +15,8 @@ use super::{History, Timeline};
 use crate::model::author::Author;
 use crate::model::ids::OperationId;
 use crate::model::tree::{Gap, Kind};
-use crate::store::NAME;
 use crate::store::version::Update;
+use crate::store::{NAME, Store, origins};
 use crate::testing::TempDir;
 
 #[test]
@@ -92,6 +95,40 @@ fn the_timeline_of_format_3_stays_readable() {
     assert_eq!(entry("run").mode, Some(0o755));
     assert_eq!(entry("link").kind, Kind::Link("a".into()));
     assert_eq!(entry("build.log").gap(), Some(&Gap::Ignored));
+}
+
+#[test]
+fn the_commands_and_the_repositories_of_format_4_stay_readable() {
+    let dir = TempDir::new();
+    let fixture = include_bytes!("../../../../tests/data/history-4.sqlite");
+    let timeline = timeline_of(&dir, fixture);
+    let records = timeline.records().unwrap();
+    let summaries = Vec::from_iter(records.iter().map(|row| row.about.summary.as_str()));
+    assert_eq!(summaries, ["git merge", "mv"]);
+    assert_eq!(records[0].about.author, Author::Shell);
+
+    let snapshot = timeline
+        .snapshot(records[0].stage.after().unwrap())
+        .unwrap();
+    assert_eq!(snapshot.last_operation, Some(records[1].id));
+    let state = snapshot.repository.unwrap();
+    assert_eq!(state.head, "refs/heads/main");
+    assert!(state.refs.contains_key("refs/tags/v1") && state.stashes.len() == 1);
+    assert_eq!(state.staged["a"][1].stages().len(), 3);
+    assert!(
+        state
+            .stop
+            .unwrap()
+            .files
+            .unwrap()
+            .contains_key("MERGE_HEAD")
+    );
+
+    let origins = Store::new(dir.path(), Arc::new(drop)).read(origins::load);
+    assert_eq!(
+        origins.unwrap()[Path::new("/project/y")],
+        Path::new("/project/x.key")
+    );
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! Every function blocks its caller, and gives the history's thread one short job. So a save never
 //! waits for more than one slice of a snapshot.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc;
@@ -20,6 +21,7 @@ use crate::model::author::Author;
 use crate::model::hash::{Hash, hash};
 use crate::model::ids::{OperationId, SnapshotId, VersionId};
 use crate::model::operation::{Boundary, NewRecord, Record, Stage};
+use crate::model::repository::GitState;
 use crate::model::snapshot::{Captured, Extent, Snapshot};
 use crate::model::tree::{Gap, Source};
 use crate::names::{name_of, path_of};
@@ -39,6 +41,8 @@ pub struct Timeline {
     /// Without symbolic links.
     pub(crate) root: PathBuf,
     pub(crate) requester: AttachmentId,
+    /// Whether the request only shows the history, so that nothing is removed to make room.
+    pub(crate) is_look: Cell<bool>,
 }
 
 /// The state of the store at the start of a snapshot.
@@ -73,6 +77,7 @@ impl Timeline {
             history: history.clone(),
             root,
             requester,
+            is_look: Cell::new(false),
         }
     }
 
@@ -176,7 +181,7 @@ impl Timeline {
         &self,
         mut captured: Captured,
         boundaries: Vec<Boundary>,
-    ) -> Result<(Snapshot, Vec<Record>)> {
+    ) -> Result<(Captured, Vec<Record>)> {
         let requester = self.requester;
         self.call(move |keeper, root| {
             let records: Vec<Record> = keeper.store.write(|db| {
@@ -188,7 +193,7 @@ impl Timeline {
             for record in &records {
                 keeper.store.track(record, requester);
             }
-            Ok((captured.new, records))
+            Ok((captured, records))
         })
     }
 
@@ -250,8 +255,34 @@ impl Timeline {
     }
 
     pub(crate) fn has_whole_snapshot(&self) -> Result<bool> {
-        let newest = self.read(snapshots::newest_header)?;
+        let newest = self.newest_header()?;
         Ok(newest.is_some_and(|snapshot| snapshot.extent != Extent::Paths))
+    }
+
+    /// Returns the newest snapshot without its entries.
+    pub(crate) fn newest_header(&self) -> Result<Option<Snapshot>> {
+        self.read(snapshots::newest_header)
+    }
+
+    /// Returns the snapshot up to which the operations account for all changes.
+    pub(crate) fn accounted(&self) -> Result<Option<SnapshotId>> {
+        self.read(operations::last_boundary)
+    }
+
+    pub(crate) fn repository(&self, id: SnapshotId) -> Result<Option<GitState>> {
+        self.read(move |db, _| snapshots::repository(db, id))
+    }
+
+    /// Keeps the files that other programs have renamed private or excluded, if they were.
+    pub(crate) fn follow_renames(&self, renames: &[[String; 2]]) -> Result<()> {
+        let paths = |names: &[String; 2]| names.each_ref().map(|name| self.path(name));
+        let renames = Vec::from_iter(renames.iter().map(paths));
+        self.call(move |keeper, _| {
+            for [from, to] in &renames {
+                keeper.follow_rename(from, to)?;
+            }
+            Ok(())
+        })
     }
 
     /// Returns the marks that have a snapshot, newest first.
@@ -406,7 +437,8 @@ impl Timeline {
 
 impl Drop for Timeline {
     fn drop(&mut self) {
-        let release = |keeper: &mut Keeper| keeper.store.release();
+        let is_look = self.is_look.get();
+        let release = move |keeper: &mut Keeper| keeper.store.release(is_look);
         self.history.wait_for(WAIT_MAX, release);
     }
 }

@@ -18,10 +18,11 @@ use crate::model::stamp::{MODE_MASK, Stamp};
 use crate::names::{name_of, path_of};
 
 /// Each entry leads to the next format.
-const UPGRADES: [&str; 3] = [
+const UPGRADES: [&str; 4] = [
     include_str!("schema.sql"),
     "ALTER TABLE marks ADD COLUMN manifest BLOB;",
     include_str!("timeline.sql"),
+    include_str!("repositories.sql"),
 ];
 /// The most deltas that are applied to read a version.
 const CHAIN_COUNT_MAX: u64 = 128;

@@ -113,6 +113,13 @@ pub(crate) fn find(db: &Database, root: &Path, id: OperationId) -> Result<Option
     Ok(select(db, "paths, note", "root = ? AND id = ?", key)?.pop())
 }
 
+/// Returns the newest snapshot at which one of a project's operations begins or ends.
+pub(crate) fn last_boundary(db: &Database, root: &Path) -> Result<Option<SnapshotId>> {
+    let query = "SELECT ifnull(after, before) FROM operations WHERE root = ? AND before NOT NULL \
+        ORDER BY 1 DESC LIMIT 1";
+    Ok(db.column(query, [name_of(root)])?.pop())
+}
+
 /// Returns the operations that have not ended.
 pub(crate) fn open(db: &Database, root: &Path) -> Result<Vec<Record>> {
     let filter = "root = ? AND before NOT NULL AND after IS NULL";

@@ -19,6 +19,7 @@ use crate::names::{matches_any_spelling, name_of};
 
 pub(crate) const DAY_MS: u64 = 24 * 3600 * 1000;
 pub(crate) const PRIVATE: &str = "it is private";
+const EXCLUDED: &str = "it matches history.exclude";
 /// Files that programs create for one call of an editor.
 const TEMPORARY_PATTERNS: &str = "*/crontab.??????/crontab:*/git-blob-??????/*:*/git-difftool.*/*";
 /// The names of files that usually hold passwords or keys.
@@ -124,7 +125,7 @@ impl Policy {
         ) {
             Some(PRIVATE)
         } else if self.exclusions.covers(path) {
-            Some("it matches history.exclude")
+            Some(EXCLUDED)
         } else if matches(TEMPORARY_PATTERNS)
             || TEMPORARY_FILE
                 .at(PathDigest::of(&name))
@@ -138,6 +139,12 @@ impl Policy {
         } else {
             (len > self.file_len_max()).then_some(TOO_LARGE)
         }
+    }
+
+    /// Returns why the user keeps a file out of the history, if that is so.
+    pub(crate) fn exclusion(&self, path: &Path) -> Option<&'static str> {
+        self.refusal(path, 0)
+            .filter(|why| [PRIVATE, EXCLUDED].contains(why))
     }
 
     fn value<T>(&self, key: &str, parse: fn(&str) -> Option<T>) -> Option<T> {

@@ -10,12 +10,12 @@ use super::database::Database;
 use super::delta::Delta;
 use super::error::Result;
 use super::policy::Policy;
-use super::snapshots;
 use super::trees::{self, Pins};
+use super::{origins, snapshots};
 use crate::model::ids::{SnapshotId, TreeId, VersionId};
 use crate::names::name_of;
 
-const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
+pub(super) const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_size \
     FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
 /// Selects the versions that were made in a buffer, which may exist nowhere else.
 const DRAFTS: &str = "author != 'disk' AND id NOT IN backups";
@@ -44,6 +44,8 @@ pub(crate) enum Capacity {
 
 /// Erases the versions, marks and operations at or under a path. Returns the number of versions.
 pub(super) fn erase(db: &Database, path: &Path) -> Result<u64> {
+    origins::erase(db, path)?;
+
     let mut count = 0;
     for file in db.files_under(path)? {
         count += db
@@ -196,7 +198,8 @@ pub(super) fn collect_garbage(db: &Database) -> Result<Pins> {
          DELETE FROM snapshots WHERE id NOT IN (SELECT max(id) FROM snapshots GROUP BY root \
          UNION SELECT ifnull(before, 0) FROM operations \
          UNION SELECT ifnull(after, 0) FROM operations \
-         UNION SELECT ifnull(snapshot, 0) FROM marks)",
+         UNION SELECT ifnull(snapshot, 0) FROM marks); \
+         DELETE FROM repositories WHERE id NOT IN (SELECT ifnull(repository, 0) FROM snapshots)",
     )?;
     let pins = pins(db, &db.column("SELECT id FROM snapshots", [])?)?;
     for id in db.column::<TreeId>("SELECT id FROM trees", [])? {

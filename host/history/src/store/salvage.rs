@@ -11,12 +11,14 @@ use super::{pages, retention, trees};
 
 /// Each table and the types of its columns, by which its rows are recognized: `k` for the row's id,
 /// `i` for a number, `t` for text and `b` for bytes. A capital may be null or absent.
-const TABLES: [(&str, &str); 9] = [
+const TABLES: [(&str, &str); 11] = [
     ("versions", "kiiittiiiiibTIib"),
     ("files", "ktSiII"),
     ("marks", "ttitiBI"),
     ("trees", "kb"),
-    ("snapshots", "ktib"),
+    ("snapshots", "ktibII"),
+    ("repositories", "kbb"),
+    ("origins", "tt"),
     ("operations", "ktiIIbbt"),
     ("backups", "k"),
     ("spares", "kIb"),

@@ -86,9 +86,9 @@ fn versions_outlive_their_expired_bases() {
         store.read(|db| db.number("SELECT max(depth) FROM versions")),
         Ok(127)
     );
-    store.maintain(now_ms() + 29 * DAY_MS);
+    store.maintain(now_ms() + 29 * DAY_MS, false);
     assert_eq!(contents(store, "/a"), [&all[4..5], &all[120..]].concat());
-    store.maintain(now_ms() + 31 * DAY_MS);
+    store.maintain(now_ms() + 31 * DAY_MS, false);
     assert!(contents(store, "/a").is_empty());
 }
 
@@ -101,10 +101,41 @@ fn the_oldest_versions_make_room_unless_the_limit_is_mistyped() {
     store.policy.set("history.size", Some("100"));
     assert_eq!(contents(store, "/a"), all);
     store.policy.set("history.size", Some("100KB"));
-    store.maintain(now_ms());
+    store.maintain(now_ms(), true);
     let kept = contents(store, "/a");
     assert!(kept.len() > 5 && all.ends_with(&kept));
     assert!(dir.join(NAME).metadata().unwrap().len() <= 100_000);
+}
+
+#[test]
+fn opening_files_in_a_full_store_removes_nothing_until_the_next_edit() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    store.policy.set("history.size", Some("200KB"));
+    let edit = |store: &mut Store, seed| {
+        let version = NewVersion {
+            author: Author::User,
+            ..NewVersion::new("/a".as_ref(), noise(seed, 250), Source::Buffer, "saved")
+        };
+        store.push(Update::Add(version));
+        contents(store, "/a")
+    };
+    let full = Vec::from_iter((0..60).map(|seed| edit(store, seed)))
+        .pop()
+        .unwrap();
+    assert!(full.len() < 60);
+
+    for seed in 100..115 {
+        add(store, format!("/opened{seed}"), &noise(seed, 250));
+    }
+    store.hold();
+    store.commit().unwrap();
+    store.release(true);
+    store.maintain(now_ms(), false);
+    assert_eq!(contents(store, "/a"), full);
+
+    assert!(edit(store, 60).len() < full.len());
+    assert!(dir.join(NAME).metadata().unwrap().len() <= 200_000);
 }
 
 #[test]

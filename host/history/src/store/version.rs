@@ -17,6 +17,8 @@ pub(crate) enum Update {
     Move(PathBuf, PathBuf),
     /// Refuses a file's contents until an ordinary buffer has them.
     Hide(PathBuf),
+    /// A file has lost the second path, under which it was private or excluded.
+    Inherit(PathBuf, PathBuf),
     /// Erases the versions at or under a path.
     Erase(PathBuf),
 }

@@ -7,12 +7,15 @@ use std::mem;
 use apex_core::sort::Sort;
 use apex_sys::project;
 
+use super::withholding::{Candidate, Withholding};
+use crate::apply::git;
 use crate::apply::host::{Host, OBJECT_LEN_MAX, Survey};
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result};
 use crate::model::hash::{hash, is_git_object_of};
 use crate::model::ids::VersionId;
 use crate::model::paths::Paths;
+use crate::model::repository::GitState;
 use crate::model::snapshot::{Captured, Extent, Snapshot};
 use crate::model::tree::{Entry, Gap, Kind, Source, Tree};
 use crate::service::timeline::{Provenance, Start, Timeline};
@@ -55,12 +58,6 @@ pub(super) struct Capture<'a> {
     pub(super) paths: &'a Paths,
     pub(super) copies: Copies,
     pub(super) provenance: Provenance<'a>,
-}
-
-/// A file that has to be read.
-struct Candidate<'a> {
-    name: String,
-    entry: &'a mut Entry,
 }
 
 enum Finding {
@@ -113,6 +110,7 @@ impl Capture<'_> {
             started_ms,
             paths: self.paths,
             is_partial,
+            may_reuse: previous.extent == Extent::Whole && previous.policy == policy,
             keeps: &keeps,
         };
         let mut disk = self
@@ -125,6 +123,14 @@ impl Capture<'_> {
             mut pending,
             stored,
         } = take_stock(&mut disk);
+        let sorter = Withholding {
+            timeline: self.timeline,
+            host: self.host,
+            paths: self.paths,
+            previous,
+        };
+        sorter.sort_out(&mut pending)?;
+
         let lens = pending.iter().map(|file| file.entry.stamp.len);
         let len: u64 = lens.filter(|len| *len <= start.policy.file_len_max()).sum();
         if self.paths.is_confined
@@ -158,7 +164,22 @@ impl Capture<'_> {
             },
             last_version: start.last_version,
             policy: if is_partial { previous.policy } else { policy },
+            repository: self.read_repository(previous),
+            last_operation: None,
         })
+    }
+
+    /// The files are worth a snapshot even if git is missing or fails.
+    fn read_repository(&self, previous: &Snapshot) -> Option<GitState> {
+        let git = self.host.git()?;
+        if git.is_unchanged() && previous.repository.is_some() {
+            return previous.repository.clone();
+        }
+
+        let state = git::read::state(git);
+        state
+            .inspect_err(|error| tracing::debug!("cannot read git's state: {error}"))
+            .ok()
     }
 
     /// A snapshot must push out neither its own versions nor a draft.

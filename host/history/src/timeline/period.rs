@@ -3,6 +3,7 @@
 use apex_core::protocol::v2::extension::timeline::{OperationKind, Period};
 
 use crate::error::{HistoryError, Result};
+use crate::model::author::Author;
 use crate::model::ids::{OperationId, SnapshotId};
 use crate::model::operation::{Record, Stage};
 use crate::model::snapshot::{Extent, Snapshot};
@@ -11,6 +12,10 @@ use crate::plan::inverse::Spared;
 use crate::plan::overlap::Overlap;
 use crate::plan::span::Span;
 use crate::service::Timeline;
+
+/// Beside an operation that may change any file, a command that runs longer than this is not taken
+/// for the author of what has changed.
+const BRIEF_COMMAND_MS: u64 = 2000;
 
 pub(super) fn load(timeline: &Timeline, period: &Period) -> Result<Span> {
     let record = |id: &u64| timeline.record(OperationId::new(*id));
@@ -43,12 +48,12 @@ fn between_marks(timeline: &Timeline, first: &str, last: &str) -> Result<Span> {
     let ids = before.id.zip(after.id);
     let stage = ids.map(|(before, after)| Stage::Ended { before, after });
     let mut records = timeline.records()?;
-    records.retain(|record| Some(record.stage) == stage);
+    records.retain(|record| Some(record.stage) == stage && record.about.author != Author::Shell);
 
     let own = records.first();
     Ok(Span {
         overlap: match own {
-            Some(record) => overlap(timeline, record, &before)?,
+            Some(record) => overlap(timeline, Some(record), [&before, &after])?,
             None => Overlap::default(),
         },
         first: own.map(|record| record.id),
@@ -71,7 +76,9 @@ fn since(timeline: &Timeline, first: &Record) -> Result<Span> {
     }
 
     let mut records = timeline.records()?;
-    records.retain(|record| record.id >= first.id && record.about.kind != OperationKind::Mark);
+    // A command gets its id when it ends, after the operations that began while it ran.
+    let is_later = |record: &Record| record.id >= first.id || record.stage.before() >= before.id;
+    records.retain(|record| is_later(record) && record.about.kind != OperationKind::Mark);
     records.reverse();
     check_ended(&records)?;
 
@@ -99,8 +106,12 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
 
     if let [only] = &records[..] {
         span.paths = only.paths.clone();
-        if only.about.kind == OperationKind::Change {
-            span.overlap = overlap(timeline, only, &span.before)?;
+        if let Some(after) = &span.after
+            && only.about.kind != OperationKind::Undo
+        {
+            span.overlap = overlap(timeline, Some(only), [&span.before, after])?;
+        }
+        if only.about.kind == OperationKind::Change || only.about.is_unclear_command() {
             span.spared = Spared::Users {
                 operator: Some(only.about.author.clone()),
             };
@@ -122,22 +133,60 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
     Ok(Span { records, ..span })
 }
 
-/// Collects the operations that have begun and ended during one whose first snapshot is `start`.
-fn overlap(timeline: &Timeline, outer: &Record, start: &Snapshot) -> Result<Overlap> {
+/// Collects the other operations that have run between two snapshots, which are those of `own`.
+pub(super) fn overlap(
+    timeline: &Timeline,
+    own: Option<&Record>,
+    ends: [&Snapshot; 2],
+) -> Result<Overlap> {
     let mut overlap = Overlap::default();
+    let [Some(start), Some(end)] = ends.map(|end| end.id) else {
+        return Ok(overlap);
+    };
+
+    let command = own.filter(|own| own.about.author == Author::Shell);
+    let is_slow = command.is_some_and(|own| ends[1].started_ms > own.time_ms + BRIEF_COMMAND_MS);
+    overlap.is_unclear = command.is_some_and(|own| own.about.is_unclear_command());
+
     for listed in timeline.records()?.into_iter().rev() {
-        let Stage::Ended { before, after } = listed.stage else {
+        let about = &listed.about;
+        let is_deliberate = matches!(about.kind, OperationKind::Change | OperationKind::Undo)
+            || about.is_unclear_command();
+        // An agent's own requests to the daemon are part of its turn.
+        if !is_deliberate || about.author.is_agent() || own.is_some_and(|own| own.id == listed.id) {
+            continue;
+        }
+
+        let Some(first) = listed.stage.before() else {
+            let id = Some(listed.id);
+            if about.is_for_git_undo()
+                && ends[0].last_operation < id
+                && id <= ends[1].last_operation
+            {
+                overlap.enclosed.push(timeline.record(listed.id)?);
+            }
             continue;
         };
-        let is_inside = listed.id > outer.id && Some(after) < outer.stage.after();
-        let is_deliberate = matches!(
-            listed.about.kind,
-            OperationKind::Change | OperationKind::Undo
-        );
-        // An agent's own requests to the daemon are part of its turn.
-        if is_inside && is_deliberate && !listed.about.author.is_agent() {
-            let ends = [&timeline.snapshot(before)?, &timeline.snapshot(after)?];
-            overlap.add(start, &timeline.record(listed.id)?, ends);
+        let last = listed.stage.after();
+        if first >= end || last.is_some_and(|last| last <= start) {
+            continue;
+        }
+
+        let other = timeline.record(listed.id)?;
+        let is_inside = first >= start && last.is_some_and(|last| last <= end);
+        let is_around = first <= start && last.is_none_or(|last| last >= end);
+        if is_around && !is_inside {
+            let is_rival = is_slow && !other.paths.is_confined || about.is_unclear_command();
+            overlap.is_unclear |= command.is_some() && is_rival;
+            continue;
+        }
+
+        let first = timeline.snapshot(first.max(start))?;
+        let last = timeline.snapshot(last.map_or(end, |last| last.min(end)))?;
+        if is_inside && !about.is_unclear_command() {
+            overlap.add(ends[0], &other, [&first, &last]);
+        } else {
+            overlap.add_unclear(&other, [&first, &last]);
         }
     }
     Ok(overlap)

@@ -1,5 +1,7 @@
 //! Begins and ends operations. Each snapshot also accounts for the time since the previous one.
 
+use std::collections::BTreeMap;
+
 use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::capture::{Capture, Copies};
@@ -7,11 +9,13 @@ use super::project::Project;
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
-use crate::model::ids::OperationId;
+use crate::model::ids::{OperationId, SnapshotId};
 use crate::model::operation::{About, Boundary, NewRecord, Record, Stage};
 use crate::model::paths::{PathSet, Paths};
+use crate::model::repository::GIT_NAME;
 use crate::model::snapshot::{Captured, Extent, Snapshot};
 use crate::plan::differences::{self, Difference};
+use crate::plan::transition::Transition;
 use crate::service::timeline::Provenance;
 
 const SUMMARY_LEN_MAX: usize = 200;
@@ -32,6 +36,9 @@ pub(super) struct Begun {
 impl Project<'_> {
     pub(super) fn new_record(self, kind: OperationKind, plan: Plan) -> Result<NewRecord> {
         let named = PathSet::of(plan.paths);
+        let mut at_risk = named.clone();
+        at_risk.0.remove(GIT_NAME);
+
         Ok(NewRecord {
             time_ms: now_ms(),
             about: About {
@@ -40,7 +47,7 @@ impl Project<'_> {
                 ..About::new(kind, self.timeline.author()?, one_line(&plan.summary))
             },
             paths: Paths {
-                at_risk: named.clone(),
+                at_risk,
                 named,
                 is_confined: plan.is_confined,
                 needs_copies: true,
@@ -53,7 +60,7 @@ impl Project<'_> {
     pub(super) fn begin(self, new: NewRecord) -> Result<Begun> {
         let verb = new.about.summary.split(' ').next().unwrap_or_default();
         let reason = &format!("before {verb}");
-        let provenance = if new.paths.named.is_empty() {
+        let provenance = if new.paths.named.is_empty() || new.paths.spares_untracked() {
             FOUND
         } else {
             Provenance { reason, ..FOUND }
@@ -72,9 +79,10 @@ impl Project<'_> {
         Ok(Begun { record, snapshot })
     }
 
-    /// Lets an operation start at the newest snapshot, if that is a whole one.
+    /// Lets an operation start where the previous one has ended, if that snapshot is a whole one.
     pub(super) fn begin_earlier(self, new: NewRecord) -> Result<Begun> {
-        let snapshot = self.timeline.start()?.previous;
+        let newest = self.timeline.start()?.previous;
+        let snapshot = self.accounted(&newest)?.unwrap_or(newest);
         match snapshot.id {
             Some(before) if snapshot.extent == Extent::Whole => {
                 let record = self.timeline.add(new, Stage::Running { before })?;
@@ -111,6 +119,30 @@ impl Project<'_> {
         let boundaries = self.account_for(&captured)?;
         let (snapshot, _) = self.save(captured, boundaries)?;
         Ok(snapshot)
+    }
+
+    /// Brings the newest snapshot up to date, and leaves the changes to a later row.
+    pub(super) fn refresh(self) -> Result<Captured> {
+        let mut captured = self.capture(&Paths::default(), Copies::None, FOUND)?;
+
+        let Captured { previous, new } = &mut captured;
+        let is_current = previous.extent == Extent::Whole
+            && previous.policy == new.policy
+            && previous.repository == new.repository
+            && differences::between([previous, new], false).is_empty()
+            && !has_new_copies([previous, new]);
+        if is_current {
+            new.id = previous.id;
+            new.last_operation = previous.last_operation;
+            return Ok(captured);
+        }
+        Ok(self.timeline.save_snapshot(captured, Vec::new())?.0)
+    }
+
+    /// Returns whether an operation is running that may change any file.
+    pub(super) fn has_unconfined_operation(self) -> Result<bool> {
+        let open = self.timeline.open_records()?;
+        Ok(open.iter().any(|(record, _)| !record.paths.is_confined))
     }
 
     /// Returns one of the requester's running operations.
@@ -153,7 +185,8 @@ impl Project<'_> {
         captured: Captured,
         boundaries: Vec<Boundary>,
     ) -> Result<(Snapshot, Vec<Record>)> {
-        let (mut snapshot, records) = self.timeline.save_snapshot(captured, boundaries)?;
+        let (saved, records) = self.timeline.save_snapshot(captured, boundaries)?;
+        let mut snapshot = saved.new;
         if snapshot.extent != Extent::Whole {
             // It only refers to the directories that it has not read.
             snapshot = self.timeline.snapshot(snapshot.id.expect("it is saved"))?;
@@ -182,11 +215,14 @@ impl Project<'_> {
             }
         }
 
-        let others = if is_covered {
-            None
-        } else {
-            self.other_changes(captured, &interrupted)?
-        };
+        let mut others = None;
+        if !is_covered {
+            match self.host.command_baseline() {
+                Some(id) => self.account_until(id, None)?,
+                None => others = self.unaccounted(captured, &interrupted)?,
+            }
+        }
+
         Ok(interrupted
             .into_iter()
             .map(Boundary::Ends)
@@ -194,24 +230,78 @@ impl Project<'_> {
             .collect())
     }
 
-    /// Returns an operation for the changes since the previous snapshot that no other explains.
-    fn other_changes(self, captured: &Captured, ended: &[Record]) -> Result<Option<Boundary>> {
-        let Captured { previous, new } = captured;
-        let before = match previous.id {
-            Some(id) if previous.extent != Extent::Paths => id,
-            _ => return Ok(None),
+    /// Returns an operation for the changes since the last row, apart from those of `ended`.
+    fn unaccounted(self, captured: &Captured, ended: &[Record]) -> Result<Option<Boundary>> {
+        if self.timeline.accounted()?.is_none() {
+            return Ok(None);
+        }
+
+        let accounted = self.accounted(&captured.previous)?;
+        let before = accounted.as_ref().unwrap_or(&captured.previous);
+        let record = self.other_changes([before, &captured.new], ended)?;
+        Ok(before
+            .id
+            .zip(record)
+            .map(|(id, record)| Boundary::EndsSince(id, record)))
+    }
+
+    /// Adds an operation for the changes between the last row and a stored snapshot, which the
+    /// caller may have `loaded`.
+    pub(super) fn account_until(self, after: SnapshotId, loaded: Option<&Snapshot>) -> Result<()> {
+        let Some(before) = self.timeline.accounted()?.filter(|id| *id < after) else {
+            return Ok(());
         };
 
-        let mut changes = differences::between([previous, new], true);
+        // If a snapshot has expired, so has the row.
+        let Ok(first) = self.timeline.snapshot(before) else {
+            return Ok(());
+        };
+        let last = match loaded {
+            Some(last) => last,
+            None => &match self.timeline.snapshot(after) {
+                Ok(last) => last,
+                Err(_) => return Ok(()),
+            },
+        };
+
+        if let Some(record) = self.other_changes([&first, last], &[])? {
+            self.timeline.add(record, Stage::Ended { before, after })?;
+        }
+        Ok(())
+    }
+
+    /// Returns the snapshot at which the rows end, if that is older than the newest one and covers
+    /// the project. The snapshots that were kept ready for commands lie between the two.
+    fn accounted(self, newest: &Snapshot) -> Result<Option<Snapshot>> {
+        let id = self
+            .timeline
+            .accounted()?
+            .filter(|id| Some(*id) != newest.id);
+        let snapshot = id.and_then(|id| self.timeline.snapshot(id).ok());
+        Ok(snapshot.filter(|snapshot| snapshot.extent != Extent::Paths))
+    }
+
+    /// Returns an operation for the changes between two snapshots that no other explains.
+    fn other_changes(self, ends: [&Snapshot; 2], ended: &[Record]) -> Result<Option<NewRecord>> {
+        if ends[0].extent == Extent::Paths {
+            return Ok(None);
+        }
+
+        let mut changes = differences::between(ends, true);
         changes.retain(|change| !ended.iter().any(|record| change.is_within(&record.paths)));
-        if changes.iter().all(Difference::is_ignored) {
+
+        // Staging has rows of its own, so the index alone does not count.
+        let mut transition = repository_change(ends);
+        transition.index.clear();
+        let has_changed_git = !transition.is_empty() && !ended.iter().any(Record::owns_repository);
+        if changes.iter().all(Difference::is_ignored) && !has_changed_git {
             return Ok(None);
         }
 
         changes.retain(is_counted);
-        let author = self.authors(&changes, [previous, new])?;
+        let author = self.authors(&changes, ends)?;
         let summary = "edits and other changes".into();
-        let record = NewRecord {
+        Ok(Some(NewRecord {
             time_ms: now_ms(),
             about: About {
                 file_count: changes.len() as u64,
@@ -219,19 +309,19 @@ impl Project<'_> {
             },
             paths: Paths::default(),
             note: String::new(),
-        };
-        Ok(Some(Boundary::EndsSince(before, record)))
+        }))
     }
 
     /// Sets the file count of an operation that ends now. Returns whether it has changed anything.
     fn count_changes(self, record: &mut Record, Captured { previous, new }: &Captured) -> bool {
         let earlier = record.stage.before().filter(|id| Some(*id) != previous.id);
         let earlier = earlier.and_then(|id| self.timeline.snapshot(id).ok());
+        let ends = [earlier.as_ref().unwrap_or(previous), new];
 
-        let mut changes = differences::between([earlier.as_ref().unwrap_or(previous), new], true);
+        let mut changes = differences::between(ends, true);
         changes.retain(|change| change.is_within(&record.paths));
         record.about.file_count = changes.iter().filter(|change| is_counted(change)).count() as u64;
-        !changes.is_empty()
+        !changes.is_empty() || record.owns_repository() && !repository_change(ends).is_empty()
     }
 
     /// Names those who have changed the first few files.
@@ -271,6 +361,26 @@ fn copies(about: &About, paths: &Paths) -> Copies {
     }
 }
 
-fn is_counted(change: &Difference<'_>) -> bool {
+/// Returns the change of git's state, without the files that differ between its commits.
+fn repository_change(ends: [&Snapshot; 2]) -> Transition {
+    match ends.map(|end| end.repository.as_ref()) {
+        [Some(before), Some(after)] => Transition::between([before, after], BTreeMap::new()),
+        _ => Transition::default(),
+    }
+}
+
+/// Returns whether the later of two snapshots without differences can restore more files.
+fn has_new_copies(ends: [&Snapshot; 2]) -> bool {
+    let [old, new] = ends.map(|end| {
+        let mut count = 0_u64;
+        end.disk.visit("", &mut |_, _, entry| {
+            count += u64::from(entry.hash().is_some());
+        });
+        count
+    });
+    new > old
+}
+
+pub(super) fn is_counted(change: &Difference<'_>) -> bool {
     !change.is_ignored() && !change.is_listed_directory()
 }

@@ -8,9 +8,11 @@ use apex_core::protocol::v2::extension::versions::Contents;
 use super::capture::Copies;
 use super::period;
 use super::project::Project;
+use super::repository::RepositoryChange;
 use crate::apply::target::Target;
 use crate::error::{HistoryError, Result};
 use crate::model::paths::PathSet;
+use crate::model::repository::GIT_NAME;
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::Kind;
 use crate::names::path_of;
@@ -70,10 +72,32 @@ impl<'a> Review<'a> {
         }
 
         let rows = rows.into_values().collect();
-        Ok(group_ignored(rows, self.ends(), |row| &row.path, summarize))
+        let mut rows = group_ignored(rows, self.ends(), |row| &row.path, summarize);
+        rows.extend(self.repository_row());
+        Ok(rows)
+    }
+
+    /// Returns one row for all the changes to git's state.
+    fn repository_row(&self) -> Option<ChangedFile> {
+        let change = RepositoryChange::of(self.project, &self.span, &self.after).transpose()?;
+        Some(ChangedFile {
+            path: GIT_NAME.into(),
+            status: "changed".into(),
+            reverted: change.as_ref().is_ok_and(RepositoryChange::is_reverted),
+            problem: change.err().map(|error| error.to_string()),
+        })
     }
 
     pub(super) fn texts(&self, name: &str) -> Result<ChangedTexts> {
+        if name == GIT_NAME
+            && let Some(change) = RepositoryChange::of(self.project, &self.span, &self.after)?
+        {
+            return Ok(ChangedTexts {
+                before: change.transition.describe(0),
+                after: change.transition.describe(1),
+            });
+        }
+
         let timeline = self.project.timeline;
         timeline.check_readable(name)?;
 

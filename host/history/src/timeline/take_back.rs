@@ -3,23 +3,35 @@
 use std::path::Path;
 
 use apex_core::protocol::v2::extension::timeline::{
-    OnConflict, OperationKind, Reversal, TakenBack,
+    OnConflict, Operation, OperationKind, Remark, Reversal, TakenBack,
 };
 use apex_core::text::name;
 
 use super::project::Project;
 use super::recording::{Begun, one_line};
+use super::repository::{RepositoryChange, RepositoryUndo};
 use super::{describe, period};
 use crate::apply::undo::{Progress, Undo};
-use crate::error::{HistoryError, Result};
+use crate::error::{Conflict, HistoryError, Result, list_names};
 use crate::model::author::Author;
+use crate::model::operation::GIT_UNDO;
 use crate::model::paths::PathSet;
+use crate::model::repository::GIT_NAME;
 use crate::model::snapshot::Snapshot;
 use crate::names::name_of;
 use crate::plan::remarks::condense;
 use crate::plan::span::Span;
 use crate::plan::steps::Steps;
 use crate::store::marks::Marked;
+
+/// How far taking back has come.
+enum Attempt {
+    /// A trial has found no conflict, but perhaps something to ask the user about.
+    Possible {
+        warning: Option<String>,
+    },
+    Done(Progress),
+}
 
 pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack> {
     let timeline = project.timeline;
@@ -35,6 +47,7 @@ pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack
         return Ok(tool);
     }
     if let [name] = &reversal.paths[..]
+        && name != GIT_NAME
         && let Some(after) = &span.after
         && span.differences(after, &only).is_empty()
     {
@@ -53,11 +66,15 @@ pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack
         snapshot: now,
     } = project.begin(new)?;
 
-    let progress = match attempt(project, &span, reversal, &now) {
-        Ok(Some(progress)) => progress,
-        ended => {
+    let progress = match attempt(project, &span, reversal, &now, &mut record.about.summary) {
+        Ok(Attempt::Done(progress)) => progress,
+        Ok(Attempt::Possible { warning }) => {
             timeline.remove(record.id)?;
-            return ended.map(|_| TakenBack::Nothing);
+            return Ok(warning.map_or(TakenBack::Nothing, preview));
+        }
+        Err(error) => {
+            timeline.remove(record.id)?;
+            return Err(error);
         }
     };
 
@@ -122,14 +139,25 @@ fn delegate(
     Ok(Some(TakenBack::Tool(tool.clone(), line)))
 }
 
-/// Returns none after a trial.
+/// Returns an operation that has not happened, whose only remark is a warning about the repository.
+fn preview(warning: String) -> TakenBack {
+    TakenBack::Done(Box::new(Operation {
+        kind: OperationKind::Undo,
+        kept: vec![Remark::new(GIT_NAME, warning)],
+        ..Operation::default()
+    }))
+}
+
+/// Adds the commits that it removes to `summary`.
 fn attempt(
     project: Project<'_>,
     span: &Span,
     reversal: &Reversal,
     now: &Snapshot,
-) -> Result<Option<Progress>> {
-    let steps = Steps::plan(&project, span, &PathSet::of(&reversal.paths), now);
+    summary: &mut String,
+) -> Result<Attempt> {
+    let only = PathSet::of(&reversal.paths);
+    let mut steps = Steps::plan(&project, span, &only, now);
     let undo = Undo {
         host: project.host,
         archive: &project,
@@ -138,15 +166,117 @@ fn attempt(
         is_forced: reversal.on_conflict == OnConflict::Overwrite,
     };
 
+    let mut git = GitPart::new(reversal);
+    let repository = git.plan(project, span, now, &mut steps.unclear)?;
+
     if reversal.on_conflict == OnConflict::Refuse {
+        if !steps.unclear.is_empty() {
+            // The files in a directory say more than its name.
+            let all = PathSet::of(&steps.unclear);
+            steps.unclear.retain(|name| !all.enters(name));
+            return Err(HistoryError::Unclear(steps.unclear));
+        }
         let conflicts = undo.conflicts(&steps)?;
         if !conflicts.is_empty() {
             return Err(HistoryError::Conflicts(conflicts));
         }
     }
-
     if reversal.is_trial {
-        return Ok(None);
+        let warning = repository.and_then(|repository| repository.warning);
+        return Ok(Attempt::Possible { warning });
     }
-    undo.run(&steps).map(Some)
+
+    let repository = match repository {
+        Some(repository) => git.tolerate(repository.restoration.begin().map(|()| repository))?,
+        None => None,
+    };
+    let mut progress = undo.run(&steps)?;
+
+    if let Some(repository) = repository {
+        *summary = repository.commits.describe(summary);
+        match repository.restoration.finish(&progress.problems) {
+            Ok(kept) => progress.kept.extend(kept),
+            Err(error) => git.problems.push(error.to_remark(GIT_NAME)),
+        }
+    }
+
+    let unclear = HistoryError::from(Conflict::Unclear);
+    progress
+        .problems
+        .extend(steps.unclear.iter().map(|name| unclear.to_remark(name)));
+    progress.problems.append(&mut git.problems);
+    Ok(Attempt::Done(progress))
+}
+
+/// Decides whether a failure to restore git's state stops the files too.
+struct GitPart<'a> {
+    reversal: &'a Reversal,
+    /// The parts of git's state that are to be restored.
+    names: Vec<String>,
+    problems: Vec<Remark>,
+}
+
+impl<'a> GitPart<'a> {
+    const fn new(reversal: &'a Reversal) -> Self {
+        Self {
+            reversal,
+            names: Vec::new(),
+            problems: Vec::new(),
+        }
+    }
+
+    /// Adds its parts to `unclear` instead, if the operation may not have changed them.
+    fn plan<'p>(
+        &mut self,
+        project: Project<'p>,
+        span: &Span,
+        now: &Snapshot,
+        unclear: &mut Vec<String>,
+    ) -> Result<Option<RepositoryUndo<'p>>> {
+        let Reversal { plan, paths, .. } = self.reversal;
+        // A requester that leaves a note has restored everything but the files.
+        if !plan.note.is_empty() {
+            return Ok(None);
+        }
+
+        let change = self.tolerate(RepositoryChange::of(project, span, now))?;
+        let Some(change) = change
+            .flatten()
+            .and_then(|change| change.within(&PathSet::of(paths)))
+        else {
+            return Ok(None);
+        };
+
+        self.names = change.transition.names();
+        if span.overlap.is_unclear && !span.includes_shared && paths.is_empty() {
+            unclear.append(&mut self.names);
+            return Ok(None);
+        }
+        Ok(self
+            .tolerate(change.prepare(span, self.reversal, now))?
+            .flatten())
+    }
+
+    /// Returns none after a failure that only becomes a problem of the result.
+    fn tolerate<T>(&mut self, result: Result<T>) -> Result<Option<T>> {
+        let error = match result {
+            Ok(value) => return Ok(Some(value)),
+            Err(error) => error,
+        };
+
+        let wants_everything = self.reversal.on_conflict == OnConflict::Refuse
+            || self.reversal.plan.command == GIT_UNDO;
+        // Files can be restored in any project.
+        if wants_everything && error != HistoryError::Untrusted {
+            return Err(HistoryError::NotUndone(Box::new(error)));
+        }
+
+        let mut problem = error.to_remark(GIT_NAME);
+        if !self.names.is_empty() {
+            let names = list_names(&self.names);
+            problem.reason = format!("{names} cannot return, because {error}");
+        }
+        self.problems.push(problem);
+        Ok(None)
+    }
 }

@@ -3,11 +3,11 @@
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use apex_history::apply::host::OBJECT_LEN_MAX;
 
-use super::{Config, INDEX_LEN_MAX, Index, PROGRAM, Repository};
+use super::{Config, INDEX_LEN_MAX, Index, Repository, plumbing};
 use crate::storage::files::path_of;
 
 /// The staged objects of the repository at a root. There are none if it has no readable index.
@@ -85,22 +85,9 @@ impl Drop for Objects {
 }
 
 fn start(root: &Path) -> io::Result<Child> {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "it is part of the store, not a user's command"
-    )]
-    let mut command = Command::new(PROGRAM);
-    let directories = std::env::var_os("PATH").unwrap_or_default();
-    let absolute = std::env::split_paths(&directories).filter(|it| it.is_absolute());
-    command
-        .env_clear()
-        .env("PATH", std::env::join_paths(absolute).unwrap_or_default())
-        .env("GIT_ALLOW_PROTOCOL", "none")
-        .env("GIT_DIR", root.join(".git"))
-        .args(["--no-replace-objects", "cat-file", "--batch=%(objectsize)"])
+    plumbing::command(root)
+        .args(["cat-file", "--batch=%(objectsize)"])
         .current_dir("/")
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
         .stderr(Stdio::null())
         .spawn()
 }

@@ -5,6 +5,7 @@
 //! an [`Event`].
 
 mod agent;
+mod baselines;
 mod comparing;
 mod errors;
 mod history;
@@ -20,6 +21,7 @@ mod read;
 mod rebasing;
 mod reloading;
 mod saving;
+mod shell_commands;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -28,7 +30,7 @@ mod worker;
 
 use std::path::PathBuf;
 
-use apex_core::ids::{AttachmentId, BufferId, Millis, ProposalId};
+use apex_core::ids::{AttachmentId, BufferId, Millis, ProcessId, ProposalId, TermId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Outcome;
@@ -44,6 +46,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use apex_history::service::History;
 pub(in crate::session) use apex_history::timeline::Scope;
 use apex_history::timeline::{self, Served};
+use tokio::time::Instant;
 
 use self::history::authors::Authors;
 use self::history::{listing, revert};
@@ -53,6 +56,7 @@ use self::operations::Operation;
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
+use self::shell_commands::ShellCommands;
 use self::tracker::Tracker;
 use self::worker::Worker;
 use crate::channels::daemon::DaemonHandle;
@@ -65,6 +69,7 @@ use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::{guard, path_of};
 use crate::storage::receipts::Receipts;
+use crate::terminal::ShellEvent;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -82,6 +87,7 @@ enum Work {
     Load(loading::Event),
     Reload(reloading::Compared),
     Save(saving::Event),
+    Shell(shell_commands::Event),
     Worker(worker::Event),
 }
 
@@ -100,6 +106,7 @@ pub(in crate::session) struct Files {
     reloads: Reloads,
     saves: Saves,
     worker: Worker,
+    commands: ShellCommands,
     authors: Authors,
     texts: Texts,
     history: History,
@@ -128,6 +135,7 @@ impl Files {
                 receipts,
                 history.clone(),
             ),
+            commands: ShellCommands::new(mailbox.map(Work::Shell), daemon.trust.clone()),
             worker: Worker::new(
                 mailbox.map(Work::Worker),
                 daemon,
@@ -262,6 +270,50 @@ impl Files {
                 timeline::serve(project, &scope, request)
             })
         });
+    }
+
+    /// Returns the root of the project in which a directory's commands are recorded, if they are.
+    pub(in crate::session) fn recorded_root(
+        &self,
+        state: &State,
+        directory: &str,
+    ) -> Option<PathBuf> {
+        self.commands.root_of(state, &path_of(directory))
+    }
+
+    /// Calls `then` once a command can start without leaving a change unrecorded.
+    pub(in crate::session) fn prepare_command(
+        &mut self,
+        root: PathBuf,
+        then: impl FnOnce() + Send + 'static,
+    ) {
+        self.commands.prepare(&mut self.worker, root, then);
+        self.continue_operations();
+    }
+
+    pub(in crate::session) fn process_started(
+        &mut self,
+        state: &State,
+        process: ProcessId,
+        root: PathBuf,
+        at: Instant,
+    ) {
+        self.commands
+            .process_started(state, &mut self.worker, process, root, at);
+    }
+
+    pub(in crate::session) fn process_exited(&mut self, process: ProcessId) {
+        self.commands.process_exited(&mut self.worker, process);
+    }
+
+    pub(in crate::session) fn shell_event(
+        &mut self,
+        state: &State,
+        term: TermId,
+        event: ShellEvent,
+    ) {
+        self.commands
+            .shell_event(state, &mut self.worker, term, event);
     }
 
     fn operate(&mut self, reply: Reply, operation: Operation) {
@@ -400,6 +452,7 @@ impl Files {
                 }
             }
             Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
+            Work::Shell(event) => self.commands.event(ctx, &mut self.worker, event),
             Work::Worker(event) => self.worker.event(ctx, tracker, event),
         }
         self.continue_reloads(ctx);
@@ -430,6 +483,7 @@ impl Files {
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.start_saves(ctx);
         self.opens.advance(ctx, &self.tracker.loader);
+        self.commands.advance(ctx.state(), &mut self.worker);
         self.continue_operations();
     }
 

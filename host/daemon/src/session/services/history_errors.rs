@@ -7,14 +7,17 @@ pub(super) fn to_wire(error: HistoryError) -> ErrorMessage {
     let message = error.to_string();
     let code = match error {
         HistoryError::SwitchedOff => ErrorCode::BadOp,
-        HistoryError::Conflict(_) | HistoryError::Conflicts(_) => ErrorCode::ChangedOnDisk,
+        HistoryError::Conflict(_)
+        | HistoryError::Conflicts(_)
+        | HistoryError::Obstacle(_)
+        | HistoryError::Unclear(_) => ErrorCode::ChangedOnDisk,
         HistoryError::Invalid(_) => ErrorCode::Limit,
         HistoryError::NotFound(_) => ErrorCode::NotFound,
-        HistoryError::Denied(_) => ErrorCode::Denied,
+        HistoryError::Denied(_) | HistoryError::Untrusted => ErrorCode::Denied,
         HistoryError::Stopped | HistoryError::ChangedAgain | HistoryError::Failed(_) => {
             ErrorCode::System
         }
-        HistoryError::Unrecorded(cause) => to_wire(*cause).code,
+        HistoryError::Unrecorded(cause) | HistoryError::NotUndone(cause) => to_wire(*cause).code,
         HistoryError::Session(cause) => cause.code,
     };
     ErrorMessage::new(code, message)

@@ -104,12 +104,13 @@ impl Processes {
         }
     }
 
+    /// Returns the process that it has started, if any.
     pub(in crate::session) fn request(
         &mut self,
         ctx: &mut Context,
         reply: Reply,
         request: ProcessRequest,
-    ) {
+    ) -> Option<ProcessId> {
         let answer = match request {
             ProcessRequest::Run(run) => self.start(ctx, &reply, &run.into(), Destination::Errors),
             ProcessRequest::Pipe(pipe) => self.pipe(ctx, &reply, pipe),
@@ -121,7 +122,7 @@ impl Processes {
                 tasks::spawn(async move {
                     reply.send(variables::assign(&session, &environment, &run, names).await);
                 });
-                return;
+                return None;
             }
             ProcessRequest::ResetVariables => {
                 self.launcher.environments.clear_overrides();
@@ -129,7 +130,13 @@ impl Processes {
             }
             _ => Err(unsupported()),
         };
+
+        let started = match answer {
+            Ok(Answer::Started(process)) => Some(process),
+            _ => None,
+        };
         ctx.answer(&reply, answer);
+        started
     }
 
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {

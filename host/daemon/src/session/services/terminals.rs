@@ -29,6 +29,7 @@ use apex_core::replica::terminals;
 use apex_core::small_map::SmallMap;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
+use tokio::time::Instant;
 
 use self::access::{is_ui, may_type};
 use self::activity::Activities;
@@ -43,8 +44,8 @@ use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
 use crate::tasks;
 use crate::terminal::{
-    Control, Held, Holders, Keys, LOST_STATUS, Launch, Report, Route, Routes, Shared, Terminal,
-    TerminalError, TerminalEvent,
+    Control, Held, Holders, Keys, LOST_STATUS, Launch, Report, Route, Routes, Shared, ShellEvent,
+    Terminal, TerminalError, TerminalEvent, is_interactive_shell,
 };
 
 /// How long a new terminal waits for its first window, in milliseconds.
@@ -66,6 +67,8 @@ pub(in crate::session) enum Event {
         resume: oneshot::Sender<()>,
     },
     Activity(TermId, Activity),
+    /// This one is for the timeline.
+    Shell(TermId, ShellEvent),
     /// Nothing is left of a tool's program, which had this exit code.
     Cleared(Reply, i32),
 }
@@ -278,8 +281,14 @@ impl Terminals {
             launch.run_directly();
             record_frame(ctx, term, frame);
         }
+        let at = Instant::now();
         // After a failure, the terminal is deleted like any other that has no window.
         let terminal = self.launch(ctx, term, &launch).map_err(failed)?;
+        if !is_interactive_shell(terminal.command()) {
+            let directory = run.directory.clone();
+            self.mailbox
+                .post(Event::Shell(term, ShellEvent::Started { directory, at }));
+        }
         let keys = terminal.keys();
         self.register(ctx, reply, term, terminal);
         self.on_typing(ctx, reply.attachment, term);
@@ -362,6 +371,9 @@ impl Terminals {
     fn spawn_task(&mut self, ctx: &Context, term: TermId, mut terminal: Terminal) {
         let observer = self.mailbox.map(move |it| Event::Activity(term, it));
         terminal.share(&self.shared, observer);
+        let directory = ctx.state().term(term).map(|shown| shown.cwd.clone());
+        let observer = self.mailbox.map(move |event| Event::Shell(term, event));
+        terminal.follow_commands(observer, directory.unwrap_or_default());
         self.shared.palette.update(ctx.state().meta());
         let (controls, receiver) = mpsc::unbounded_channel();
         let handle = Handle {
@@ -447,6 +459,7 @@ impl Terminals {
                 return ctx.answer(&tool, payload::encode(&ToolTerminalReply::Exited(code)));
             }
             Event::Activity(term, activity) => return self.activities.publish(ctx, term, activity),
+            Event::Shell(..) => return,
         };
         match kind {
             TerminalEvent::Frame(frame) => {

@@ -10,9 +10,9 @@ use apex_core::text::charset::Charset;
 use apex_core::text::edit;
 
 use super::world::{Body, Versions, World};
-use crate::apply::host::{BufferUpdate, Host, OpenBuffer, Survey};
+use crate::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};
 use crate::error::{HistoryError, Result};
-use crate::model::ids::VersionId;
+use crate::model::ids::{SnapshotId, VersionId};
 use crate::model::paths::is_inside;
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::Tree;
@@ -236,6 +236,14 @@ impl Host for Memory {
     fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>> {
         self.step("git_object")?;
         Ok(object.into())
+    }
+
+    fn command_baseline(&self) -> Option<SnapshotId> {
+        unreachable!("only snapshots need it")
+    }
+
+    fn git(&self) -> Option<&dyn Git> {
+        None
     }
 }
 

@@ -11,8 +11,9 @@ use apex_core::model::format::charset_of;
 use apex_core::model::proposal::Change;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::ErrorMessage;
-use apex_history::apply::host::{BufferUpdate, Host, OpenBuffer, Survey};
+use apex_history::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};
 use apex_history::error::{HistoryError, Result};
+use apex_history::model::ids::SnapshotId;
 use apex_history::model::stamp::MODE_MASK;
 use apex_history::model::tree::Tree;
 use apex_history::service::Timeline;
@@ -22,12 +23,15 @@ use super::saving::job::wait_for_turn;
 use super::worker::Session;
 use super::{lookup, rebasing};
 use crate::channels::session::Move;
+use crate::project::changes::Pass;
 use crate::project::git::objects::{Objects, Staged};
+use crate::project::git::plumbing::Plumbing;
 use crate::project::survey;
 use crate::session::services::history_errors::to_wire;
 use crate::storage::disk::save::save;
 use crate::storage::disk::sync_dir;
 use crate::storage::files::{name_of, paths};
+use crate::trust::TrustStatus;
 
 /// It lasts for one job of the worker.
 struct SessionHost<'a> {
@@ -37,6 +41,8 @@ struct SessionHost<'a> {
     state: RefCell<Option<State>>,
     staged: OnceCell<Staged>,
     objects: RefCell<Objects>,
+    git: OnceCell<Option<Plumbing>>,
+    pass: Option<&'a Pass<'a>>,
 }
 
 /// Runs a job on the timeline of a project.
@@ -46,16 +52,28 @@ pub(super) fn with_project<T>(
     job: impl FnOnce(Project<'_>) -> Result<T>,
 ) -> std::result::Result<T, ErrorMessage> {
     let root = scope.root().map_err(to_wire)?;
+    with_root(session, root, None, job).map_err(to_wire)
+}
+
+/// The same for a known root. With a `pass`, the job must take exactly one snapshot.
+pub(super) fn with_root<T>(
+    session: &Session,
+    root: PathBuf,
+    pass: Option<&Pass<'_>>,
+    job: impl FnOnce(Project<'_>) -> Result<T>,
+) -> Result<T> {
     let timeline = &Timeline::open(&session.history, root.clone(), session.requester);
     let host = &SessionHost {
         session,
         state: RefCell::default(),
         staged: OnceCell::new(),
         objects: RefCell::new(Objects::new(root.clone())),
+        git: OnceCell::new(),
+        pass,
         root,
     };
 
-    job(Project { timeline, host }).map_err(to_wire)
+    job(Project { timeline, host })
 }
 
 impl SessionHost<'_> {
@@ -79,6 +97,10 @@ impl Host for SessionHost<'_> {
 
     fn is_attached(&self, id: AttachmentId) -> Result<bool> {
         Ok(self.state()?.meta().attachments.contains_key(&id))
+    }
+
+    fn command_baseline(&self) -> Option<SnapshotId> {
+        self.session.baselines.oldest(&self.root)
     }
 
     fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>> {
@@ -129,7 +151,7 @@ impl Host for SessionHost<'_> {
     }
 
     fn survey(&self, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
-        survey::run(&self.root, survey, previous)
+        survey::run(&self.root, survey, previous, self.pass)
     }
 
     fn exists(&self, path: &Path) -> bool {
@@ -222,5 +244,20 @@ impl Host for SessionHost<'_> {
 
     fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>> {
         self.objects.borrow_mut().read(object)
+    }
+
+    fn git(&self) -> Option<&dyn Git> {
+        let open = || {
+            let mut git = Plumbing::open(&self.root)?;
+            let status = self
+                .session
+                .trust
+                .as_ref()
+                .map(|trust| trust.status(&self.root));
+            git.is_trusted = matches!(status, Some(Ok(TrustStatus::Trusted)));
+            git.is_unchanged = self.pass.is_some_and(Pass::is_repository_unchanged);
+            Some(git)
+        };
+        Some(self.git.get_or_init(open).as_ref()?)
     }
 }

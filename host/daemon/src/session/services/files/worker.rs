@@ -14,6 +14,7 @@ use apex_core::text::Text;
 use apex_history::service::History;
 use apex_history::timeline::Served;
 
+use super::baselines::Baselines;
 use super::tracker::Tracker;
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::Reply;
@@ -23,6 +24,7 @@ use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::Known;
 use crate::storage::files::known::KnownFiles;
+use crate::trust::TrustStore;
 
 type Result<T> = std::result::Result<T, ErrorMessage>;
 type Job = Box<dyn FnOnce(&Session) -> Result<Served> + Send>;
@@ -47,6 +49,8 @@ pub(in crate::session) struct Session {
     pub(super) history: History,
     pub(super) backups: PathBuf,
     pub(super) known: KnownFiles,
+    pub(super) trust: Option<TrustStore>,
+    pub(super) baselines: Baselines,
     pub(super) requester: AttachmentId,
 }
 
@@ -110,6 +114,8 @@ impl Worker {
                 history,
                 backups,
                 known,
+                trust: daemon.trust.clone(),
+                baselines: Baselines::default(),
                 requester: AttachmentId::default(),
             },
             daemon,

@@ -25,6 +25,16 @@ pub(in crate::session) struct Event {
     pub(super) resume: oneshot::Sender<()>,
 }
 
+impl Event {
+    /// Returns the process whose exit this reports, if it does.
+    pub(in crate::session) const fn exited(&self) -> Option<ProcessId> {
+        match self.kind {
+            Some(process::Event::Exited(_)) => Some(self.process),
+            _ => None,
+        }
+    }
+}
+
 pub(super) async fn read(
     process: ProcessId,
     mut running: Running,

@@ -1,0 +1,294 @@
+//! Turns the commands of terminals and of the command line into operations of the timeline.
+//!
+//! This is the session's side: it follows which shells are idle, and gives the worker its jobs. A
+//! line in a terminal never waits for one. A command that the daemon starts does.
+
+mod programs;
+mod projects;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use apex_config::history::{COMMANDS, SWITCH};
+use apex_config::settings::truth;
+use apex_core::ids::{ProcessId, TermId};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::Answer;
+use apex_history::error::{HistoryError, Result};
+use apex_history::timeline::Served;
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+use self::projects::WatchedProjects;
+use super::baselines::Runner;
+use super::worker::{Session, Worker};
+use crate::channels::reply::Reply;
+use crate::lock::lock;
+use crate::mailbox::Mailbox;
+use crate::project;
+use crate::session::context::Context;
+use crate::storage::files::path_of;
+use crate::tasks;
+use crate::terminal::ShellEvent;
+use crate::trust::{TrustStatus, TrustStore};
+
+/// How long changes gather before the snapshot for the next command is renewed. The pause doubles
+/// while a program keeps writing.
+const PAUSE_MIN: Duration = Duration::from_millis(50);
+const PAUSE_MAX: Duration = Duration::from_secs(30);
+/// The changes have stopped if none comes for this long after a snapshot.
+const CALM: Duration = Duration::from_secs(1);
+/// So many snapshots in a row are taken without a longer pause.
+const BURST_COUNT: u32 = 8;
+
+#[derive(Debug)]
+pub(super) enum Event {
+    /// Something has changed in a project since its last snapshot.
+    Changed(PathBuf),
+    /// The pause after that is over.
+    Due(PathBuf),
+    /// The user has trusted a project, or has stopped trusting one.
+    Trust,
+    Failed(String),
+}
+
+#[derive(Debug)]
+pub(super) struct ShellCommands {
+    mailbox: Mailbox<Event>,
+    trust: Option<TrustStore>,
+    /// The directories of the shells that wait for a command.
+    idle: BTreeMap<TermId, PathBuf>,
+    /// The lines of the commands that the daemon has started.
+    lines: BTreeMap<ProcessId, String>,
+    paces: BTreeMap<PathBuf, Pace>,
+    /// Only the worker locks this.
+    projects: Arc<Mutex<WatchedProjects>>,
+    /// The settings as they were last seen.
+    is_on: bool,
+    /// Follows the decisions about trust, once a shell has been idle.
+    trust_watch: JoinSet<()>,
+}
+
+/// How often a project has had a snapshot lately.
+#[derive(Clone, Copy, Debug)]
+struct Pace {
+    burst_count: u32,
+    due_at: Instant,
+}
+
+impl ShellCommands {
+    pub(super) fn new(mailbox: Mailbox<Event>, trust: Option<TrustStore>) -> Self {
+        let changes = mailbox.clone();
+        let wake = Arc::new(move |root| _ = changes.post(Event::Changed(root)));
+        Self {
+            mailbox,
+            trust,
+            idle: BTreeMap::new(),
+            lines: BTreeMap::new(),
+            paces: BTreeMap::new(),
+            projects: Arc::new(Mutex::new(WatchedProjects::new(wake))),
+            is_on: true,
+            trust_watch: JoinSet::new(),
+        }
+    }
+
+    /// Returns the root of the project in which a directory's commands are recorded, if they are.
+    pub(super) fn root_of(&self, state: &State, directory: &Path) -> Option<PathBuf> {
+        if !is_switched_on(state) {
+            return None;
+        }
+
+        let directory = project::resolve(directory);
+        let root = project::root(&directory)?;
+        let is_trusted = matches!(self.trust.as_ref()?.status(root), Ok(TrustStatus::Trusted));
+        (is_trusted && !apex_sys::project::is_shared(root)).then(|| root.into())
+    }
+
+    /// Makes a project's snapshot ready, and then calls `then`, even after a failure.
+    pub(super) fn prepare(
+        &self,
+        worker: &mut Worker,
+        root: PathBuf,
+        then: impl FnOnce() + Send + 'static,
+    ) {
+        self.enqueue(worker, move |projects, session| {
+            let result = projects.prepare(session, &root);
+            then();
+            result
+        });
+    }
+
+    /// `at` must not be later than the start.
+    pub(super) fn process_started(
+        &mut self,
+        state: &State,
+        worker: &mut Worker,
+        process: ProcessId,
+        root: PathBuf,
+        at: Instant,
+    ) {
+        // This is not the real line if that is private.
+        let line = state
+            .meta()
+            .processes
+            .get(&process)
+            .map(|known| known.command.clone());
+        self.lines.insert(process, line.unwrap_or_default());
+        self.start(worker, Runner::Process(process), root, at);
+    }
+
+    pub(super) fn process_exited(&mut self, worker: &mut Worker, process: ProcessId) {
+        if let Some(line) = self.lines.remove(&process) {
+            self.end(worker, Runner::Process(process), &[line], Instant::now());
+        }
+    }
+
+    pub(super) fn shell_event(
+        &mut self,
+        state: &State,
+        worker: &mut Worker,
+        term: TermId,
+        event: ShellEvent,
+    ) {
+        self.idle.remove(&term);
+        match event {
+            ShellEvent::Idle(directory) => {
+                let directory = path_of(&directory);
+                if let Some(root) = self.root_of(state, &directory) {
+                    self.paces.remove(&root);
+                    self.prepare(worker, root, || {});
+                }
+                self.idle.insert(term, directory);
+                self.watch_trust();
+            }
+            ShellEvent::Started { directory, at } => {
+                if let Some(root) = self.root_of(state, &path_of(&directory)) {
+                    self.start(worker, Runner::Terminal(term), root, at);
+                }
+            }
+            ShellEvent::Ended { lines, at } => {
+                self.end(worker, Runner::Terminal(term), &lines, at);
+            }
+            ShellEvent::Closed => {}
+        }
+    }
+
+    /// Follows a change of the settings.
+    pub(super) fn advance(&mut self, state: &State, worker: &mut Worker) {
+        let is_on = is_switched_on(state);
+        if std::mem::replace(&mut self.is_on, is_on) == is_on {
+            return;
+        }
+
+        self.enqueue(worker, |projects, _| {
+            projects.clear();
+            Ok(())
+        });
+        self.prepare_idle(state, worker, None);
+    }
+
+    pub(super) fn event(&mut self, ctx: &mut Context, worker: &mut Worker, event: Event) {
+        match event {
+            Event::Changed(root) => {
+                let due_at = self.schedule(&root);
+                let mailbox = self.mailbox.clone();
+                tasks::spawn(async move {
+                    tokio::time::sleep_until(due_at).await;
+                    mailbox.post(Event::Due(root));
+                });
+            }
+            Event::Due(root) => self.prepare_idle(ctx.state(), worker, Some(&root)),
+            Event::Trust => self.prepare_idle(ctx.state(), worker, None),
+            Event::Failed(why) => {
+                ctx.warn(vec![format!(
+                    "commands are not recorded in the timeline: {why}"
+                )]);
+            }
+        }
+    }
+
+    /// Makes the snapshots ready for the idle shells, or for those in one project.
+    fn prepare_idle(&self, state: &State, worker: &mut Worker, only: Option<&Path>) {
+        let roots = self
+            .idle
+            .values()
+            .filter_map(|directory| self.root_of(state, directory));
+        for root in BTreeSet::from_iter(roots) {
+            if only.is_none_or(|only| only == root) {
+                self.prepare(worker, root, || {});
+            }
+        }
+    }
+
+    fn watch_trust(&mut self) {
+        if self.trust_watch.is_empty()
+            && let Some(trust) = &self.trust
+        {
+            let mut changes = trust.subscribe();
+            let mailbox = self.mailbox.clone();
+            self.trust_watch.spawn(async move {
+                while changes.changed().await.is_ok() && mailbox.post(Event::Trust) {}
+            });
+        }
+    }
+
+    /// Returns when a project that has just changed gets its next snapshot.
+    fn schedule(&mut self, root: &Path) -> Instant {
+        let now = Instant::now();
+        self.paces.retain(|_, pace| now < pace.due_at + CALM);
+
+        let burst_count = self.paces.get(root).map_or(0, |pace| pace.burst_count + 1);
+        let factor = 2_u32.saturating_pow(burst_count.saturating_sub(BURST_COUNT));
+        let due_at = now + PAUSE_MIN.saturating_mul(factor).min(PAUSE_MAX);
+        self.paces.insert(
+            root.into(),
+            Pace {
+                burst_count,
+                due_at,
+            },
+        );
+        due_at
+    }
+
+    fn start(&self, worker: &mut Worker, runner: Runner, root: PathBuf, at: Instant) {
+        self.enqueue(worker, move |projects, session| {
+            projects.start(session, runner, root, at)
+        });
+    }
+
+    fn end(&self, worker: &mut Worker, runner: Runner, lines: &[String], at: Instant) {
+        let programs = programs::describe(lines);
+        let is_on = self.is_on;
+        self.enqueue(worker, move |projects, session| {
+            match session.baselines.remove(runner) {
+                Some(baseline) if is_on => projects.end(session, &baseline, programs, at),
+                _ => Ok(()),
+            }
+        });
+    }
+
+    fn enqueue(
+        &self,
+        worker: &mut Worker,
+        job: impl FnOnce(&mut WatchedProjects, &Session) -> Result<()> + Send + 'static,
+    ) {
+        let projects = self.projects.clone();
+        let mailbox = self.mailbox.clone();
+        worker.enqueue(Reply::NOBODY, move |session| {
+            match job(&mut lock(&projects), session) {
+                // The setting has changed while the job was waiting.
+                Ok(()) | Err(HistoryError::SwitchedOff) => {}
+                Err(error) => _ = mailbox.post(Event::Failed(error.to_string())),
+            }
+            Ok(Served::Answer(Answer::Done))
+        });
+    }
+}
+
+fn is_switched_on(state: &State) -> bool {
+    let settings = &state.meta().settings;
+    let is_on = |key: &str| settings.get(key).and_then(|value| truth(value)) != Some(false);
+    is_on(SWITCH) && is_on(COMMANDS)
+}

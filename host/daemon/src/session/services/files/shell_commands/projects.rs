@@ -1,0 +1,219 @@
+//! The projects in which commands are recorded, each with the snapshot that is kept ready.
+//!
+//! Only the worker's jobs use this, one at a time, and everything here blocks.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use apex_history::error::Result;
+use apex_history::timeline::Project;
+use apex_history::timeline::commands::{self, CLOCK_TICK, Refreshed, ShellCommand};
+use tokio::time::Instant;
+
+use super::super::baselines::{Baseline, Runner};
+use super::super::history_host::with_root;
+use super::super::worker::Session;
+use crate::project::changes::{ChangeWatch, Quiet};
+
+/// The most projects that are watched.
+const PROJECT_COUNT_MAX: usize = 8;
+/// How long a project is left alone after its snapshot has failed, as it does if it is too large.
+const FAILURE_PAUSE: Duration = Duration::from_secs(600);
+
+/// Tells the session that a project has changed. It must not block.
+pub(super) type Wake = Arc<dyn Fn(PathBuf) + Send + Sync>;
+
+pub(super) struct WatchedProjects {
+    wake: Wake,
+    /// The one that was used last comes last.
+    watched: Vec<Watched>,
+    failures: Vec<(PathBuf, Instant)>,
+}
+
+struct Watched {
+    root: PathBuf,
+    changes: ChangeWatch,
+    /// When the first pass ended, so that the whole project has been watched since.
+    armed_at: Option<Instant>,
+    last_pass: Option<LastPass>,
+}
+
+#[derive(Clone, Copy)]
+struct LastPass {
+    snapshots: Refreshed,
+    /// The time between the two snapshots.
+    quiet: Quiet,
+    ended_at: Instant,
+}
+
+impl std::fmt::Debug for WatchedProjects {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "WatchedProjects({})", self.watched.len())
+    }
+}
+
+impl WatchedProjects {
+    pub(super) fn new(wake: Wake) -> Self {
+        Self {
+            wake,
+            watched: Vec::new(),
+            failures: Vec::new(),
+        }
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.watched.clear();
+        self.failures.clear();
+    }
+
+    /// Makes the snapshot for the next command ready.
+    pub(super) fn prepare(&mut self, session: &Session, root: &Path) -> Result<()> {
+        let Some(project) = self.find_or_watch(root) else {
+            return Ok(());
+        };
+
+        project.changes.catch_up();
+        if project.changes.quiet().lasted_until(Instant::now())
+            && with_root(session, root.into(), None, commands::baseline)?.is_some()
+        {
+            return Ok(());
+        }
+        self.take_snapshot(session, commands::prepare)
+    }
+
+    /// Chooses the snapshot with which a command that has started will be compared.
+    pub(super) fn start(
+        &mut self,
+        session: &Session,
+        runner: Runner,
+        root: PathBuf,
+        started_at: Instant,
+    ) -> Result<()> {
+        let Some(project) = self.find_or_watch(&root) else {
+            return Ok(());
+        };
+
+        let mut is_ready = project.changes.quiet().lasted_until(started_at);
+        let snapshot = match project.last_pass.filter(|pass| pass.ended_at > started_at) {
+            // That snapshot may have a part of the command's work, so the one before is safer.
+            Some(LastPass {
+                snapshots, quiet, ..
+            }) => {
+                let is_unchanged = snapshots.previous == Some(snapshots.newest);
+                is_ready &= is_unchanged || quiet.lasted_until(started_at);
+                snapshots.previous.or(Some(snapshots.newest))
+            }
+            None => with_root(session, root.clone(), None, commands::baseline)?,
+        };
+
+        let baseline = Baseline {
+            root,
+            started_at,
+            snapshot,
+            is_ready: is_ready && snapshot.is_some(),
+        };
+        session.baselines.insert(runner, baseline);
+        Ok(())
+    }
+
+    /// Gives a command its row, if it has changed the project.
+    pub(super) fn end(
+        &mut self,
+        session: &Session,
+        baseline: &Baseline,
+        programs: String,
+        ended_at: Instant,
+    ) -> Result<()> {
+        let Baseline {
+            root, started_at, ..
+        } = baseline;
+        let Some(Watched {
+            changes, armed_at, ..
+        }) = self.find_or_watch(root)
+        else {
+            return Ok(());
+        };
+
+        changes.catch_up();
+        let was_watched = armed_at.is_some_and(|armed_at| armed_at <= *started_at);
+        if was_watched && !changes.has_changed_since(*started_at) {
+            return Ok(());
+        }
+
+        // No snapshot has the time of the root itself, which the removal of an entry changes.
+        let age = started_at.elapsed();
+        let modified = root.metadata().and_then(|root| root.modified());
+        let root_age = modified.ok().and_then(|time| time.elapsed().ok());
+        let command = ShellCommand {
+            programs,
+            started_ms: commands::time_before(age),
+            duration: ended_at.duration_since(*started_at),
+            baseline: baseline.snapshot,
+            is_ready: baseline.is_ready,
+            has_touched_files: changes.have_files_changed_since(*started_at)
+                || root_age.is_some_and(|root_age| root_age <= age + CLOCK_TICK),
+        };
+        self.take_snapshot(session, |project| commands::record(project, &command))
+    }
+
+    /// Runs a job on the project that was found last. Only its changed directories are read.
+    fn take_snapshot(
+        &mut self,
+        session: &Session,
+        job: impl FnOnce(Project<'_>) -> Result<Refreshed>,
+    ) -> Result<()> {
+        let mut project = self.watched.pop().expect("one has just been found");
+        let pass = project.changes.begin_pass();
+        let quiet = pass.quiet();
+
+        match with_root(session, project.root.clone(), Some(&pass), job) {
+            Ok(snapshots) => {
+                let ended_at = Instant::now();
+                project.armed_at.get_or_insert(ended_at);
+                project.last_pass = Some(LastPass {
+                    snapshots,
+                    quiet,
+                    ended_at,
+                });
+                self.watched.push(project);
+                Ok(())
+            }
+            // The pass has taken the changes, so its watch is dropped.
+            Err(error) => {
+                self.failures.push((project.root, Instant::now()));
+                Err(error)
+            }
+        }
+    }
+
+    /// Returns none for a project whose snapshot has failed recently.
+    fn find_or_watch(&mut self, root: &Path) -> Option<&Watched> {
+        self.failures.retain(|(_, at)| at.elapsed() < FAILURE_PAUSE);
+        if self.failures.iter().any(|(failed, _)| failed == root) {
+            return None;
+        }
+
+        let project = match self.watched.iter().position(|project| project.root == root) {
+            Some(index) => self.watched.remove(index),
+            None => Watched::new(root, self.wake.clone()),
+        };
+        if self.watched.len() == PROJECT_COUNT_MAX {
+            self.watched.remove(0);
+        }
+        self.watched.push(project);
+        self.watched.last()
+    }
+}
+
+impl Watched {
+    fn new(root: &Path, wake: Wake) -> Self {
+        let key = root.to_owned();
+        Self {
+            root: root.into(),
+            changes: ChangeWatch::new(root.into(), move || wake(key.clone())),
+            armed_at: None,
+            last_pass: None,
+        }
+    }
+}

@@ -1,0 +1,264 @@
+//! Finds where a shell's commands start and end, without any help from the shell.
+//!
+//! 1. A command starts when a line is entered. Lines that are entered before it ends join it.
+//! 2. It ends when a shell has the terminal again and sleeps, with no child left to wait for.
+//! 3. Its text is read from the screen, because a program such as `rm` is gone before anybody can
+//!    ask the kernel for its name, and the keys do not show what the shell's history has supplied.
+
+use std::mem;
+
+use apex_core::model::term::is_shell;
+use tokio::time::Instant;
+
+use super::keys::Keys;
+use super::pty::{Program, WaitingShell};
+use super::screen::Screen;
+use crate::mailbox::Mailbox;
+
+/// A shell may print its prompt again before the line that was entered.
+const NEWLINE_COUNT_MAX: usize = 4;
+/// The most lines that are kept for one command.
+const LINE_COUNT_MAX: usize = 16;
+
+#[derive(Debug)]
+pub(crate) enum ShellEvent {
+    /// The shell is in this directory, and a command may start soon.
+    Idle(String),
+    Started {
+        directory: String,
+        at: Instant,
+    },
+    /// The lines are the user's text, so they must never be stored.
+    Ended {
+        lines: Vec<String>,
+        at: Instant,
+    },
+    Closed,
+}
+
+/// Dropping it ends the running command.
+#[derive(Debug)]
+pub(super) struct CommandLines {
+    observer: Mailbox<ShellEvent>,
+    /// The shell as it was at its last prompt.
+    shell: Option<WaitingShell>,
+    directory: String,
+    running: Option<RunningCommand>,
+    /// Whether the last inspection has found a waiting shell, which the next one has to confirm.
+    is_settling: bool,
+    /// The text before the cursor when the first key of this line came, and of an earlier one.
+    prompt: Option<String>,
+    known_prompt: String,
+    entered: Option<EnteredLine>,
+}
+
+#[derive(Debug, Default)]
+struct RunningCommand {
+    lines: Vec<String>,
+    /// The first program that was seen in the foreground, in case no line can be read.
+    program: Option<String>,
+    /// Until the shell has answered the last line, it only seems to be waiting.
+    awaits_echo: bool,
+}
+
+/// A line whose echo may be incomplete.
+#[derive(Debug)]
+struct EnteredLine {
+    prompt: String,
+    /// The cursor's line when it was entered.
+    shown: String,
+    newline_count: usize,
+}
+
+/// Returns whether a terminal's command only starts a shell, as an empty one does.
+pub(crate) fn is_interactive_shell(command: &str) -> bool {
+    let mut words = command.split_whitespace();
+    let Some(program) = words.next() else {
+        return true;
+    };
+    is_shell(program.rsplit('/').next().unwrap_or(program))
+        && words.all(|word| word.starts_with('-'))
+}
+
+impl CommandLines {
+    /// A terminal that does not start with a shell is running its command already.
+    pub(super) fn new(observer: Mailbox<ShellEvent>, directory: String, command: &str) -> Self {
+        let running = (!is_interactive_shell(command)).then(|| RunningCommand {
+            lines: vec![command.into()],
+            ..RunningCommand::default()
+        });
+        Self {
+            observer,
+            shell: None,
+            directory,
+            running,
+            is_settling: false,
+            prompt: None,
+            known_prompt: String::new(),
+            entered: None,
+        }
+    }
+
+    pub(super) const fn is_settling(&self) -> bool {
+        self.is_settling
+    }
+
+    /// Looks at the input so far, whose echo the screen must not have yet.
+    pub(super) fn on_input(&mut self, keys: &Keys, screen: &Screen) {
+        let typing = keys.take_typing();
+        if typing.has_keys && self.prompt.is_none() {
+            self.prompt = Some(screen.cursor_line(true));
+            if self.running.is_none() && typing.entered.is_none() {
+                self.observer.post(ShellEvent::Idle(self.directory.clone()));
+            }
+        }
+
+        let Some(entered) = typing.entered else {
+            return;
+        };
+        let mut prompt = self.prompt.take().unwrap_or_default();
+        let shell = self.shell.as_ref().map(|shell| shell.pid);
+        if self.running.is_some() && (shell.is_none() || entered.foreground != shell) {
+            // The line is for the command's program.
+            return;
+        }
+
+        if self.running.is_some() && !entered.has_line_editor {
+            // It may be the answer to a `read`, so only the usual prompt makes it a command.
+            if self.known_prompt.is_empty() {
+                return;
+            }
+            prompt.clone_from(&self.known_prompt);
+        }
+
+        if self.running.is_none() {
+            self.observer.post(ShellEvent::Started {
+                directory: self.directory.clone(),
+                at: entered.at,
+            });
+        }
+        self.running.get_or_insert_default().awaits_echo = true;
+        self.is_settling = false;
+        self.entered = Some(EnteredLine {
+            prompt,
+            shown: screen.cursor_line(false),
+            newline_count: 0,
+        });
+    }
+
+    /// Gives the screen some output, and reads an entered line just before the cursor leaves it.
+    pub(super) fn feed(&mut self, keys: &Keys, screen: &mut Screen, mut bytes: &[u8]) {
+        self.on_input(keys, screen);
+        if let Some(running) = &mut self.running {
+            running.awaits_echo = false;
+        }
+
+        while self.entered.is_some()
+            && let Some(end) = memchr::memchr(b'\n', bytes)
+        {
+            screen.feed(&bytes[..end]);
+            self.read_line(&screen.cursor_line(false));
+            screen.feed(b"\n");
+            bytes = &bytes[end + 1..];
+        }
+        screen.feed(bytes);
+    }
+
+    fn read_line(&mut self, line: &str) {
+        let Some(mut entered) = self.entered.take() else {
+            return;
+        };
+
+        // Keys that were typed ahead make the text before the cursor longer than the prompt.
+        let prompts = [&self.known_prompt, &entered.prompt];
+        let prompts = &prompts[usize::from(self.known_prompt.is_empty())..];
+        let strip = |line: &str| {
+            prompts.iter().find_map(|prompt| {
+                let rest = line.strip_prefix(prompt.as_str())?.trim();
+                Some(((*prompt).clone(), rest.to_owned()))
+            })
+        };
+
+        match strip(line).or_else(|| strip(&entered.shown).filter(|(_, text)| !text.is_empty())) {
+            Some((prompt, text)) => {
+                self.known_prompt = prompt;
+                if let Some(running) = &mut self.running
+                    && running.lines.len() < LINE_COUNT_MAX
+                {
+                    running.lines.push(text);
+                }
+            }
+            None if entered.newline_count < NEWLINE_COUNT_MAX => {
+                entered.newline_count += 1;
+                self.entered = Some(entered);
+            }
+            None => {}
+        }
+    }
+
+    /// `foreground` names the program that the shell is running.
+    pub(super) fn inspect(&mut self, program: &Program, screen: &Screen, foreground: Option<&str>) {
+        self.on_input(&program.keys, screen);
+        match &mut self.running {
+            Some(running) if running.program.is_none() => {
+                running.program = foreground.map(String::from);
+            }
+            None if self.shell.is_some() => return,
+            _ => {}
+        }
+
+        let awaits_echo = self
+            .running
+            .as_ref()
+            .is_some_and(|running| running.awaits_echo);
+        let waiting = program.waiting_shell().filter(|now| {
+            // A line editor gives up its mode for as long as a command runs.
+            let is_between_programs = self.shell.as_ref().is_some_and(|before| {
+                before.pid == now.pid && before.has_line_editor && !now.has_line_editor
+            });
+            !awaits_echo && !is_between_programs
+        });
+
+        let was_settling = mem::replace(&mut self.is_settling, waiting.is_some());
+        let Some(shell) = waiting.filter(|_| was_settling) else {
+            return;
+        };
+
+        self.is_settling = false;
+        self.end();
+        if let Some(directory) = &shell.directory {
+            self.directory.clone_from(directory);
+        }
+        self.shell = Some(shell);
+        self.observer.post(ShellEvent::Idle(self.directory.clone()));
+
+        // Keys for the command's program have not followed a prompt.
+        let line = screen.cursor_line(true);
+        self.prompt
+            .take_if(|prompt| prompt.is_empty() || !line.starts_with(prompt.as_str()));
+    }
+
+    fn end(&mut self) {
+        self.entered = None;
+        let Some(RunningCommand {
+            mut lines, program, ..
+        }) = self.running.take()
+        else {
+            return;
+        };
+
+        lines.retain(|line| !line.is_empty());
+        if lines.is_empty() {
+            lines.extend(program);
+        }
+        let at = Instant::now();
+        self.observer.post(ShellEvent::Ended { lines, at });
+    }
+}
+
+impl Drop for CommandLines {
+    fn drop(&mut self) {
+        self.end();
+        self.observer.post(ShellEvent::Closed);
+    }
+}

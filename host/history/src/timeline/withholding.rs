@@ -1,0 +1,90 @@
+//! Decides which files a snapshot leaves unread, although their present names would allow a copy.
+
+use std::collections::BTreeMap;
+
+use crate::apply::host::Host;
+use crate::error::Result;
+use crate::model::paths::Paths;
+use crate::model::snapshot::Snapshot;
+use crate::model::tree::{Entry, Gap, Kind, Source};
+use crate::names::path_of;
+use crate::plan::differences::{is_identical, is_same};
+use crate::service::Timeline;
+use crate::store::policy::looks_secret;
+
+/// A file that has to be read.
+pub(super) struct Candidate<'a> {
+    pub(super) name: String,
+    pub(super) entry: &'a mut Entry,
+}
+
+pub(super) struct Withholding<'a> {
+    pub(super) timeline: &'a Timeline,
+    pub(super) host: &'a dyn Host,
+    pub(super) paths: &'a Paths,
+    pub(super) previous: &'a Snapshot,
+}
+
+impl Withholding<'_> {
+    /// Gives each such file its reason and removes it from the list. The store refuses a renamed
+    /// file that was private or excluded, once it has been told of the rename here.
+    pub(super) fn sort_out(&self, files: &mut Vec<Candidate<'_>>) -> Result<()> {
+        if files.is_empty() {
+            return Ok(());
+        }
+
+        let renames = self.renames_of_unstored(files);
+        if !renames.is_empty() {
+            self.timeline.follow_renames(&renames)?;
+        }
+
+        files.retain_mut(|file| {
+            let Some(gap) = self.reason(file) else {
+                return true;
+            };
+            file.entry.kind = Kind::File(Source::Nowhere(gap));
+            false
+        });
+        Ok(())
+    }
+
+    fn renames_of_unstored(&self, files: &[Candidate<'_>]) -> Vec<[String; 2]> {
+        let by_inode = BTreeMap::from_iter(files.iter().map(|file| (file.entry.stamp.inode, file)));
+
+        let mut renames = Vec::new();
+        self.previous.disk.visit("", &mut |directory, name, old| {
+            if old.gap().is_some()
+                && let Some(file) = by_inode.get(&old.stamp.inode)
+                && is_identical(old, file.entry)
+            {
+                let old_name = format!("{directory}{name}");
+                if old_name != file.name {
+                    renames.push([old_name, file.name.clone()]);
+                }
+            }
+        });
+        renames
+    }
+
+    fn reason(&self, file: &Candidate<'_>) -> Option<Gap> {
+        let Candidate { name, entry } = file;
+        if self.paths.at_risk.covers(name) {
+            return None;
+        }
+
+        let old = self.previous.entry(name);
+        let is_untracked = || self.host.staged_object(name).is_none();
+
+        // Another branch may lack the line in `.gitignore`.
+        let was_ignored = matches!(old.and_then(Entry::gap), Some(Gap::Ignored | Gap::Secret));
+        if was_ignored && looks_secret(&path_of(name), b"") && is_untracked() {
+            return Some(Gap::Secret);
+        }
+
+        let has_copy = old.is_some_and(|old| old.hash().is_some() && is_same(old, entry));
+        if self.paths.spares_untracked() && !has_copy && is_untracked() {
+            return Some(Gap::Untracked);
+        }
+        None
+    }
+}
