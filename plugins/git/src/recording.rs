@@ -1,5 +1,6 @@
-//! Makes each change an operation in apex's timeline. apex records the files, and the operation's
-//! note has the rest of the repository.
+//! Makes each change an operation in apex's timeline. Its snapshots have the files and the
+//! repository. Its note tells which operations are steps of one command, and describes the changes
+//! for which there is no snapshot, such as staging.
 
 use apex_sdk::timeline::{self, Plan};
 use apex_sdk::{Error, Result, answers, files};
@@ -71,7 +72,7 @@ pub struct Recording {
 impl Recording {
     pub async fn begin(root: &str, summary: &str, risk: &Risk) -> Self {
         let before = State::read(root).await;
-        let plan = Plan {
+        let mut plan = Plan {
             paths: risk
                 .paths
                 .iter()
@@ -86,6 +87,11 @@ impl Recording {
                 .unwrap_or_default(),
             ..Plan::new(root, summary)
         };
+        if risk.reach == Reach::Hooks {
+            // Naming only the repository keeps the snapshots from copying untracked files.
+            plan.paths.push(".git".into());
+        }
+
         let begun = async {
             before.as_ref().map_err(Clone::clone)?;
             let request = timeline::begin(&plan)?;
@@ -159,7 +165,12 @@ impl Recording {
         let request = match self.begun.take() {
             Some(begun) => timeline::end(begun, summary, &encode(&records)),
             None => {
-                if self.reach == Reach::WorkTree || !self.plan.paths.is_empty() {
+                let changes_files = match self.reach {
+                    Reach::Paths => !self.plan.paths.is_empty(),
+                    Reach::Hooks => false,
+                    Reach::WorkTree => true,
+                };
+                if changes_files {
                     records = vec![Record::Unrecorded];
                 }
                 add(&self.plan.directory, summary, &records)

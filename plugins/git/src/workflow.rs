@@ -18,7 +18,7 @@ mod message;
 
 mod branches;
 
-mod step;
+mod restaging;
 
 mod merges;
 
@@ -44,7 +44,7 @@ mod pull;
 
 mod push;
 
-mod removal;
+mod steps;
 
 mod undo;
 

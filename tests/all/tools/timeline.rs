@@ -294,7 +294,14 @@ impl Walk {
                 .any(|it| it.get(name).is_some_and(|it| it.1.len() > FILE_LEN_MAX));
             let has_no_room = ended.stderr.contains("does not fit");
             let is_named = ended.stderr.contains(&format!("{name} was "));
-            is_named && (is_large || has_no_room || name.split('/').any(|it| it.contains(".log")))
+            let is_spared = ended
+                .stderr
+                .contains(&format!("{name} was not restored: a commit"));
+            is_named
+                && (is_large
+                    || is_spared
+                    || has_no_room
+                    || name.split('/').any(|it| it.contains(".log")))
         };
         let names = BTreeSet::from_iter(wanted.keys().chain(now.keys()));
         let excused = Vec::from_iter(names.iter().filter(|it| is_unstored(it)));

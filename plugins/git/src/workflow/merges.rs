@@ -3,8 +3,8 @@
 use apex_sdk::Result;
 
 use super::context::{Context, Outcome};
+use super::restaging::LIST_DIFFERENCES;
 use super::settings::Settings;
-use super::step;
 use crate::ask;
 use crate::refs::Commit;
 use crate::repository::Repository;
@@ -59,6 +59,6 @@ async fn is_trivial(at: &Repository, merge: &Commit) -> Result<bool> {
         return Ok(false);
     };
 
-    let diff = |trees: [&str; 2]| at.git(step::LIST_DIFFERENCES).arguments(&trees).read();
+    let diff = |trees: [&str; 2]| at.git(LIST_DIFFERENCES).arguments(&trees).read();
     Ok(diff([&base, theirs]).await? == diff([ours, &merge.hash]).await?)
 }

@@ -2,11 +2,10 @@
 
 use super::context::{Change, Context, Outcome, fail};
 use super::range::Range;
-use super::step::Step;
 use super::todo::{self, Edit};
-use super::{merges, message, rewrite, undo, work_tree};
+use super::{merges, message, restaging, rewrite, work_tree};
 use crate::refs::Commit;
-use crate::state::{Entry, State};
+use crate::state::State;
 
 /// Prints git's steps between two NULs, and replaces them with its input. Git cancels the rebase if
 /// that is empty, as it is if the tool has stopped.
@@ -145,32 +144,6 @@ async fn rebase(ctx: Context<'_>, commits: &[Commit], mut change: Change) -> Out
 
     change.git = change.git.arguments(&[base]);
     let outcome = work_tree::change_saved(ctx, "rebasing", risk, change).await;
-    restage(ctx, before).await?;
+    restaging::run(ctx.at, &before).await?;
     outcome.map(drop)
-}
-
-/// Git applies its stash without the index. This stages again what was staged, in the files that
-/// the rebase has left alone.
-async fn restage(ctx: Context<'_>, before: State) -> Outcome<()> {
-    if before.staged.is_empty() {
-        return Ok(());
-    }
-    let after = State::read(&ctx.at.root).await?;
-    if after.operation.is_some() {
-        return Ok(());
-    }
-    let states = [before, after];
-    let changed = undo::committed(ctx.at, &states).await?;
-    let [before, _] = states;
-    let unchanged = before
-        .staged
-        .into_iter()
-        .filter(|(path, _)| !changed.contains_key(path));
-    let step = Step {
-        index: unchanged
-            .map(|(path, [_, staged])| (path, [staged, Entry::new()]))
-            .collect(),
-        ..Step::default()
-    };
-    Ok(undo::write_index(ctx.at, &step).await?)
 }

@@ -58,7 +58,7 @@ pub async fn warn_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<()> {
 }
 
 /// Says which remote branch has a commit, if any does.
-pub async fn describe_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<Option<String>> {
+async fn describe_if_pushed(ctx: Context<'_>, commit: &Commit) -> Outcome<Option<String>> {
     let filter = format!("--contains={}", commit.hash);
     let branches = Branch::list(&ctx.at.root, &[&filter]).await?;
     let remote = branches.iter().find(|branch| !branch.is_local());

@@ -67,7 +67,7 @@ async fn recover_autostash(at: &Repository) -> Result {
 }
 
 /// Has git forget an operation. Returns the stash that it then makes of its automatic one.
-pub async fn quit(at: &Repository, command: &str) -> Result<Option<Stash>> {
+async fn quit(at: &Repository, command: &str) -> Result<Option<Stash>> {
     let before = Stash::list(&at.root).await?;
     at.hooked(command).arguments(&["--quit"]).read().await?;
     if command == "rebase" {

@@ -338,3 +338,32 @@ fn undo_names_a_commit_that_a_shell_has_added_to_a_rebase() {
         "{report}"
     );
 }
+
+#[test]
+fn undo_takes_back_git_in_a_shell_and_warns_of_its_pushed_commit() {
+    let editor = start(&[REMOTE, "echo mine >a"]);
+    let committed = editor.window(&["exec", "--wait", "git commit -qam shell"]);
+    assert_eq!(committed.code, Some(0), "{committed:?}");
+    sh(&editor.home, "git push");
+
+    let report = run(&editor, "0", "Git undo");
+
+    assert!(
+        report.contains("has been pushed to origin/main"),
+        "{report}"
+    );
+    assert!(report.contains("\"git commit\"; removed"), "{report}");
+    assert_eq!(
+        sh(&editor.home, "git status -s; git log --format=%s"),
+        " M a\nbase"
+    );
+}
+
+#[test]
+fn a_commit_copies_no_untracked_files() {
+    let editor = start(&["echo mine >a; git add a; echo data >untracked"]);
+
+    run(&editor, "0", "Commit one");
+
+    assert!(History::connect(&editor.home).list("untracked").is_empty());
+}
