@@ -25,6 +25,7 @@ mod git;
 mod grants;
 mod hostile;
 mod hostile_services;
+mod interleaving;
 mod jj;
 mod json;
 mod keymaps;

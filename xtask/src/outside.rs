@@ -46,6 +46,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "mcp::the_official_client_",
             "tools::agent::",
             "tools::hostile::streams::a_tool_connects_only_",
+            "tools::interleaving::",
             "tools::sharing::",
             "tools::timeline::",
         ],

@@ -16,7 +16,7 @@ use crate::login::{self, Login};
 use crate::protocol::agent::{Prompt, PromptBlock, StopReason};
 use crate::session::{self, AGENT, ID, LAST_MODE, Session};
 use crate::text::one_line;
-use crate::transcript::{Transcript, Voice, file_count};
+use crate::transcript::{Transcript, Voice};
 use crate::turns::{self, Skipped, Turn};
 use crate::{mode, review};
 
@@ -412,11 +412,8 @@ impl Dialogue {
     async fn end_turn(&self, turn: &Turn, begun: Option<u64>) -> Result {
         turn.end(begun).await?;
         let files = turn.changes().await?;
-        let mut note = format!(
-            "Turn {} changed {}.\n",
-            turn.number,
-            file_count(files.len())
-        );
+        let changed = turns::summary(&files);
+        let mut note = format!("Turn {} changed {changed}.\n", turn.number);
         note.extend(files.iter().take(NAMED_COUNT_MAX).map(turns::line));
         if files.len() > NAMED_COUNT_MAX {
             note += "…";

@@ -14,7 +14,7 @@ use crate::merge;
 use crate::session::{REVIEWED, TAKEN_BACK};
 use crate::text::one_line;
 use crate::transcript::{Transcript, Voice, file_count};
-use crate::turns::{self, Turn, UNDO_MARK};
+use crate::turns::{self, REPOSITORY, Turn, UNDO_MARK};
 
 pub const LIST_SUFFIX: &str = "/+Turn";
 pub const DIFF_SUFFIX: &str = "/+TurnDiff";
@@ -120,6 +120,7 @@ pub async fn compare(turn: &Turn, file: &str, call: &Call, takes_focus: bool) ->
     // by now, the comparison would mix in what the agent did not do.
     let mut loaded = None;
     if texts.is_ok()
+        && file != REPOSITORY
         && let Ok(request) = files::load(&path)
     {
         loaded = tasks::finished(request).await.ok().map(|it| it.buffer);
@@ -196,6 +197,18 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
         out.line(
             Voice::Note,
             &format!("Took back turn {number} in {count}. {undo}."),
+        );
+    }
+    let is_repository_back = files.iter().any(|file| file.path == REPOSITORY)
+        && done
+            .problems
+            .iter()
+            .all(|problem| problem.path != REPOSITORY)
+        && !done.summary.is_empty();
+    if is_repository_back {
+        out.line(
+            Voice::Note,
+            &format!("Restored git's state: {}.", one_line(&done.summary)),
         );
     }
     for Remark { path, reason, .. } in &done.kept {

@@ -8,8 +8,11 @@ use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result, tasks};
 
 use crate::text::one_line;
+use crate::transcript::file_count;
 
 const PREFIX: &str = "agent-";
+/// The name under which the timeline lists the changes to git's refs, stashes and index.
+pub const REPOSITORY: &str = ".git";
 pub const UNDO_MARK: &str = "agent-revert";
 
 #[derive(Clone)]
@@ -21,6 +24,8 @@ pub struct Turn {
 /// The result of taking a turn back.
 #[derive(Default)]
 pub struct TakenBack {
+    /// It names the commits that have left a branch.
+    pub summary: String,
     pub file_count: usize,
     pub problems: Vec<Remark>,
     pub kept: Vec<Remark>,
@@ -125,6 +130,7 @@ impl Turn {
             return Ok(TakenBack::default());
         };
         Ok(TakenBack {
+            summary: done.summary,
             file_count: done.file_count as usize,
             problems: done.problems,
             kept: done.kept,
@@ -137,6 +143,15 @@ impl Turn {
             first: format!("{PREFIX}{}", self.number),
             last: format!("{PREFIX}{}-end", self.number),
         }
+    }
+}
+
+/// Returns a text such as "2 files and git's state".
+pub fn summary(files: &[ChangedFile]) -> String {
+    match files.iter().filter(|file| file.path != REPOSITORY).count() {
+        count if count == files.len() => file_count(count),
+        0 => "git's state".into(),
+        count => format!("{} and git's state", file_count(count)),
     }
 }
 
