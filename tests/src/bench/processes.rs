@@ -101,6 +101,11 @@ pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
     user_and_system_ms(pid, 11)
 }
 
+/// Like [`cpu_ms`], with the children that the process has waited for.
+pub(super) fn family_cpu_ms(pid: u32) -> Result<f64, BenchError> {
+    Ok(cpu_ms(pid)? + user_and_system_ms(pid, 13)?)
+}
+
 /// Like [`cpu_ms`], for all the children that this process has waited for.
 pub(super) fn children_cpu_ms() -> Result<f64, BenchError> {
     user_and_system_ms(std::process::id(), 13)

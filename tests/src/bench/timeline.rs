@@ -1,9 +1,11 @@
-//! The time of a later snapshot beside `git status`, and that of staging a hunk.
+//! The time of a later snapshot beside `git status`, that of staging a hunk, and the CPU time that
+//! a command in a terminal costs the daemon.
 
 use std::time::Duration;
 
 use super::BenchError;
 use super::find::write_project;
+use super::processes::{children_cpu_ms, family_cpu_ms, wait_idle};
 use super::stats::{Samples, now};
 use super::table::{Table, figure, ratio};
 use crate::harness::history::History;
@@ -14,6 +16,8 @@ use apex_core::protocol::v2::extension::versions::VersionRequest;
 const CHANGE_COUNT: usize = 10;
 /// Both programs read a file again if it has changed shortly before they last looked.
 const SETTLE: Duration = Duration::from_secs(4);
+/// The daemon polls a terminal for three seconds after a key.
+const QUIET: Duration = Duration::from_millis(3500);
 
 /// Changes ten of `file_count` files in each round.
 ///
@@ -26,6 +30,7 @@ pub fn run(rounds: usize, file_count: usize) -> Result<Table, BenchError> {
     #[expect(clippy::disallowed_methods, reason = "the files have to age")]
     std::thread::sleep(SETTLE);
     home.git(&["status"]);
+    let daemon = home.daemon();
     home.ok(&["new", "main"]);
     let mut history = History::connect(&home);
     let mut mark = |name: &str| {
@@ -55,6 +60,9 @@ pub fn run(rounds: usize, file_count: usize) -> Result<Table, BenchError> {
     if home.ok(&["history", "since", "first"]).lines().count() != CHANGE_COUNT {
         return Err(BenchError::Wrong("a change is missing".into()));
     }
+    let names =
+        Vec::from_iter((0..CHANGE_COUNT).map(|index| name(index * file_count / CHANGE_COUNT)));
+    let [idle, changing, status] = commands(&home, daemon.pid(), &names, rounds)?;
     let [recorded, unrecorded] = stage(home, &name(0), rounds)?;
     let mut table = Table::new(
         format!("timeline: milliseconds with {file_count} files, {CHANGE_COUNT} of them changed"),
@@ -71,13 +79,64 @@ pub fn run(rounds: usize, file_count: usize) -> Result<Table, BenchError> {
         let [own, peer] = [own.median(), peer.median()];
         table.row([title.into(), figure(own), figure(peer), ratio(own, peer)]);
     }
-    table.remark("goals: 2x and 1x");
+    for (title, own) in [
+        ("CPU: a command that changes nothing, and git status", idle),
+        (
+            "CPU: a command that changes those files, and git status",
+            changing,
+        ),
+    ] {
+        table.row([
+            title.into(),
+            figure(own),
+            figure(status),
+            ratio(own, status),
+        ]);
+    }
+    table.remark("goals: 2x, 1x, 0.1x and 1x");
     table.remark(format!("the first snapshot: {} ms", figure(first.median())));
     Ok(table)
 }
 
-fn stage(home: Home, name: &str, rounds: usize) -> Result<[Samples; 2], BenchError> {
+/// Returns the mean CPU time of the daemon and its git for a command that changes nothing and for
+/// one that changes some files, each until the daemon is idle, and that of `git status`.
+fn commands(
+    home: &Home,
+    daemon: u32,
+    names: &[String],
+    rounds: usize,
+) -> Result<[f64; 3], BenchError> {
     home.ok(&["trust"]);
+    let terminal = home.ok(&["term", "new", "bash --norc"]);
+    let count = f64::from(u32::try_from(rounds).unwrap_or(u32::MAX));
+
+    let mean_ms = |line: &str| {
+        wait_idle(&[daemon], QUIET)?;
+        let start = family_cpu_ms(daemon)?;
+        for _ in 0..rounds {
+            home.ok(&["term", "send", terminal.trim(), line]);
+            wait_idle(&[daemon], QUIET)?;
+        }
+        Ok::<_, BenchError>((family_cpu_ms(daemon)? - start) / count)
+    };
+    let idle = mean_ms("true")?;
+    let changing = mean_ms(&format!("sed -i '$a more' {}", names.join(" ")))?;
+
+    let timeline = home.ok(&["history", "timeline"]);
+    if timeline.lines().filter(|row| row.contains(" sed")).count() != rounds {
+        return Err(BenchError::Wrong(format!(
+            "a command is missing:\n{timeline}"
+        )));
+    }
+
+    let start = children_cpu_ms()?;
+    for _ in 0..rounds {
+        home.git(&["--no-optional-locks", "status"]);
+    }
+    Ok([idle, changing, (children_cpu_ms()? - start) / count])
+}
+
+fn stage(home: Home, name: &str, rounds: usize) -> Result<[Samples; 2], BenchError> {
     let path = home.files().join(name);
     let editor = Editor::open(home, "git", &path);
     let mut all = <[Samples; 2]>::default();
