@@ -225,9 +225,7 @@ impl Host for SessionHost<'_> {
         };
         // An earlier move may have renamed buffers since the last refresh.
         let state = self.session.state()?;
-        let mut names = rebasing::new_names(&state, &moved);
-        // A buffer may have stayed at the old name.
-        names.retain(|(_, name)| lookup::named(&state, name).is_none());
+        let names = rebasing::claim_names(self.session, &state, &moved)?;
 
         apex_sys::file::rename_new(from, to).map_err(HistoryError::of_new_name)?;
         sync_dir(to);

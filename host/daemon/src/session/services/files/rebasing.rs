@@ -7,7 +7,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{SaveCause, Saved};
 use apex_core::model::proposal::{Change, Landed};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::ErrorMessage;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::loading::NO_CONTENT;
 use super::lookup;
@@ -29,6 +29,36 @@ pub(super) fn new_names(state: &State, Move { from, to }: &Move) -> Names {
         (id, name_of(&path) + slash)
     });
     names.collect()
+}
+
+/// Returns the new names for a move to a place where buffers may have stayed behind.
+///
+/// Unsaved text has to follow its file, so an unmodified buffer that is in its way is closed.
+/// Fails if that does not free the name. A buffer without unsaved text just keeps its own.
+pub(super) fn claim_names(
+    session: &Session,
+    state: &State,
+    moved: &Move,
+) -> Result<Names, ErrorMessage> {
+    let is_modified = |id| state.buffer(id).is_some_and(Buffer::is_modified);
+    let mut names = new_names(state, moved);
+    let needed = names.iter().filter(|(id, _)| is_modified(*id));
+    let needed = Vec::from_iter(needed.map(|(_, name)| name));
+
+    let holders = needed.iter().filter_map(|name| lookup::named(state, name));
+    for holder in holders.filter(|id| !is_modified(*id)) {
+        session.propose(state.windows_of(holder).map(Change::Close).collect())?;
+    }
+
+    let state = session.state()?;
+    let is_taken = |name: &str| lookup::named(&state, name).is_some();
+    if let Some(name) = needed.into_iter().find(|name| is_taken(name)) {
+        let why = format!("{name} is open under both names; save or close one, and try again");
+        return Err(ErrorMessage::new(ErrorCode::Denied, why));
+    }
+
+    names.retain(|(_, name)| !is_taken(name));
+    Ok(names)
 }
 
 /// Points buffers at their moved files.
