@@ -642,15 +642,20 @@ mod tests {
         stopping.remove_settings();
 
         let mut expected = pending();
+        let answers = records::ANSWERS_OFFERS.at(stopping.identity.me);
         for setting in [
+            answers.set(""),
             command.set(("t", "")),
             started.set(Launch(1)),
             started.set(Launch::NONE),
-            records::ANSWERS_OFFERS.at(stopping.identity.me).clear(),
+            answers.clear(),
             command.clear(),
             started.clear(),
         ] {
-            expected.set(setting);
+            expected.request(MetaOp::Setting {
+                key: setting.key,
+                value: setting.value,
+            });
         }
         assert_eq!(stopping.outgoing, expected.outgoing);
     }
