@@ -100,11 +100,11 @@ fn the_oldest_versions_make_room_unless_the_limit_is_mistyped() {
     all.iter().for_each(|it| add(store, "/a", it));
     store.policy.set("history.size", Some("100"));
     assert_eq!(contents(store, "/a"), all);
-    store.policy.set("history.size", Some("100KB"));
+    store.policy.set("history.size", Some("116KB"));
     store.maintain(now_ms(), true);
     let kept = contents(store, "/a");
     assert!(kept.len() > 5 && all.ends_with(&kept));
-    assert!(dir.join(NAME).metadata().unwrap().len() <= 100_000);
+    assert!(dir.join(NAME).metadata().unwrap().len() <= 116_000);
 }
 
 #[test]
@@ -199,7 +199,7 @@ fn a_damaged_version_is_neither_returned_nor_built_upon() {
 #[test]
 fn a_newer_store_is_left_alone() {
     let dir = TempDir::new();
-    execute(&mut open(&dir), "PRAGMA user_version = 4");
+    execute(&mut open(&dir), "PRAGMA user_version = 5");
     let before = fs::read(dir.join(NAME)).unwrap();
     let store = &mut open(&dir);
     add(store, "/a", b"1");
