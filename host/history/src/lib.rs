@@ -14,11 +14,11 @@ pub mod error;
 #[doc(hidden)]
 pub mod model;
 
+pub mod names;
+
 mod plan;
 
 mod clock;
-
-pub mod names;
 
 mod store;
 
