@@ -14,7 +14,7 @@ from apex._faults import Fault, attempt, show
 from apex._library import embed
 from apex._loop import ALARM_TAG, Loop
 from apex._values import check_calls, checker
-from apex.buffer import UNFINISHED
+from apex.buffer import UNFINISHED, note_start
 from apex.tool import COMMANDS, EXPORTED
 from componentize_py_types import Err, Result
 from wit_world import exports, imports
@@ -192,6 +192,8 @@ class Commands(exports.Commands):
         try:
             progress = _required(method, _tool(), invocation)
             is_task = _spawn(progress, partial(_finish_command, invocation))
+            if is_task:
+                note_start(invocation)
         finally:
             if progress is not Progress.PENDING:
                 UNFINISHED.discard(call.call)

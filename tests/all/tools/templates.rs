@@ -184,6 +184,21 @@ fn the_guides_tools_ask_run_a_program_and_show_a_panel() {
 }
 
 #[test]
+fn an_async_command_cannot_use_its_selection_with_later_text() {
+    if is_left_to_long("languages") {
+        return;
+    }
+    let project = Project::new("rust");
+    fs::write(project.directory.join("probe.toml"), fixture("probe.toml")).unwrap();
+    project.build("src/lib.rs", &fixture("stale.rs"));
+    project.run(
+        "file a.txt text\nopen a.txt\nrun Twice\n\
+         expect screen contains has changed since the command started\n\
+         expect buffer a.txt contains second first text\n",
+    );
+}
+
+#[test]
 fn the_smallest_tool_needs_no_sdk() {
     if is_left_to_long("languages") {
         return;

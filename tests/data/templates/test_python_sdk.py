@@ -36,7 +36,7 @@ class Unprintable(Exception):
 def throw(error):
     raise error
 
-async def later(expression):
+async def later(expression, call=None):
     await apex.tasks.until(apex.events.Timer)
     return eval(expression)
 
@@ -98,11 +98,12 @@ exec(compile(TOOL, "/0/tool.py", "exec"), vars(tool))
 exports = importlib.import_module("apex_exports")
 desk = tool.apex.desk
 tool.apex.session.batch_continues.return_value = False
+tool.apex.session.windows.return_value = []
 
 
 def run(expression: str, call: int = 1) -> bool:
     tool.EXPRESSION = expression
-    return exports.Commands().run("Run", SimpleNamespace(call=call))
+    return exports.Commands().run("Run", SimpleNamespace(call=call, window=3))
 
 
 class Faults(unittest.TestCase):
@@ -198,6 +199,23 @@ class Awaiting(unittest.TestCase):
         }.items():
             desk.reset_mock()
             self.start(f"later({expression!r})")
+            exports.Alarms().fired(1)
+            desk.done.assert_called_once_with(1, result)
+
+    def test_the_body_is_refused_once_the_selection_is_stale(self) -> None:
+        session = tool.apex.session
+        self.enterContext(patch.object(session, "windows", lambda: [SimpleNamespace(id=3, body=4)]))
+        stale = Err(Error(8, "the text has changed since the command started; run it again", False))
+
+        for method, version, result in [
+            ("body", 1, Ok(None)),
+            ("body", 2, stale),
+            ("current_body", 2, Ok(None)),
+        ]:
+            desk.reset_mock()
+            session.buffer.return_value = SimpleNamespace(id=4, version=1)
+            self.start(f"later('call.{method}() and None', arguments[0])")
+            session.buffer.return_value = SimpleNamespace(id=4, version=version)
             exports.Alarms().fired(1)
             desk.done.assert_called_once_with(1, result)
 

@@ -46,6 +46,9 @@ class Buffer(BufferInfo):
 class Call(Executed):
     """One invocation of a command."""
 
+    _start: tuple[int, int] | None = None
+    """The body and its version at the start of an async command."""
+
     def arguments(self) -> str:
         """Returns the text after the command's name, or else the argument of the mouse chord."""
         words = self.text.split(maxsplit=1)
@@ -54,8 +57,17 @@ class Call(Executed):
     def body(self) -> Buffer:
         """Returns the buffer in the body of the window where the command ran.
 
-        It is the current version, so call this before any `await` to use it with `body_selection`.
+        In an async command, it fails once the text has changed, because `body_selection` would
+        then be other text.
         """
+        body = self.current_body()
+        if self._start not in (None, (body.id, body.version)):
+            message = "the text has changed since the command started; run it again"
+            raise failed(message, ErrorKind.CONFLICT)
+        return body
+
+    def current_body(self) -> Buffer:
+        """Like `body`, even if the text has changed. Do not use it with `body_selection`."""
         for window in session.windows():
             if window.id == self.window and window.body != 0:
                 return Buffer.of(window.body)
@@ -80,6 +92,13 @@ class Call(Executed):
         """Ends a command that returned `Progress.PENDING`."""
         desk.done(self.call, Ok(None) if error is None else error)
         UNFINISHED.discard(self.call)
+
+
+def note_start(call: Call) -> None:
+    """Remembers the text to which the selection of an async command refers."""
+    with suppress(Err):
+        body = call.current_body()
+        call._start = (body.id, body.version)
 
 
 def show_output(name: str, text: str) -> int:

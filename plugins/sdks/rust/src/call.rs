@@ -1,10 +1,18 @@
 //! One invocation of a command.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
 use crate::proposals::{self, Change};
 use crate::{
-    BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor, files,
+    BufferId, BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor, files,
     input, session, tasks,
 };
+
+thread_local! {
+    /// The body and its version at the start of each command that runs as a task.
+    static STARTS: RefCell<BTreeMap<u64, (BufferId, u64)>> = const { RefCell::new(BTreeMap::new()) };
+}
 
 /// One invocation of a command.
 pub type Call = crate::types::Executed;
@@ -23,8 +31,23 @@ impl Call {
 
     /// Returns the buffer in the body of the window where the command ran.
     ///
-    /// It is the current version, so call this before any `await` to use it with `body_selection`.
+    /// In the task of [`Self::spawn`], it fails once the text has changed, because
+    /// `body_selection` would then be other text.
     pub fn body(&self) -> Result<BufferInfo> {
+        let body = self.current_body()?;
+
+        let start = STARTS.with_borrow(|starts| starts.get(&self.call).copied());
+        if start.is_some_and(|start| start != (body.id, body.version)) {
+            return Err(Error::new(
+                ErrorKind::Conflict,
+                "the text has changed since the command started; run it again",
+            ));
+        }
+        Ok(body)
+    }
+
+    /// Like [`Self::body`], even if the text has changed. Do not use it with `body_selection`.
+    pub fn current_body(&self) -> Result<BufferInfo> {
         match session::window(self.window) {
             Some(window) if window.body != 0 => session::buffer(window.body),
             _ => Err(Error::new(
@@ -37,7 +60,7 @@ impl Call {
     /// Returns the root of the project of the command's window, else of the focused window, else
     /// of the newest one. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {
-        if let Ok(root) = self.body().and_then(|body| files::root(&body.directory)) {
+        if let Ok(root) = self.current_body().and_then(|body| files::root(&body.directory)) {
             return Ok(root);
         }
         let mut windows = session::windows();
@@ -68,8 +91,14 @@ impl Call {
     /// Runs the rest of the command as a task, whose result ends it. Return this function's result
     /// from [`crate::Tool::command`].
     pub fn spawn(self, task: impl AsyncFnOnce(&Self) -> Result + 'static) -> Progress {
+        if let Ok(body) = self.current_body() {
+            STARTS.with_borrow_mut(|starts| starts.insert(self.call, (body.id, body.version)));
+        }
+
         tasks::spawn(async move {
-            self.finish(task(&self).await);
+            let result = task(&self).await;
+            STARTS.with_borrow_mut(|starts| starts.remove(&self.call));
+            self.finish(result);
             Ok(())
         });
         Progress::Pending
@@ -114,7 +143,7 @@ impl Selector {
             return self.select(window, at);
         }
         let address = format!("#{},#{}", at.q0, at.q1);
-        let id = proposals::propose(&[Change::Show((call.body()?.id, address))])?;
+        let id = proposals::propose(&[Change::Show((call.current_body()?.id, address))])?;
         self.0 = Some(Proposed { id, window, at });
         Ok(())
     }
