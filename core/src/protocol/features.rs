@@ -120,10 +120,13 @@ pub enum Feature {
     /// Internal: a running tool can ask for one more host or folder.
     #[doc(hidden)]
     Access,
+    /// Internal: the timeline names the changes whose author is unclear, so that a UI can ask.
+    #[doc(hidden)]
+    UnclearChanges,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 39] = [
+const NAMES: [(Feature, &str); 40] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -163,6 +166,7 @@ const NAMES: [(Feature, &str); 39] = [
     (Feature::OutputForUis, "output-for-uis"),
     (Feature::Timeline, "timeline"),
     (Feature::Access, "access"),
+    (Feature::UnclearChanges, "unclear-changes"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -357,7 +357,7 @@ impl Following {
     /// They have been accepted, so it is not an error if the UI fails to answer.
     pub(super) async fn await_keyboard(&mut self) {
         let lease = self.node().log().lease(Shard::Layout);
-        if lease.is_none_or(|it| it.holder == SERVER) || !self.asker.daemon_has(Feature::Causes) {
+        if lease.is_none_or(|it| it.holder == SERVER) || !self.daemon_has(Feature::Causes) {
             return;
         }
         let decided = async {
@@ -452,6 +452,10 @@ impl Following {
             self.take(message)?;
         }
         Ok(())
+    }
+
+    pub(super) fn daemon_has(&self, feature: Feature) -> bool {
+        self.asker.daemon_has(feature)
     }
 
     /// Sends a request and waits for its answer.

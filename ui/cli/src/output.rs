@@ -125,9 +125,14 @@ pub fn complain(words: &str) {
         .ok();
 }
 
+/// Returns whether a user is there to answer a question.
+pub(crate) fn can_ask() -> bool {
+    io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
 /// Asks a question, and returns whether the answer is yes. Returns `None` without a terminal.
 pub(crate) fn confirm(question: &str) -> Result<Option<bool>, CliError> {
-    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
+    if !can_ask() {
         return Ok(None);
     }
     complain(&format!("{question} [y/N] "));

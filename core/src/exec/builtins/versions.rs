@@ -53,6 +53,8 @@ fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
             timeline::take_back(cx, view, verb, id)
         }
         ("-operation", "") => timeline::list_files(cx, view),
+        ("-operation", named) => timeline::list_named(cx, named),
+        ("-confirm", named) => timeline::take_back_unclear(cx, view, named),
         ("-change", "") => timeline::compare(cx, view, Mode::Show),
         ("-change", "enter") => timeline::compare(cx, view, Mode::Focus),
         ("-undo", "file") => timeline::take_back_file(cx, view),

@@ -30,6 +30,8 @@ pub(crate) struct Steps<'a> {
     pub(crate) kept: Vec<Remark>,
     /// The files that are left alone until the user says that the operation has changed them.
     pub(crate) unclear: Vec<String>,
+    /// Those among the problems that another operation has changed in the same time.
+    pub(crate) shared: Vec<String>,
 }
 
 impl<'a> Steps<'a> {
@@ -116,6 +118,7 @@ impl<'a> Steps<'a> {
                 if !span.includes_shared {
                     let conflict = HistoryError::from(Conflict::Shared);
                     self.problems.push(conflict.to_remark(name));
+                    self.shared.push(name.clone());
                 }
                 span.includes_shared
             }

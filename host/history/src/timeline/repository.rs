@@ -22,7 +22,7 @@ pub(super) struct RepositoryChange<'a> {
     git: &'a dyn Git,
     pub(super) transition: Transition,
     /// The parts that other operations have changed as well.
-    shared: Vec<String>,
+    pub(super) shared: Vec<String>,
 }
 
 /// The way back from those changes.
@@ -110,7 +110,9 @@ impl<'a> RepositoryChange<'a> {
         if !git.is_trusted() {
             return Err(HistoryError::Untrusted);
         }
-        if !is_forced && let Some(name) = self.shared.into_iter().next() {
+        if !span.includes_shared
+            && let Some(name) = self.shared.into_iter().next()
+        {
             return Err(Obstacle::Shared(name).into());
         }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use apex_core::protocol::v2::extension::timeline::{
-    OnConflict, Operation, OperationKind, Remark, Reversal, TakenBack,
+    OnConflict, Operation, OperationKind, Remark, Reversal, TakenBack, UnclearChanges,
 };
 use apex_core::text::name;
 
@@ -36,7 +36,10 @@ enum Attempt {
 pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack> {
     let timeline = project.timeline;
     let mut span = period::load(timeline, &reversal.period)?;
-    span.includes_shared = reversal.on_conflict == OnConflict::Overwrite;
+    span.includes_shared = matches!(
+        reversal.on_conflict,
+        OnConflict::Overwrite | OnConflict::Confirmed
+    );
     let only = PathSet::of(&reversal.paths);
     let mut new = project.new_record(OperationKind::Undo, reversal.plan.clone())?;
 
@@ -74,7 +77,16 @@ pub(super) fn run(project: Project<'_>, reversal: &Reversal) -> Result<TakenBack
         }
         Err(error) => {
             timeline.remove(record.id)?;
-            return Err(error);
+            return match (error, reversal.on_conflict, span.first) {
+                (HistoryError::Unclear(names), OnConflict::Ask, Some(id)) => {
+                    Ok(TakenBack::Unclear(UnclearChanges {
+                        root: name_of(&timeline.root),
+                        operation: id.raw(),
+                        names,
+                    }))
+                }
+                (error, ..) => Err(error),
+            };
         }
     };
 
@@ -131,7 +143,7 @@ fn delegate(
     let manner = match (&span.after, on_conflict) {
         (None, _) => "since",
         (Some(_), OnConflict::Overwrite) => "force",
-        (Some(_), OnConflict::Refuse | OnConflict::Skip) => "alone",
+        (Some(_), _) => "alone",
     };
 
     let first = span.first.expect("the span has records");
@@ -169,7 +181,10 @@ fn attempt(
     let mut git = GitPart::new(reversal);
     let repository = git.plan(project, span, now, &mut steps.unclear)?;
 
-    if reversal.on_conflict == OnConflict::Refuse {
+    if reversal.on_conflict == OnConflict::Ask {
+        steps.unclear.append(&mut steps.shared);
+    }
+    if reversal.on_conflict.is_all_or_nothing() {
         if !steps.unclear.is_empty() {
             // The files in a directory say more than its name.
             let all = PathSet::of(&steps.unclear);
@@ -248,7 +263,10 @@ impl<'a> GitPart<'a> {
         };
 
         self.names = change.transition.names();
-        if span.overlap.is_unclear && !span.includes_shared && paths.is_empty() {
+        let asks_about_shared =
+            self.reversal.on_conflict == OnConflict::Ask && !change.shared.is_empty();
+        let is_unclear = span.overlap.is_unclear || asks_about_shared;
+        if is_unclear && !span.includes_shared && paths.is_empty() {
             unclear.append(&mut self.names);
             return Ok(None);
         }
@@ -264,8 +282,8 @@ impl<'a> GitPart<'a> {
             Err(error) => error,
         };
 
-        let wants_everything = self.reversal.on_conflict == OnConflict::Refuse
-            || self.reversal.plan.command == GIT_UNDO;
+        let wants_everything =
+            self.reversal.on_conflict.is_all_or_nothing() || self.reversal.plan.command == GIT_UNDO;
         // Files can be restored in any project.
         if wants_everything && error != HistoryError::Untrusted {
             return Err(HistoryError::NotUndone(Box::new(error)));

@@ -432,6 +432,9 @@ pub(super) fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
         TakenBack::Tool(tool, _) => {
             Err(Code::Refused.error(format!("only {tool} can take that back")))
         }
+        TakenBack::Unclear(_) => {
+            Err(Code::Conflict.error("it is unclear who has made the changes"))
+        }
     }
 }
 

@@ -5,18 +5,19 @@ use std::path::Path;
 
 use apex_client::path::name_of;
 use apex_core::ids::WindowId;
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::extension::timeline::{
     OnConflict, Operation, Period, Remark, Reversal, SnapshotSummary, TakenBack, Timeline,
-    TimelineRequest,
+    TimelineRequest, UnclearChanges,
 };
 use apex_core::protocol::v2::extension::{Request, payload};
 use serde::de::DeserializeOwned;
 
 use super::{History, Project, WHAT};
 use crate::error::CliError;
-use crate::output::{Output, complain};
+use crate::output::{Output, can_ask, complain, confirm};
 use crate::place::name_parser;
 use crate::window::exec;
 
@@ -54,17 +55,33 @@ pub(super) async fn undo(history: &mut History<'_>, undo: Undo) -> Result<(), Cl
     } else {
         Period::Operations(vec![id])
     };
-    let reversal = Reversal {
+    let mut reversal = Reversal {
         paths: relative(&root, &history.resolve(&undo.paths).await?)?,
         on_conflict: if undo.force {
             OnConflict::Overwrite
+        } else if can_ask() && history.following.daemon_has(Feature::UnclearChanges) {
+            OnConflict::Ask
         } else {
             OnConflict::Refuse
         },
         ..Reversal::of(period)
     };
-    let done = match ask(history, &root, TimelineRequest::TakeBack(reversal)).await? {
+
+    let mut answer = ask(history, &root, TimelineRequest::TakeBack(reversal.clone())).await?;
+    if let TakenBack::Unclear(changes) = &answer {
+        let question = format!("{}\n{}", changes.list(), UnclearChanges::QUESTION);
+        if confirm(&question)? == Some(true) {
+            reversal.on_conflict = OnConflict::Confirmed;
+            answer = ask(history, &root, TimelineRequest::TakeBack(reversal)).await?;
+        }
+    }
+
+    let done = match answer {
         TakenBack::Done(operation) => *operation,
+        TakenBack::Unclear(_) => {
+            let message = format!("nothing was taken back; use `apex history undo {id} PATH`");
+            return Err(exec::failure(ErrorCode::ChangedOnDisk, &message));
+        }
         TakenBack::Nothing => {
             return Err(exec::failure(
                 ErrorCode::NotFound,

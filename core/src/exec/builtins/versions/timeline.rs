@@ -14,15 +14,18 @@ use super::rows::{OPERATION, TIMELINE, aligned};
 use crate::exec::builtins::lists::{self, List};
 use crate::exec::builtins::{comparisons, tools};
 use crate::exec::context::Context;
+use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::comparison::{Description, Mode};
+use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::comparison::{Content, Show};
 use crate::protocol::v2::extension::timeline::{
     ChangedFile, OnConflict, Operation, Period, Remark, Reversal, TakenBack, Timeline,
-    TimelineRequest,
+    TimelineRequest, UnclearChanges,
 };
+use crate::text::name::{quote, unquote};
 
 const TIMELINE_KEYS: &[(&str, &str)] = &[("u", "History undo"), ("b", "History back")];
 const OPERATION_KEYS: &[(&str, &str)] = &[
@@ -84,7 +87,16 @@ pub(super) fn list(cx: &mut Context<'_>) -> Result {
 }
 
 pub(super) fn list_files(cx: &mut Context<'_>, view: ViewId) -> Result {
-    let Chosen { root, id, path } = chosen(cx, view)?;
+    let operation = chosen(cx, view)?;
+    list_files_of(cx, operation)
+}
+
+/// Lists the files of the operation in `ID ROOT`.
+pub(super) fn list_named(cx: &mut Context<'_>, argument: &str) -> Result {
+    list_files_of(cx, named(argument)?)
+}
+
+fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Result {
     let request = TimelineRequest::Changes(Period::Operations(vec![id]));
     ask_timeline(
         cx,
@@ -177,8 +189,45 @@ pub(super) fn take_back(cx: &mut Context<'_>, view: ViewId, verb: &str, id: &str
     });
     if verb == "undo!" {
         reversal.on_conflict = OnConflict::Overwrite;
+    } else if can_ask(cx) {
+        reversal.on_conflict = OnConflict::Ask;
     }
     request(cx, view, &root, reversal)
+}
+
+/// Takes back the operation in `ID ROOT`, with the changes that the user was asked about.
+pub(super) fn take_back_unclear(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
+    let Chosen { root, id, .. } = named(argument)?;
+    let reversal = Reversal {
+        on_conflict: OnConflict::Confirmed,
+        ..Reversal::of(Period::Operations(vec![id]))
+    };
+    request(cx, view, &root, reversal)
+}
+
+fn can_ask(cx: &mut Context<'_>) -> bool {
+    let features = cx.env.node().daemon_features;
+    features.has(Feature::UnclearChanges) && cx.env.has_ui() && cx.task().script.is_none()
+}
+
+/// Shows the changes that may not be an operation's own, and asks whether to take them back.
+fn ask_about(cx: &mut Context<'_>, changes: &UnclearChanges) {
+    let root = format!("{}/", changes.root.trim_end_matches('/'));
+    let operation = format!("{} {}", changes.operation, quote(&root));
+    cx.emit(Effect::Choose {
+        title: UnclearChanges::QUESTION.into(),
+        detail: changes.list(),
+        choices: vec![
+            (
+                "Take back all".into(),
+                format!("History -confirm {operation}"),
+            ),
+            (
+                "Choose single files".into(),
+                format!("History -operation {operation}"),
+            ),
+        ],
+    });
 }
 
 pub(super) fn take_back_file(cx: &mut Context<'_>, view: ViewId) -> Result {
@@ -200,6 +249,10 @@ fn request(cx: &mut Context<'_>, view: ViewId, root: &str, reversal: Reversal) -
             let done = match answer {
                 TakenBack::Done(operation) => operation,
                 TakenBack::Nothing => return Err(Error::hint("nothing is left to take back")),
+                TakenBack::Unclear(changes) => {
+                    ask_about(cx, &changes);
+                    return Err(Error::hint("nothing has been taken back"));
+                }
                 // The script would not learn of the result.
                 TakenBack::Tool(tool, _) if cx.task().script.is_some() => {
                     let message =
@@ -237,6 +290,19 @@ fn report(cx: &mut Context<'_>, done: &Operation) -> Result {
     }
     cx.say(&parts.join("; "));
     Ok(())
+}
+
+/// Parses `ID ROOT`.
+fn named(argument: &str) -> Result<Chosen> {
+    let parse = |(id, root): (&str, &str)| {
+        Some(Chosen {
+            root: unquote(root).into(),
+            id: id.parse().ok()?,
+            path: String::new(),
+        })
+    };
+    let found = argument.split_once(' ').and_then(parse);
+    found.ok_or_else(|| Error::alert("this takes an operation's id and its project's root"))
 }
 
 fn chosen(cx: &Context<'_>, view: ViewId) -> Result<Chosen> {

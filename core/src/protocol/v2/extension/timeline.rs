@@ -102,7 +102,7 @@ pub struct Reversal {
     pub plan: Plan,
 }
 
-/// The treatment of a file whose later changes conflict.
+/// The treatment of a file whose later changes conflict. Add variants at the end only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OnConflict {
     /// Nothing at all is changed.
@@ -110,6 +110,19 @@ pub enum OnConflict {
     Skip,
     /// It gets its old contents.
     Overwrite,
+    /// Like `Refuse`, but the answer may be [`TakenBack::Unclear`]. This and the next one need the
+    /// feature `unclear-changes`.
+    Ask,
+    /// Like `Refuse`, after the user has agreed to take back the changes in that answer.
+    Confirmed,
+}
+
+impl OnConflict {
+    /// Returns whether one conflict stops everything.
+    #[must_use]
+    pub const fn is_all_or_nothing(self) -> bool {
+        matches!(self, Self::Refuse | Self::Ask | Self::Confirmed)
+    }
 }
 
 impl Reversal {
@@ -134,6 +147,35 @@ pub enum TakenBack {
     Nothing,
     /// Only a tool can do it. This is its name, and the command line to run.
     Tool(String, String),
+    /// Nothing was done, and the user has to be asked.
+    Unclear(UnclearChanges),
+}
+
+/// The changes in an operation's time that something else may have made.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnclearChanges {
+    pub root: String,
+    pub operation: u64,
+    /// Files, and parts of git's state.
+    pub names: Vec<String>,
+}
+
+impl UnclearChanges {
+    pub const QUESTION: &str =
+        "Something else may have changed these in the same time. Take them back?";
+
+    /// Returns a line for each of the first names.
+    #[must_use]
+    pub fn list(&self) -> String {
+        const NAMED_COUNT_MAX: usize = 200;
+
+        let (named, rest) = self.names.split_at(self.names.len().min(NAMED_COUNT_MAX));
+        let mut lines = Vec::from_iter(named.iter().map(|it| name::one_line(it)));
+        if !rest.is_empty() {
+            lines.push(format!("and {} more", rest.len()).into());
+        }
+        lines.join("\n")
+    }
 }
 
 #[derive(Debug, Serialize, Deserialize)]
