@@ -121,7 +121,8 @@ struct Session {
     waiters: Waiters,
     journal: Journal,
     versions: Versions,
-    prepared: Mailbox<Box<Prepared>>,
+    /// For the events that wait for a snapshot of the timeline.
+    events: Mailbox<Event>,
     /// The inputs of clients that wait until the journal has started.
     held: Vec<Queued>,
     active_at: Millis,
@@ -188,7 +189,7 @@ impl Session {
                 versions.history.clone(),
             ),
             versions,
-            prepared: events.map(Event::Prepared),
+            events: events.map(|event| event),
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
@@ -352,12 +353,11 @@ impl Session {
                 self.files.event(ctx, event);
             }
             Event::Prepared(prepared) => self.launch(*prepared),
-            Event::Processes(event) => {
-                if let Some(process) = event.exited() {
-                    self.files.process_exited(process);
-                }
-                self.processes.event(ctx, event);
+            // A script continues when it sees the exit, and its next changes are not the command's.
+            event if exited(&event).is_some_and(|runner| self.files.end_command(runner)) => {
+                self.post_after_snapshots(event);
             }
+            Event::Processes(event) => self.processes.event(ctx, event),
             Event::Terminals(terminals::Event::Shell(term, event)) => {
                 self.files.shell_event(ctx.state(), term, event);
             }
@@ -541,24 +541,25 @@ impl Session {
             return self.serve(reply, request);
         };
 
-        let mailbox = self.prepared.clone();
-        let prepared = Box::new(Prepared {
-            reply,
-            request,
-            root: root.clone(),
-        });
-        self.files
-            .prepare_command(root, move || _ = mailbox.post(prepared));
-    }
-
-    fn launch(
-        &mut self,
-        Prepared {
+        self.files.prepare_command(root.clone());
+        self.post_after_snapshots(Event::Prepared(Box::new(Prepared {
             reply,
             request,
             root,
-        }: Prepared,
-    ) {
+        })));
+    }
+
+    fn post_after_snapshots(&mut self, event: Event) {
+        let events = self.events.clone();
+        self.files.after_jobs(move || _ = events.post(event));
+    }
+
+    fn launch(&mut self, prepared: Prepared) {
+        let Prepared {
+            reply,
+            request,
+            root,
+        } = prepared;
         let Request::Process(request) = request else {
             return self.serve(reply, request);
         };
@@ -891,6 +892,15 @@ fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
             Input::Request(reply, _) => reply.send(Err(reason.clone())),
             _ => {}
         }
+    }
+}
+
+/// Returns the process or the terminal whose exit an event reports.
+fn exited(event: &Event) -> Option<files::Runner> {
+    match event {
+        Event::Processes(event) => event.exited().map(files::Runner::Process),
+        Event::Terminals(event) => event.exited().map(files::Runner::Terminal),
+        _ => None,
     }
 }
 

@@ -585,7 +585,7 @@ impl Terminal {
     /// Tells what the program printed last, and then its end.
     async fn finish(mut self, code: i32, permit: Option<oneshot::Receiver<()>>, report: &Report) {
         self.read(LAST_LEN_MAX, true);
-        // Whoever learns of the exit must find the command in the timeline.
+        // The end of the command is reported first, so that the exit can wait for its row.
         self.commands = None;
         self.notifications = Throttle::default();
         self.pass_notification();

@@ -42,6 +42,9 @@ pub enum HistoryError {
     Unrecorded(Box<Self>),
     #[error("nothing was undone, because {0}")]
     NotUndone(Box<Self>),
+    /// The project has too many files for a snapshot.
+    #[error("{0}")]
+    TooLarge(String),
     /// A name or a label is malformed.
     #[error("{0}")]
     Invalid(String),
@@ -71,6 +74,8 @@ pub enum Conflict {
     Unclear,
     #[error("something else has its name now")]
     NameTaken,
+    #[error("it has unsaved text under both its names; close one of the two windows")]
+    TwoDrafts,
     #[error("it now leads elsewhere")]
     LinkChanged,
 }

@@ -209,21 +209,21 @@ fn unsaved_text_comes_back_to_its_buffer_and_never_to_the_disk() {
 
 #[test]
 fn unsaved_text_follows_its_file_back_to_a_name_that_is_still_open() {
-    let home = start("mkdir src; echo disk >src/a");
+    let home = start("mkdir src; echo disk >src/a; echo old >b");
     exec(&home, "src/a", "Get");
-    let moved = change(&home, "mv src lib");
+    let moved = change(&home, "mv src lib; echo new >b");
     exec(&home, "lib/a", "Edit ,c/draft/");
 
     // Neither of two drafts can give way.
     exec(&home, "src/a", "Edit ,c/other/");
-    fails(&home, &format!("history undo {moved}"), &["src/a", "both"]);
-    assert_eq!(sh(&home, "ls"), "lib\n");
+    fails(&home, &format!("history undo {moved}"), &["src", "both"]);
+    assert_eq!(sh(&home, "ls; cat b"), "b\nlib\nnew\n");
     assert_eq!(home.ok(&["cat", "src/a"]), "other");
 
     exec(&home, "src/a", "Undo");
     home.ok(&["history", "undo", &moved]);
     home.ok(&["put", "src/a"]);
-    assert_eq!(sh(&home, "ls; cat src/a"), "src\ndraft");
+    assert_eq!(sh(&home, "ls; cat b src/a"), "b\nsrc\nold\ndraft");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Git's state in snapshots, whoever has changed it.
+//! Git's state in snapshots, after changes by any program.
 
 use std::fs;
 

@@ -1,9 +1,11 @@
 //! The commands of terminals and of the command line as operations.
 
 use std::fs;
+use std::time::Duration;
 
 use apex_tests::harness::history::{History, store_path};
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::Value;
 
@@ -254,6 +256,82 @@ fn a_server_does_not_own_what_changes_while_it_runs() {
         "{refused:?}"
     );
     assert_eq!(sh(&home, "tail -qn1 a d/b"), "outside\noutside\n");
+}
+
+/// Returns the id of a command that has removed `a` and `d/b`, and has run for a long time.
+fn unclear_command(home: &Home) -> String {
+    let server = Shell::start(home, BASH);
+    server.send("rm a d/b; sleep 11");
+    server.wait_row(0)["id"].to_string()
+}
+
+#[test]
+fn unclear_changes_are_shown_and_asked_about_over_a_slow_link() {
+    let home = project();
+    let before = state(&home);
+    let id = unclear_command(&home);
+    let proxy = Proxy::slow(&home, Duration::from_millis(150));
+    let mut ui = Pty::apex_of(&home, &["keep"], |ui| {
+        ui.env("APEX_RUNTIME_DIR", proxy.runtime());
+    });
+    ui.wait_for("1 keep");
+    let ask = |ui: &mut Pty| {
+        ui.keys(&format!("\x1b[19~History undo {id}\r"));
+        ui.wait_for("Take them back?");
+        ui.wait_for("d/b");
+    };
+
+    ask(&mut ui);
+    ui.keys("\x1b[B\x1b[B\r");
+    ui.wait_for("d/b  deleted");
+    assert!(!home.files().join("a").exists());
+
+    // The answer is about the author, and does not overwrite later work.
+    sh(&home, "echo later >a");
+    ask(&mut ui);
+    ui.keys("\x1b[B\r");
+    ui.wait_for("nothing was taken back, because");
+    assert_eq!(sh(&home, "cat a; rm a; ls d"), "later\ne\n");
+
+    ask(&mut ui);
+    ui.keys("\x1b[B\r");
+    ui.wait_for("took back");
+    assert_eq!(state(&home), before);
+}
+
+#[test]
+fn the_command_line_asks_about_unclear_changes_in_a_terminal() {
+    let home = project();
+    let before = state(&home);
+    let id = unclear_command(&home);
+    let answer = |keys: &str, result: &str| {
+        let mut cli = Pty::apex(&home, &["history", "undo", &id]);
+        cli.wait_for("[y/N]");
+        cli.wait_for("d/b");
+        cli.keys(keys);
+        cli.wait_for(result);
+    };
+
+    answer("\r", "nothing was taken back");
+    assert!(!home.files().join("a").exists());
+    answer("y\r", "took back");
+    assert_eq!(state(&home), before);
+}
+
+#[test]
+fn what_a_script_does_after_a_command_is_not_part_of_it() {
+    let home = project();
+    for round in 0..10 {
+        // Git's state takes the snapshot some time to read.
+        let line = format!("git tag {round}; echo >own{round}");
+        if round % 2 == 0 {
+            exec(&home, &line);
+        } else {
+            Terminal::new(&home, &line).status();
+        }
+        fs::write(home.files().join(format!("later{round}")), "").unwrap();
+        assert_eq!(rows(&home)[0]["file_count"], 1, "{line}");
+    }
 }
 
 #[test]

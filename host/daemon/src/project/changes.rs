@@ -63,7 +63,7 @@ pub(crate) struct Pass<'a> {
     changes: Changes,
 }
 
-/// What is known of the changes since some moment.
+/// How long a project has stayed unchanged after a pass.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Quiet {
     first_at: Option<Instant>,

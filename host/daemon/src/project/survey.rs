@@ -70,16 +70,18 @@ pub(crate) fn run(
         .install(|| reader.directory(root, top))?;
     match kind {
         Kind::Directory(tree) if reader.count.into_inner() <= ENTRY_COUNT_MAX => Ok(tree),
-        _ => Err(io::Error::other(format!(
-            "it has over {ENTRY_COUNT_MAX} files; list some in .ignore"
-        ))),
+        _ => Err(io::Error::new(
+            io::ErrorKind::FileTooLarge,
+            format!("it has over {ENTRY_COUNT_MAX} files; list some in .ignore"),
+        )),
     }
 }
 
 impl Reader<'_> {
     fn directory(&self, path: &Path, at: Place<'_>) -> io::Result<Kind> {
         // Nothing in an ignored directory is stored, so it is not worth a watch.
-        let pass = self.pass.filter(|_| at.allowance.is_none());
+        let is_ignored = at.allowance.is_some();
+        let pass = if is_ignored { None } else { self.pass };
         if let Some(pass) = pass {
             if let Some(previous) = at.previous
                 && self.survey.may_reuse

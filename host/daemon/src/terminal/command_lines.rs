@@ -29,10 +29,7 @@ pub(crate) enum ShellEvent {
         at: Instant,
     },
     /// The lines are the user's text, so they must never be stored.
-    Ended {
-        lines: Vec<String>,
-        at: Instant,
-    },
+    Ended(Vec<String>),
     Closed,
 }
 
@@ -219,10 +216,13 @@ impl CommandLines {
             !awaits_echo && !is_between_programs
         });
 
-        let was_settling = mem::replace(&mut self.is_settling, waiting.is_some());
-        let Some(shell) = waiting.filter(|_| was_settling) else {
+        let is_second_sighting = mem::replace(&mut self.is_settling, waiting.is_some());
+        let Some(shell) = waiting else {
             return;
         };
+        if !is_second_sighting {
+            return;
+        }
 
         self.is_settling = false;
         self.end();
@@ -251,8 +251,7 @@ impl CommandLines {
         if lines.is_empty() {
             lines.extend(program);
         }
-        let at = Instant::now();
-        self.observer.post(ShellEvent::Ended { lines, at });
+        self.observer.post(ShellEvent::Ended(lines));
     }
 }
 

@@ -91,6 +91,9 @@ pub trait Host {
     /// Fails if the name is taken.
     fn create_link(&self, path: &Path, target: &Path) -> io::Result<()>;
 
+    /// Fails if unsaved text could not follow a move. Changes nothing.
+    fn check_rename(&self, from: &Path, to: &Path) -> Result<()>;
+
     /// Moves a file or a directory with its buffers and versions. Fails if the name is taken.
     fn rename(&self, from: &Path, to: &Path) -> Result<()>;
 

@@ -19,7 +19,7 @@ use crate::plan::archive::Archive;
 use crate::plan::conflicts;
 use crate::plan::differences::Difference;
 use crate::plan::inverse::{Inverse, Layers};
-use crate::plan::moves::PendingMoves;
+use crate::plan::moves::{Move, PendingMoves};
 use crate::plan::span::Span;
 use crate::plan::steps::Steps;
 
@@ -57,11 +57,16 @@ impl Undo<'_> {
     pub(crate) fn conflicts(&self, steps: &Steps<'_>) -> Result<Vec<Remark>> {
         self.host.refresh()?;
         let check_file = |name: &str, change: &Difference<'_>| self.prepare(name, change).map(drop);
+        let check_move = |step: &Move| {
+            let [from, to] = [&step.from, &step.to].map(|name| self.path(name));
+            self.host.check_rename(&from, &to)
+        };
         Ok(conflicts::find(
             steps,
             &self.span.before,
             self.now,
             check_file,
+            check_move,
         ))
     }
 

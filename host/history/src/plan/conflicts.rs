@@ -5,18 +5,21 @@ use std::collections::BTreeSet;
 use apex_core::protocol::v2::extension::timeline::Remark;
 
 use super::differences::{self, Difference};
+use super::moves::Move;
 use super::steps::Steps;
 use crate::error::{Conflict, HistoryError, Result};
 use crate::model::paths::parents;
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::{Entry, Kind};
 
-/// `check_file` fails if a change cannot be taken out of a file's present contents.
+/// `check_file` fails if a change cannot be taken out of a file's present contents, and
+/// `check_move` if a file's unsaved text cannot follow it.
 pub(crate) fn find(
     steps: &Steps<'_>,
     before: &Snapshot,
     now: &Snapshot,
     check_file: impl Fn(&str, &Difference<'_>) -> Result<()>,
+    check_move: impl Fn(&Move) -> Result<()>,
 ) -> Vec<Remark> {
     let vacated = vacated_names(steps);
     let occupant = |name: &str| {
@@ -51,9 +54,14 @@ pub(crate) fn find(
         };
         note(name, result);
     }
+
+    // A buffer that moves away itself is in nobody's way.
+    let moving = BTreeSet::from_iter(steps.moves.iter().map(|step| step.from.as_str()));
     for step in &steps.moves {
         if occupant(&step.to).is_some() {
             note(&step.to, Err(Conflict::NameTaken.into()));
+        } else if !moving.contains(step.to.as_str()) {
+            note(&step.to, check_move(step));
         }
     }
     for (name, entry) in &steps.removals {

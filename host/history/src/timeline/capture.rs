@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
-use std::mem;
+use std::{io, mem};
 
 use apex_core::sort::Sort;
 use apex_sys::project;
@@ -91,9 +91,8 @@ impl Capture<'_> {
     fn read(&self, start: &Start, is_partial: bool) -> Result<Snapshot> {
         let Start { previous, .. } = start;
         let root = &self.timeline.root;
-        let fail = |why: &dyn std::fmt::Display| {
-            let message = format!("cannot take a snapshot of {}: {why}", root.display());
-            HistoryError::Failed(message)
+        let explain = |why: &dyn std::fmt::Display| {
+            format!("cannot take a snapshot of {}: {why}", root.display())
         };
 
         let policy = start.digest;
@@ -113,10 +112,13 @@ impl Capture<'_> {
             may_reuse: previous.extent == Extent::Whole && previous.policy == policy,
             keeps: &keeps,
         };
-        let mut disk = self
-            .host
-            .survey(&survey, &previous.disk)
-            .map_err(|error| fail(&error))?;
+        let mut disk =
+            self.host
+                .survey(&survey, &previous.disk)
+                .map_err(|error| match error.kind() {
+                    io::ErrorKind::FileTooLarge => HistoryError::TooLarge(explain(&error)),
+                    _ => HistoryError::Failed(explain(&error)),
+                })?;
 
         let Stock {
             count,
@@ -137,14 +139,19 @@ impl Capture<'_> {
             && !is_partial
             && (pending.len() > CASUAL_COUNT_MAX || len > CASUAL_LEN_MAX)
         {
-            return Err(fail(&"too many files have changed"));
+            return Err(HistoryError::Failed(explain(
+                &"too many files have changed",
+            )));
         }
 
         let wanted = len + pending.len() as u64 * VERSION_LEN + count * ENTRY_LEN;
         let room = self.room(start, wanted, stored)?;
         let all = room.all.checked_sub(count * ENTRY_LEN);
-        let all =
-            all.ok_or_else(|| fail(&"history.size has no room for its list of files; raise it"))?;
+        let all = all.ok_or_else(|| {
+            HistoryError::Failed(explain(
+                &"history.size has no room for its list of files; raise it",
+            ))
+        })?;
         self.fill(start, &mut pending, Room { all, ..room })?;
 
         let is_patch = is_partial && previous.extent != Extent::Paths;

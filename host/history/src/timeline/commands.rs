@@ -22,6 +22,7 @@ use crate::plan::inverse::Spared;
 use crate::plan::span::Span;
 
 /// A command that runs longer, as a server does, is not taken for the author of what has changed.
+/// Its row says so, and the user is asked before it is taken back.
 pub const OWNING_TIME_MAX: Duration = Duration::from_secs(10);
 /// File times come from a clock that can be this far behind.
 pub const CLOCK_TICK: Duration = Duration::from_millis(10);
@@ -32,6 +33,7 @@ pub struct ShellCommand {
     /// The names of its programs. Its arguments may hold secrets.
     pub programs: String,
     pub started_ms: u64,
+    /// The time from its start to the snapshot after it.
     pub duration: Duration,
     /// The newest snapshot that was complete when it started.
     pub baseline: Option<SnapshotId>,
@@ -120,7 +122,15 @@ pub fn record(project: Project<'_>, command: &ShellCommand) -> Result<Refreshed>
         project.account_until(first, Some(&span.before))?;
     }
 
-    let mut row = row(command, is_long);
+    let programs = &command.programs;
+    let mut row = if is_long {
+        unclear_row(command, &format!("changes while {programs} ran"))
+    } else if command.is_ready {
+        row(command, OperationKind::Change, programs)
+    } else {
+        let summary = format!("{programs}, for which the previous state was not ready");
+        unclear_row(command, &summary)
+    };
     row.about.file_count = file_count;
     let stage = Stage::Ended {
         before: first,
@@ -145,24 +155,15 @@ fn count_changes(project: Project<'_>, span: &Span, after: &Snapshot) -> Option<
     Some(changes.iter().filter(|change| is_counted(change)).count() as u64)
 }
 
-/// A row of the kind `Other` may have changes that are not the command's.
-fn row(command: &ShellCommand, is_long: bool) -> NewRecord {
-    let programs = &command.programs;
-    let (kind, summary) = if is_long {
-        (
-            OperationKind::Other,
-            format!("changes while {programs} ran"),
-        )
-    } else if command.is_ready {
-        (OperationKind::Change, programs.clone())
-    } else {
-        let summary = format!("{programs}, for which the previous state was not ready");
-        (OperationKind::Other, summary)
-    };
+/// Returns a row that may have changes which are not the command's.
+fn unclear_row(command: &ShellCommand, summary: &str) -> NewRecord {
+    row(command, OperationKind::Other, summary)
+}
 
+fn row(command: &ShellCommand, kind: OperationKind, summary: &str) -> NewRecord {
     NewRecord {
         time_ms: command.started_ms,
-        about: About::new(kind, Author::Shell, one_line(&summary)),
+        about: About::new(kind, Author::Shell, one_line(summary)),
         paths: Paths::default(),
         note: String::new(),
     }
@@ -180,12 +181,9 @@ fn report_unrecorded(project: Project<'_>, command: &ShellCommand, now: &Snapsho
         return Ok(());
     }
 
-    let mut row = row(command, false);
     let programs = &command.programs;
-    row.about.kind = OperationKind::Other;
-    row.about.summary = one_line(&format!(
-        "{programs}, not recorded because the previous state was not ready"
-    ));
+    let summary = format!("{programs}, not recorded because the previous state was not ready");
+    let row = unclear_row(command, &summary);
     project.timeline.add(row, Stage::WithoutFiles).map(drop)
 }
 

@@ -14,7 +14,7 @@ use crate::plan::span::Span;
 use crate::service::Timeline;
 
 /// Beside an operation that may change any file, a command that runs longer than this is not taken
-/// for the author of what has changed.
+/// for the author of what has changed, so the user is asked.
 const BRIEF_COMMAND_MS: u64 = 2000;
 
 pub(super) fn load(timeline: &Timeline, period: &Period) -> Result<Span> {

@@ -48,6 +48,7 @@ pub(in crate::session) use apex_history::timeline::Scope;
 use apex_history::timeline::{self, Served};
 use tokio::time::Instant;
 
+pub(in crate::session) use self::baselines::Runner;
 use self::history::authors::Authors;
 use self::history::{listing, revert};
 pub(in crate::session) use self::loading::first_piece;
@@ -281,13 +282,17 @@ impl Files {
         self.commands.root_of(state, &path_of(directory))
     }
 
-    /// Calls `then` once a command can start without leaving a change unrecorded.
-    pub(in crate::session) fn prepare_command(
-        &mut self,
-        root: PathBuf,
-        then: impl FnOnce() + Send + 'static,
-    ) {
-        self.commands.prepare(&mut self.worker, root, then);
+    /// Queues the snapshot that lets a command start without leaving a change unrecorded.
+    pub(in crate::session) fn prepare_command(&mut self, root: PathBuf) {
+        self.commands.prepare(&mut self.worker, root);
+    }
+
+    /// Calls `then` on another thread once the jobs that are queued now have ended.
+    pub(in crate::session) fn after_jobs(&mut self, then: impl FnOnce() + Send + 'static) {
+        self.worker.enqueue(Reply::NOBODY, move |_| {
+            then();
+            Ok(Served::Answer(Answer::Done))
+        });
         self.continue_operations();
     }
 
@@ -302,8 +307,9 @@ impl Files {
             .process_started(state, &mut self.worker, process, root, at);
     }
 
-    pub(in crate::session) fn process_exited(&mut self, process: ProcessId) {
-        self.commands.process_exited(&mut self.worker, process);
+    /// Returns whether a snapshot is queued for a program that has exited. It says so only once.
+    pub(in crate::session) fn end_command(&mut self, runner: Runner) -> bool {
+        self.commands.exited(&mut self.worker, runner)
     }
 
     pub(in crate::session) fn shell_event(

@@ -14,9 +14,10 @@ pub(super) fn to_wire(error: HistoryError) -> ErrorMessage {
         HistoryError::Invalid(_) => ErrorCode::Limit,
         HistoryError::NotFound(_) => ErrorCode::NotFound,
         HistoryError::Denied(_) | HistoryError::Untrusted => ErrorCode::Denied,
-        HistoryError::Stopped | HistoryError::ChangedAgain | HistoryError::Failed(_) => {
-            ErrorCode::System
-        }
+        HistoryError::Stopped
+        | HistoryError::ChangedAgain
+        | HistoryError::TooLarge(_)
+        | HistoryError::Failed(_) => ErrorCode::System,
         HistoryError::Unrecorded(cause) | HistoryError::NotUndone(cause) => to_wire(*cause).code,
         HistoryError::Session(cause) => cause.code,
     };

@@ -84,6 +84,18 @@ impl Event {
             _ => None,
         }
     }
+
+    /// Returns the terminal whose exit this reports, if it does.
+    pub(in crate::session) const fn exited(&self) -> Option<TermId> {
+        match self {
+            Self::Report {
+                term,
+                kind: TerminalEvent::Exited(_),
+                ..
+            } => Some(*term),
+            _ => None,
+        }
+    }
 }
 
 /// Why a session stops.

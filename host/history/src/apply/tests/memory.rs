@@ -213,6 +213,10 @@ impl Host for Memory {
             .create(name(path), link, 0o777)
     }
 
+    fn check_rename(&self, _: &Path, _: &Path) -> Result<()> {
+        Ok(())
+    }
+
     fn rename(&self, from: &Path, to: &Path) -> Result<()> {
         assert_eq!(self.canonical(parent(from)), parent(from));
         let mut world = self.change("rename", parent(to))?;

@@ -13,7 +13,7 @@ use crate::lock::lock;
 
 /// Where a command runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Runner {
+pub(in crate::session) enum Runner {
     Terminal(TermId),
     Process(ProcessId),
 }

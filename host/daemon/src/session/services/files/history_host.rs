@@ -218,6 +218,14 @@ impl Host for SessionHost<'_> {
         symlink(target, path)
     }
 
+    fn check_rename(&self, from: &Path, to: &Path) -> Result<()> {
+        let moved = Move {
+            from: from.into(),
+            to: to.into(),
+        };
+        Ok(rebasing::check_names(&self.state()?, &moved)?)
+    }
+
     fn rename(&self, from: &Path, to: &Path) -> Result<()> {
         let moved = Move {
             from: from.into(),

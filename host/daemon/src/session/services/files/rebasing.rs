@@ -7,7 +7,8 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{SaveCause, Saved};
 use apex_core::model::proposal::{Change, Landed};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::protocol::v2::ErrorMessage;
+use apex_history::error::{Conflict, HistoryError};
 
 use super::loading::NO_CONTENT;
 use super::lookup;
@@ -31,6 +32,18 @@ pub(super) fn new_names(state: &State, Move { from, to }: &Move) -> Names {
     names.collect()
 }
 
+/// Fails if unsaved text would move to a name that has unsaved text of its own.
+pub(super) fn check_names(state: &State, moved: &Move) -> Result<(), Conflict> {
+    let names = new_names(state, moved);
+    let stays = |holder| names.iter().all(|(id, _)| *id != holder);
+
+    let mut holders = needed_names(state, &names).filter_map(|name| lookup::named(state, name));
+    if holders.any(|holder| is_modified(state, holder) && stays(holder)) {
+        return Err(Conflict::TwoDrafts);
+    }
+    Ok(())
+}
+
 /// Returns the new names for a move to a place where buffers may have stayed behind.
 ///
 /// Unsaved text has to follow its file, so an unmodified buffer that is in its way is closed.
@@ -39,26 +52,33 @@ pub(super) fn claim_names(
     session: &Session,
     state: &State,
     moved: &Move,
-) -> Result<Names, ErrorMessage> {
-    let is_modified = |id| state.buffer(id).is_some_and(Buffer::is_modified);
+) -> Result<Names, HistoryError> {
     let mut names = new_names(state, moved);
-    let needed = names.iter().filter(|(id, _)| is_modified(*id));
-    let needed = Vec::from_iter(needed.map(|(_, name)| name));
+    let needed = Vec::from_iter(needed_names(state, &names));
 
     let holders = needed.iter().filter_map(|name| lookup::named(state, name));
-    for holder in holders.filter(|id| !is_modified(*id)) {
+    for holder in holders.filter(|id| !is_modified(state, *id)) {
         session.propose(state.windows_of(holder).map(Change::Close).collect())?;
     }
 
     let state = session.state()?;
     let is_taken = |name: &str| lookup::named(&state, name).is_some();
-    if let Some(name) = needed.into_iter().find(|name| is_taken(name)) {
-        let why = format!("{name} is open under both names; save or close one, and try again");
-        return Err(ErrorMessage::new(ErrorCode::Denied, why));
+    if needed.into_iter().any(is_taken) {
+        return Err(Conflict::TwoDrafts.into());
     }
 
     names.retain(|(_, name)| !is_taken(name));
     Ok(names)
+}
+
+/// Returns the new names of the buffers that have unsaved text.
+fn needed_names<'a>(state: &'a State, names: &'a Names) -> impl Iterator<Item = &'a str> {
+    let drafts = names.iter().filter(|(id, _)| is_modified(state, *id));
+    drafts.map(|(_, name)| name.as_str())
+}
+
+fn is_modified(state: &State, id: BufferId) -> bool {
+    state.buffer(id).is_some_and(Buffer::is_modified)
 }
 
 /// Points buffers at their moved files.

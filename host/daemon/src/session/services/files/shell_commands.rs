@@ -1,8 +1,10 @@
 //! Turns the commands of terminals and of the command line into operations of the timeline.
 //!
 //! This is the session's side: it follows which shells are idle, and gives the worker its jobs. A
-//! line in a terminal never waits for one. A command that the daemon starts does.
+//! line in a terminal never waits for one. A command that the daemon starts does, and so does the
+//! report of a program's exit.
 
+mod failures;
 mod programs;
 mod projects;
 
@@ -60,6 +62,8 @@ pub(super) struct ShellCommands {
     trust: Option<TrustStore>,
     /// The directories of the shells that wait for a command.
     idle: BTreeMap<TermId, PathBuf>,
+    /// The terminals that have started a recorded command, and have not been idle since.
+    busy: BTreeSet<TermId>,
     /// The lines of the commands that the daemon has started.
     lines: BTreeMap<ProcessId, String>,
     paces: BTreeMap<PathBuf, Pace>,
@@ -86,6 +90,7 @@ impl ShellCommands {
             mailbox,
             trust,
             idle: BTreeMap::new(),
+            busy: BTreeSet::new(),
             lines: BTreeMap::new(),
             paces: BTreeMap::new(),
             projects: Arc::new(Mutex::new(WatchedProjects::new(wake))),
@@ -106,17 +111,10 @@ impl ShellCommands {
         (is_trusted && !apex_sys::project::is_shared(root)).then(|| root.into())
     }
 
-    /// Makes a project's snapshot ready, and then calls `then`, even after a failure.
-    pub(super) fn prepare(
-        &self,
-        worker: &mut Worker,
-        root: PathBuf,
-        then: impl FnOnce() + Send + 'static,
-    ) {
+    /// Makes a project's snapshot ready.
+    pub(super) fn prepare(&self, worker: &mut Worker, root: PathBuf) {
         self.enqueue(worker, move |projects, session| {
-            let result = projects.prepare(session, &root);
-            then();
-            result
+            projects.prepare(session, &root)
         });
     }
 
@@ -139,9 +137,18 @@ impl ShellCommands {
         self.start(worker, Runner::Process(process), root, at);
     }
 
-    pub(super) fn process_exited(&mut self, worker: &mut Worker, process: ProcessId) {
-        if let Some(line) = self.lines.remove(&process) {
-            self.end(worker, Runner::Process(process), &[line], Instant::now());
+    /// Returns whether the program's last command is being recorded.
+    pub(super) fn exited(&mut self, worker: &mut Worker, runner: Runner) -> bool {
+        match runner {
+            // It has already reported the end of its command.
+            Runner::Terminal(term) => self.busy.remove(&term),
+            Runner::Process(process) => {
+                let Some(line) = self.lines.remove(&process) else {
+                    return false;
+                };
+                self.end(worker, runner, &[line]);
+                true
+            }
         }
     }
 
@@ -158,20 +165,20 @@ impl ShellCommands {
                 let directory = path_of(&directory);
                 if let Some(root) = self.root_of(state, &directory) {
                     self.paces.remove(&root);
-                    self.prepare(worker, root, || {});
+                    self.prepare(worker, root);
                 }
+                self.busy.remove(&term);
                 self.idle.insert(term, directory);
                 self.watch_trust();
             }
             ShellEvent::Started { directory, at } => {
                 if let Some(root) = self.root_of(state, &path_of(&directory)) {
+                    self.busy.insert(term);
                     self.start(worker, Runner::Terminal(term), root, at);
                 }
             }
-            ShellEvent::Ended { lines, at } => {
-                self.end(worker, Runner::Terminal(term), &lines, at);
-            }
-            ShellEvent::Closed => {}
+            ShellEvent::Ended(lines) => self.end(worker, Runner::Terminal(term), &lines),
+            ShellEvent::Closed => self.busy.retain(|term| state.term(*term).is_some()),
         }
     }
 
@@ -217,7 +224,7 @@ impl ShellCommands {
             .filter_map(|directory| self.root_of(state, directory));
         for root in BTreeSet::from_iter(roots) {
             if only.is_none_or(|only| only == root) {
-                self.prepare(worker, root, || {});
+                self.prepare(worker, root);
             }
         }
     }
@@ -258,12 +265,12 @@ impl ShellCommands {
         });
     }
 
-    fn end(&self, worker: &mut Worker, runner: Runner, lines: &[String], at: Instant) {
+    fn end(&self, worker: &mut Worker, runner: Runner, lines: &[String]) {
         let programs = programs::describe(lines);
         let is_on = self.is_on;
         self.enqueue(worker, move |projects, session| {
             match session.baselines.remove(runner) {
-                Some(baseline) if is_on => projects.end(session, &baseline, programs, at),
+                Some(baseline) if is_on => projects.end(session, &baseline, programs),
                 _ => Ok(()),
             }
         });

@@ -4,7 +4,6 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use apex_history::error::Result;
 use apex_history::timeline::Project;
@@ -14,12 +13,11 @@ use tokio::time::Instant;
 use super::super::baselines::{Baseline, Runner};
 use super::super::history_host::with_root;
 use super::super::worker::Session;
+use super::failures::Failures;
 use crate::project::changes::{ChangeWatch, Quiet};
 
 /// The most projects that are watched.
 const PROJECT_COUNT_MAX: usize = 8;
-/// How long a project is left alone after its snapshot has failed, as it does if it is too large.
-const FAILURE_PAUSE: Duration = Duration::from_secs(600);
 
 /// Tells the session that a project has changed. It must not block.
 pub(super) type Wake = Arc<dyn Fn(PathBuf) + Send + Sync>;
@@ -28,7 +26,7 @@ pub(super) struct WatchedProjects {
     wake: Wake,
     /// The one that was used last comes last.
     watched: Vec<Watched>,
-    failures: Vec<(PathBuf, Instant)>,
+    failures: Failures,
 }
 
 struct Watched {
@@ -58,20 +56,21 @@ impl WatchedProjects {
         Self {
             wake,
             watched: Vec::new(),
-            failures: Vec::new(),
+            failures: Failures::default(),
         }
     }
 
     pub(super) fn clear(&mut self) {
         self.watched.clear();
-        self.failures.clear();
+        self.failures = Failures::default();
     }
 
     /// Makes the snapshot for the next command ready.
     pub(super) fn prepare(&mut self, session: &Session, root: &Path) -> Result<()> {
-        let Some(project) = self.find_or_watch(root) else {
+        let Some(index) = self.find_or_watch(root) else {
             return Ok(());
         };
+        let project = &self.watched[index];
 
         project.changes.catch_up();
         if project.changes.quiet().lasted_until(Instant::now())
@@ -79,7 +78,7 @@ impl WatchedProjects {
         {
             return Ok(());
         }
-        self.take_snapshot(session, commands::prepare)
+        self.take_snapshot(session, index, commands::prepare)
     }
 
     /// Chooses the snapshot with which a command that has started will be compared.
@@ -90,9 +89,10 @@ impl WatchedProjects {
         root: PathBuf,
         started_at: Instant,
     ) -> Result<()> {
-        let Some(project) = self.find_or_watch(&root) else {
+        let Some(index) = self.find_or_watch(&root) else {
             return Ok(());
         };
+        let project = &self.watched[index];
 
         let mut is_ready = project.changes.quiet().lasted_until(started_at);
         let snapshot = match project.last_pass.filter(|pass| pass.ended_at > started_at) {
@@ -123,17 +123,16 @@ impl WatchedProjects {
         session: &Session,
         baseline: &Baseline,
         programs: String,
-        ended_at: Instant,
     ) -> Result<()> {
         let Baseline {
             root, started_at, ..
         } = baseline;
-        let Some(Watched {
-            changes, armed_at, ..
-        }) = self.find_or_watch(root)
-        else {
+        let Some(index) = self.find_or_watch(root) else {
             return Ok(());
         };
+        let Watched {
+            changes, armed_at, ..
+        } = &self.watched[index];
 
         changes.catch_up();
         let was_watched = armed_at.is_some_and(|armed_at| armed_at <= *started_at);
@@ -148,22 +147,25 @@ impl WatchedProjects {
         let command = ShellCommand {
             programs,
             started_ms: commands::time_before(age),
-            duration: ended_at.duration_since(*started_at),
+            duration: age,
             baseline: baseline.snapshot,
             is_ready: baseline.is_ready,
             has_touched_files: changes.have_files_changed_since(*started_at)
                 || root_age.is_some_and(|root_age| root_age <= age + CLOCK_TICK),
         };
-        self.take_snapshot(session, |project| commands::record(project, &command))
+        self.take_snapshot(session, index, |project| {
+            commands::record(project, &command)
+        })
     }
 
-    /// Runs a job on the project that was found last. Only its changed directories are read.
+    /// Runs a job on one of the watched projects. Only its changed directories are read.
     fn take_snapshot(
         &mut self,
         session: &Session,
+        index: usize,
         job: impl FnOnce(Project<'_>) -> Result<Refreshed>,
     ) -> Result<()> {
-        let mut project = self.watched.pop().expect("one has just been found");
+        let project = &mut self.watched[index];
         let pass = project.changes.begin_pass();
         let quiet = pass.quiet();
 
@@ -176,21 +178,21 @@ impl WatchedProjects {
                     quiet,
                     ended_at,
                 });
-                self.watched.push(project);
+                self.failures.clear(&project.root);
                 Ok(())
             }
             // The pass has taken the changes, so its watch is dropped.
             Err(error) => {
-                self.failures.push((project.root, Instant::now()));
-                Err(error)
+                let root = self.watched.remove(index).root;
+                let is_news = self.failures.add(root, &error);
+                if is_news { Err(error) } else { Ok(()) }
             }
         }
     }
 
-    /// Returns none for a project whose snapshot has failed recently.
-    fn find_or_watch(&mut self, root: &Path) -> Option<&Watched> {
-        self.failures.retain(|(_, at)| at.elapsed() < FAILURE_PAUSE);
-        if self.failures.iter().any(|(failed, _)| failed == root) {
+    /// Returns a project's index, unless it is too large.
+    fn find_or_watch(&mut self, root: &Path) -> Option<usize> {
+        if self.failures.is_too_large(root) {
             return None;
         }
 
@@ -202,7 +204,7 @@ impl WatchedProjects {
             self.watched.remove(0);
         }
         self.watched.push(project);
-        self.watched.last()
+        Some(self.watched.len() - 1)
     }
 }
 
