@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 
 use crate::proposals::{self, Change};
 use crate::{
-    BufferId, BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor, files,
-    input, session, tasks,
+    BufferId, BufferInfo, Error, ErrorKind, Event, Progress, Result, Span, WindowId, desk, editor,
+    files, input, session, tasks,
 };
 
 thread_local! {
     /// The body and its version at the start of each command that runs as a task.
-    static STARTS: RefCell<BTreeMap<u64, (BufferId, u64)>> = const { RefCell::new(BTreeMap::new()) };
+    static STARTS: RefCell<BTreeMap<u64, (BufferId, u64)>> =
+        const { RefCell::new(BTreeMap::new()) };
 }
 
 /// One invocation of a command.
@@ -60,7 +61,10 @@ impl Call {
     /// Returns the root of the project of the command's window, else of the focused window, else
     /// of the newest one. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {
-        if let Ok(root) = self.current_body().and_then(|body| files::root(&body.directory)) {
+        if let Ok(root) = self
+            .current_body()
+            .and_then(|body| files::root(&body.directory))
+        {
             return Ok(root);
         }
         let mut windows = session::windows();
