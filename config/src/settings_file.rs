@@ -21,7 +21,7 @@ const PROJECT_LINE_LEN_MAX: usize = 1024;
 const TEMPLATE_HEAD: &str = "\
 # apex's settings. To change one, remove the # before its name and edit its value.
 # Saving this file takes effect at once, except for values that a session has been
-# given with `apex set` or the palette.
+# given with `apex set`.
 ";
 
 /// The contents of a settings file.
@@ -182,7 +182,7 @@ pub fn template() -> String {
     TEMPLATE_HEAD.to_owned() + &entries.collect::<String>()
 }
 
-/// Internal: returns a file's text with one line changed or added, so that a top-level key has a
+/// Internal: returns a file's text with one line changed or added, so that a key has a
 /// value. Returns `None` if that would change anything else.
 #[doc(hidden)]
 #[must_use]
@@ -191,7 +191,7 @@ pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
     let body = text.trim_start_matches('\u{feff}');
     let ending = if body.contains("\r\n") { "\r\n" } else { "\n" };
     let mut lines: Vec<_> = body.split_inclusive('\n').map(String::from).collect();
-    let assignment = format!("{key} = {}", Value::from(value));
+    let assignment = |name: &str| format!("{name} = {}", Value::from(value));
     match old.lines.get(key) {
         Some(number) => {
             let line = lines.get_mut(number - 1)?;
@@ -199,13 +199,16 @@ pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
             let is_complete = |end: &usize| line[..*end].parse::<toml::Table>().is_ok();
             let comment = line.match_indices('#').map(|(at, _)| at).find(is_complete);
             let end = line[..comment.unwrap_or(line.len())].trim_end().len();
-            line.replace_range(..end, &assignment);
+
+            // Below a header, the line has only the rest of the key.
+            let name = line.split_once('=')?.0.trim_end();
+            line.replace_range(..end, &assignment(name));
         }
         None => {
             // Below a header, the key would join that table.
             let heading = lines.iter().take_while(|line| line.starts_with('#'));
             let index = heading.take_while(|line| line.ends_with('\n')).count();
-            lines.insert(index, assignment + ending);
+            lines.insert(index, assignment(key) + ending);
         }
     }
     let changed = text[..text.len() - body.len()].to_owned() + &lines.concat();
@@ -236,6 +239,9 @@ mod tests {
         ] {
             assert_eq!(with_value(old, "theme", "b").as_deref(), new, "{old:?}");
         }
+
+        let nested = with_value("[history]\ndays = 1 # why\n", "history.days", "2");
+        assert_eq!(nested.unwrap(), "[history]\ndays = \"2\" # why\n");
     }
 
     #[test]

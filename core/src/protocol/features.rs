@@ -123,10 +123,13 @@ pub enum Feature {
     /// Internal: the timeline names the changes whose author is unclear, so that a UI can ask.
     #[doc(hidden)]
     UnclearChanges,
+    /// Internal: the daemon writes any chosen setting to the settings file.
+    #[doc(hidden)]
+    KeepSetting,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 40] = [
+const NAMES: [(Feature, &str); 41] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -167,6 +170,7 @@ const NAMES: [(Feature, &str); 40] = [
     (Feature::Timeline, "timeline"),
     (Feature::Access, "access"),
     (Feature::UnclearChanges, "unclear-changes"),
+    (Feature::KeepSetting, "keep-setting"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

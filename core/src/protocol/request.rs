@@ -134,9 +134,9 @@ pub enum DaemonRequest {
     /// Internal: lists or installs the tools of catalogues.
     #[doc(hidden)]
     Catalogue(CatalogueRequest),
-    /// Internal: writes the name of a theme to the user's settings file.
+    /// Internal: writes a setting to the user's settings file.
     #[doc(hidden)]
-    KeepTheme(String),
+    KeepSetting { key: String, value: String },
     /// Internal: decides about one more host or folder for the tool of this name.
     #[doc(hidden)]
     SetAccess(String, Access, trust::Action),

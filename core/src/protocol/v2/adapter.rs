@@ -134,7 +134,11 @@ fn from_extension(request: extension::Request) -> Request {
             Request::Daemon(DaemonRequest::SetFileAccess { tool, action, directory, is_explicit })
         }
 E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
-        E::KeepTheme(name) => Request::Daemon(DaemonRequest::KeepTheme(name)),
+        E::KeepTheme(value) => {
+            let key = "theme".into();
+            Request::Daemon(DaemonRequest::KeepSetting { key, value })
+        }
+        E::KeepSetting { key, value } => Request::Daemon(DaemonRequest::KeepSetting { key, value }),
         E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {

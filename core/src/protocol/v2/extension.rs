@@ -181,6 +181,9 @@ pub enum Request {
     /// Internal: decides about one more host or folder for the tool of this name.
     #[doc(hidden)]
     SetAccess(String, Access, trust::Action),
+    /// Internal: writes a setting to the user's settings file.
+    #[doc(hidden)]
+    KeepSetting { key: String, value: String },
 }
 
 impl Request {
@@ -235,6 +238,7 @@ impl Request {
             Self::Versions(_) => Feature::Versions,
             Self::Catalogue(_) => Feature::Catalogue,
             Self::KeepTheme(_) => Feature::KeepTheme,
+            Self::KeepSetting { .. } => Feature::KeepSetting,
             Self::SetAccess(..) => Feature::Access,
             Self::Timeline(..) => Feature::Timeline,
             _ => Feature::Extensions,

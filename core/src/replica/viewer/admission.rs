@@ -150,6 +150,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::Diagnostics
         | R::SettingsFile
         | R::KeepTheme(_)
+        | R::KeepSetting { .. }
         | R::Catalogue(_)
         | R::WatchTerminals
         | R::RestartShell(_)

@@ -288,9 +288,9 @@ impl Daemon {
             DaemonRequest::SettingsFile => {
                 answer_later(reply, settings_file::create(self.config.paths.settings()));
             }
-            DaemonRequest::KeepTheme(name) => {
+            DaemonRequest::KeepSetting { key, value } => {
                 let path = self.config.paths.settings();
-                answer_later(reply, settings_file::keep_theme(path, name));
+                answer_later(reply, settings_file::keep(path, key, value));
             }
             DaemonRequest::Statistics => answer_later(reply, self.statistics()),
             DaemonRequest::ListTools => {

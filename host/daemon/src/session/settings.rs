@@ -17,6 +17,8 @@ use crate::project;
 
 const WARNING_COUNT_MAX: usize = 20;
 
+type Values = BTreeMap<String, String>;
+
 #[derive(Debug)]
 pub(super) struct Settings {
     path: PathBuf,
@@ -41,13 +43,13 @@ impl Settings {
             Ok(text) => text.unwrap_or_default(),
             Err(error) => return report(ctx, &[error.to_string()]),
         };
-        let is_first = self.file.is_none();
+        let previous = self.file.as_ref().map(|(_, file)| file.values.clone());
         self.file.take_if(|(known, _)| *known != text);
         let (_, file) = self.file.get_or_insert_with(|| {
             let file = SettingsFile::parse(&text);
             (text, file)
         });
-        apply(ctx, file, is_first);
+        apply(ctx, file, &previous.unwrap_or_default());
         report(ctx, &file.mistakes());
     }
 
@@ -64,29 +66,31 @@ impl Settings {
         if std::mem::take(&mut self.has_removal)
             && let Some((_, file)) = &self.file
         {
-            apply(ctx, file, false);
+            apply(ctx, file, &file.values);
             ctx.settle();
         }
     }
 }
 
-fn apply(ctx: &mut Context, file: &SettingsFile, is_first: bool) {
-    for change in changes(&ctx.state().meta().settings, file, is_first) {
+fn apply(ctx: &mut Context, file: &SettingsFile, previous: &Values) {
+    for change in changes(&ctx.state().meta().settings, file, previous) {
         ctx.append_meta(change.into());
     }
 }
 
 /// Returns the writes that make a session follow the file.
 ///
-/// Earlier releases copied the file into a new session without marks. So the first time, a value
-/// that equals the file's counts as the file's.
-fn changes(stored: &BTreeMap<String, String>, file: &SettingsFile, is_first: bool) -> Vec<Setting> {
+/// A value counts as the file's if the file did not have it among its `previous` values, and has it
+/// now. A UI sets a choice in the session before it is saved, and earlier releases copied the file
+/// into a new session without marks.
+fn changes(stored: &Values, file: &SettingsFile, previous: &Values) -> Vec<Setting> {
     let mut changes = Vec::new();
     for (key, wanted) in &file.values {
         let (current, wanted) = (stored.get(key).map(String::as_str), wanted.as_str());
         let mark = FROM_FILE.at(key);
         let marked = mark.get(stored);
-        if current.is_none() || current == marked || is_first && current == Some(wanted) {
+        let is_new = previous.get(key).is_none_or(|old| old != wanted);
+        if current.is_none() || current == marked || is_new && current == Some(wanted) {
             let write = || Setting::new(key, Some(wanted.into()));
             changes.extend((current != Some(wanted)).then(write));
             changes.extend((marked != Some(wanted)).then(|| mark.set(wanted)));
@@ -119,16 +123,25 @@ mod tests {
         for (key, value) in [("theme", "dark"), ("pairs", "off"), ("indent", "off")] {
             ctx.append_meta(Setting::new(key, Some(value.into())).into());
         }
-        let mut values_after = |text, is_first| {
-            apply(&mut ctx, &SettingsFile::parse(text), is_first);
+        let mut previous = Values::new();
+        let mut values_after = |text| {
+            let file = SettingsFile::parse(text);
+            apply(&mut ctx, &file, &previous);
+            previous = file.values;
+
             let stored = &ctx.state().meta().settings;
             ["theme", "pairs", "indent"].map(|key| stored[key].clone())
         };
-        let first = values_after("theme = 'dark'\npairs = 'on'", true);
+        let first = values_after("theme = 'dark'\npairs = 'on'");
         assert_eq!(first, ["dark", "off", "off"]);
-        let edited = values_after("theme = 'light'", false);
+        let edited = values_after("theme = 'light'");
         assert_eq!(edited, ["light", "off", "off"]);
-        let mistyped = values_after("theme = 'acme", false);
+        let mistyped = values_after("theme = 'acme");
         assert_eq!(mistyped, edited);
+
+        // A choice that has been saved follows the file from then on.
+        values_after("theme = 'light'\npairs = 'off'");
+        let edited = values_after("theme = 'light'\npairs = 'on'");
+        assert_eq!(edited, ["light", "on", "off"]);
     }
 }

@@ -1,7 +1,10 @@
-//! Changes the session's settings and opens the user's key bindings.
+//! Changes and saves settings, and opens the user's key bindings.
 
 use apex_config::settings;
+use apex_core::model::preset;
 use apex_core::model::records::Setting;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::Request;
 
 use super::intent::Intent;
 use crate::app::events::{Effect, Opening};
@@ -51,13 +54,51 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
     Ok(())
 }
 
-/// Switches between vim keys and the standard ones, in this UI only.
+/// Like [`set`], for a choice that was made on the screen. It is also saved for the user.
+pub(crate) fn keep(ws: &mut Workspace, key: &str, value: &str) -> Result {
+    set(ws, key, value)?;
+    if !value.is_empty() && save(ws, key, value) {
+        ws.info(format!("{key} = {value} is saved in your settings"));
+    }
+    Ok(())
+}
+
+/// Switches between vim keys and the standard ones. Without a daemon that saves the choice, it
+/// lasts only for this UI.
 pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
-    ws.own_vim_keys = Some(!ws.has_vim_keys());
-    ws.info(match ws.has_vim_keys() {
-        true => r#"vim keys are on: Space opens a menu; keys = "vim" in settings.toml keeps them"#,
-        false => "vim keys are off in this UI",
+    let is_on = !ws.has_vim_keys();
+    let [standard, vim] = settings::KEYMAPS;
+    let value = if is_on { vim } else { standard };
+
+    let is_saved = can_save(ws, settings::KEYS) && keep(ws, settings::KEYS, value).is_ok();
+    ws.own_vim_keys = Some(is_on);
+    ws.info(match (is_on, is_saved) {
+        (true, true) => "vim keys are on, and saved in your settings; Space opens a menu",
+        (true, false) => "vim keys are on in this UI; Space opens a menu",
+        (false, true) => "vim keys are off, and that is saved in your settings",
+        (false, false) => "vim keys are off in this UI",
     });
+}
+
+/// Returns whether the daemon has been asked to write a setting to the user's file.
+fn save(ws: &mut Workspace, key: &str, value: &str) -> bool {
+    if !can_save(ws, key) {
+        return false;
+    }
+
+    let request = ws.session.ask(Request::KeepSetting {
+        key: key.into(),
+        value: value.into(),
+    });
+    ws.session.checked.insert(request);
+    true
+}
+
+fn can_save(ws: &Workspace, key: &str) -> bool {
+    // The acme preset saves nothing, except the choice to leave it.
+    let is_wanted = !ws.session.is_acme() || key == preset::SETTING;
+    let features = ws.session.client.daemon_features();
+    is_wanted && features.has(Feature::KeepSetting)
 }
 
 /// Returns the intent that opens `keys.toml`, which is on the UI's machine.

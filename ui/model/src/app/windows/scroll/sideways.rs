@@ -35,7 +35,7 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result {
         ws.require_lead_with(ws.state().buffer_of(view))?;
         ws.store(view, Setting::new(WRAP, Some(value.into())));
     } else {
-        settings::set(ws, WRAP, value)?;
+        settings::keep(ws, WRAP, value)?;
     }
     Ok(())
 }
