@@ -38,6 +38,35 @@ pub struct Row {
     pub icon: String,
     /// The lists that show it, besides the menu and the hints.
     pub places: Vec<Place>,
+    /// What the user is asked for, to add to the command line.
+    pub argument: Option<Argument>,
+    /// The tool's own setting that has the argument's present value, or empty.
+    pub setting: String,
+}
+
+/// The kind of answer that a row needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Argument {
+    /// One line.
+    Text,
+    /// A file or a directory. The command gets its absolute path.
+    Path,
+    /// One of these.
+    Choice(Vec<String>),
+}
+
+impl Argument {
+    fn parse(text: &str) -> Result<Self, String> {
+        let choices = text.strip_prefix("choice:").unwrap_or_default().split(',');
+        let choices = Vec::from_iter(choices.map(|choice| choice.trim().to_owned()));
+
+        match text {
+            "text" => Ok(Self::Text),
+            "path" => Ok(Self::Path),
+            _ if choices.iter().all(|choice| !choice.is_empty()) => Ok(Self::Choice(choices)),
+            _ => Err(r#"ask must be "text", "path" or a list such as "choice: on, off""#.into()),
+        }
+    }
 }
 
 /// A list that can show a row.
@@ -187,15 +216,21 @@ fn parse_row(row: &Value) -> Result<Row, String> {
             "menu" => row.menu = parse_menu(text)?,
             "when" => row.when = When::parse(text)?,
             "in" => row.places = parse_places(text)?,
+            "ask" => row.argument = Some(Argument::parse(text)?),
+            "setting" => row.setting = text.trim().into(),
             _ => {
                 return Err(format!(
-                    "unknown key {key}; use run, label, words, group, menu, when, hint, icon or in"
+                    "unknown key {key}; use run, label, words, group, menu, when, hint, icon, \
+                     in, ask or setting"
                 ));
             }
         }
     }
     if row.label.is_empty() || row.run.is_empty() && row.menu.is_empty() {
         return Err("it needs a label, and either run or menu".into());
+    }
+    if row.run.is_empty() && row.argument.is_some() {
+        return Err("a submenu cannot ask; add run, or remove ask".into());
     }
     Ok(row)
 }
@@ -349,6 +384,22 @@ mod tests {
     }
 
     #[test]
+    fn rows_that_ask_stay_readable() {
+        let manifest: Table = include_str!("../../tests/data/actions-2.toml")
+            .parse()
+            .unwrap();
+        let rows = parse(manifest["actions"].as_array().unwrap()).unwrap();
+
+        let choice = Argument::Choice(vec!["on foot".into(), "by train".into()]);
+        let arguments = Vec::from_iter(rows.iter().map(|row| row.argument.clone()));
+        assert_eq!(
+            arguments,
+            [Argument::Text, Argument::Path, choice].map(Some)
+        );
+        assert_eq!(rows[2].setting, "means");
+    }
+
+    #[test]
     fn invalid_rows_are_refused() {
         for (fields, cause) in [
             ("run = 'A'", "needs a label"),
@@ -364,6 +415,9 @@ mod tests {
             ),
             ("run = 'A', label = 'A', in = 'x'", "unknown list x"),
             ("run = 'A', label = 'A', icon = 'a b'", "icon must be"),
+            ("run = 'A', label = 'A', ask = 'number'", "ask must be"),
+            ("run = 'A', label = 'A', ask = 'choice: a,'", "ask must be"),
+            ("menu = 'a', label = 'A', ask = 'text'", "cannot ask"),
             ("run = 'A', label = 'A', key = 'x'", "unknown key key"),
         ] {
             let error = parse_one(fields).unwrap_err();

@@ -17,6 +17,7 @@ use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
 
 use self::row::{Row, ask, call, change, command, edit, extend, motion, select, submenu, text};
 use super::connection;
@@ -33,6 +34,7 @@ use crate::app::intent::{Intent, built_in, on_selection};
 use crate::app::overlay::popup::KeyList;
 use crate::app::router::{Function, Router};
 use crate::app::screen::hints;
+use crate::app::table::ArgumentPrompt;
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
 use crate::app::workspace::Workspace;
@@ -115,6 +117,16 @@ const TABLE: &[(&str, &[Row])] = &[
         command("compare", "", "compare the file with the one on disk", "Compare")
             .label("Compare with disk", "diff, compare files, compare with saved")
             .menu("F d", "Disk").when("file"),
+        call("compare-with-file", "", "compare the file with another one", ask_to_compare)
+            .label("Compare with file…", "diff two files, select for compare")
+            .menu("F D", "Disk").when("file"),
+        call("copy-path", "", "copy the file's absolute path",
+            |ui, ws| copy_path(ui, ws, ""))
+            .label("Copy path", "copy file name, copy absolute path").menu("F y", "Path")
+            .when("file").listed(TAB),
+        call("copy-relative-path", "", "copy the file's path in the project",
+            copy_relative_path)
+            .label("Copy relative path", "").menu("F Y", "Path").when("file").listed(TAB),
     ]),
     ("Searching and jumping", &[
         submenu("go-menu", "open the menu for going to places", "Go to", "l", "Code"),
@@ -221,9 +233,11 @@ const TABLE: &[(&str, &[Row])] = &[
             |cx| Ok(typing::back_tab(cx)))
             .spare("Ctrl-[")
             .label("Unindent the lines", "dedent"),
-        change("move-line-up", "Ctrl-Up", "move the lines up", |cx| Ok(lines::shift(cx, true))),
+        change("move-line-up", "Ctrl-Up", "move the lines up", |cx| Ok(lines::shift(cx, true)))
+            .label("Move lines up", "").menu("E [", "Change"),
         change("move-line-down", "Ctrl-Down", "move the lines down",
-            |cx| Ok(lines::shift(cx, false))),
+            |cx| Ok(lines::shift(cx, false)))
+            .label("Move lines down", "").menu("E ]", "Change"),
         change("duplicate-line", "Alt-Y", "duplicate the lines", |cx| Ok(lines::duplicate(cx)))
             .label("Duplicate lines", "copy line down").menu("E d", "Change"),
         change("delete-line", "Alt-H K, Ctrl-Shift-K", "delete the lines",
@@ -533,7 +547,7 @@ const TABLE: &[(&str, &[Row])] = &[
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
             |_, ws| scroll::sideways::toggle(ws))
             .label("Toggle word wrap", "soft wrap, line wrap").menu(", w", "View"),
-        call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
+        call("toggle-vim-keys", "", "switch vim keys on or off",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) })
             .label("Toggle vim keys", "vim mode, modal editing").menu(", v", "View"),
         ask("open-keys", "", "open keys.toml to change key bindings",
@@ -652,6 +666,37 @@ fn complete(ui: &mut Router, ws: &mut Workspace) -> Result {
         ui.completer.complete_at_cursor(ws)?;
     }
     Ok(())
+}
+
+fn ask_to_compare(ui: &mut Router, ws: &mut Workspace) -> Result {
+    file_path(ws)?;
+    let prompt = ArgumentPrompt::for_path("Compare with", "Compare");
+    ui.overlays.dialogs.ask_for_argument(ws, prompt);
+    Ok(())
+}
+
+fn copy_relative_path(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let root = ws.project().unwrap_or_default().to_owned();
+    copy_path(ui, ws, &root)
+}
+
+/// Leaves `root` out, if the file is below it.
+fn copy_path(ui: &mut Router, ws: &mut Workspace, root: &str) -> Result {
+    let absolute = file_path(ws)?;
+    let path = absolute.strip_prefix(root).unwrap_or(&absolute).to_owned();
+
+    ws.info(format!("copied {path}"));
+    ui.clipboard.copy(path, &mut ws.effects);
+    Ok(())
+}
+
+fn file_path(ws: &Workspace) -> Result<String> {
+    match ws.focused_body().and_then(|view| ws.buffer(view)) {
+        Some(file) if file.kind() == BufferKind::File && !file.name().is_empty() => {
+            Ok(file.name().into())
+        }
+        _ => miss("this window has no file; use it in the window of a saved file"),
+    }
 }
 
 fn show_keys(ui: &mut Router, ws: &mut Workspace) -> Result {

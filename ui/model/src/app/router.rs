@@ -57,6 +57,7 @@ use super::sync::lead::Lead;
 use super::sync::overdue::Overdue;
 use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
+use super::table::ArgumentPrompt;
 use super::terminal::views::TerminalViews;
 use super::terminal::win;
 use super::vim::Vim;
@@ -457,9 +458,7 @@ impl Router {
                 self.route_control(ws, &token.0, gesture)
             }
             Input::Command(line) => self.route(ws, Some(Intent::command(view, line))),
-            Input::Tool { tool, line } => {
-                self.route(ws, Some(Intent::tool(ws, view, &tool, &line)))
-            }
+            Input::Tool { tool, line } => self.run_row(ws, view, &tool, &line),
             Input::Edit(edit) => {
                 let intent = self.interpret_edit(ws, edit)?;
                 self.route(ws, intent)
@@ -469,6 +468,16 @@ impl Router {
             self.keys().note_step(ws, &step);
         }
         result
+    }
+
+    /// Runs a tool's command line, or first asks for the argument that its row declares.
+    fn run_row(&mut self, ws: &mut Workspace, view: ViewId, tool: &str, line: &str) -> Result {
+        let row = self.bindings.table(ws).asking(tool, line);
+        let Some(prompt) = row.and_then(|row| ArgumentPrompt::of(ws, row)) else {
+            return self.route(ws, Some(Intent::tool(ws, view, tool, line)));
+        };
+        self.overlays.dialogs.ask_for_argument(ws, prompt);
+        Ok(())
     }
 
     /// Says that a key does nothing, unless it belongs to a tool that is still starting.

@@ -4,6 +4,7 @@
 //! cannot disagree. A row's conditions decide only where it is shown. Its keys work regardless,
 //! because keys that were typed ahead must not depend on how soon a tool reports its state.
 
+mod arguments;
 mod built_in;
 mod conditions;
 mod of_tools;
@@ -16,6 +17,7 @@ use apex_core::editing::roles::{self, Site};
 use apex_core::model::state::State;
 use apex_core::model::tool::ToolRole;
 
+pub(crate) use self::arguments::{Answers, ArgumentPrompt};
 pub(crate) use self::conditions::section;
 use self::of_tools::Declared;
 pub(crate) use self::row::{Row, capitalized};
@@ -179,6 +181,12 @@ impl Table {
         let mut rows = self.rows.iter().filter(|row| row.matches(input, is_same));
         let is_meant = |row: &&Row| !row.listing.when.0.is_empty() && row.applies(ws);
         rows.clone().find(is_meant).or_else(|| rows.next())
+    }
+
+    /// Returns a tool's row for a command line, if that has to be completed with an argument.
+    pub(crate) fn asking(&self, tool: &str, line: &str) -> Option<&Row> {
+        let mut rows = self.rows.iter();
+        rows.find(|row| row.listing.argument.is_some() && row.tool == tool && row.name() == line)
     }
 
     /// Returns the row that keys of the menu lead to.

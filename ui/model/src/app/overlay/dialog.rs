@@ -3,6 +3,7 @@
 //! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
 //! not depend on how fast the tool or the connection is.
 
+mod argument;
 mod list;
 mod page;
 mod palette;
@@ -39,6 +40,7 @@ use crate::app::intent::Intent;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
 use crate::app::settings;
+use crate::app::table::ArgumentPrompt;
 use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
@@ -65,6 +67,8 @@ enum Owner {
     Themes,
     /// A command that needs arguments.
     Arguments(String),
+    /// A row of the table that declares its argument.
+    Row(Box<ArgumentPrompt>),
     /// The setting with this key, which needs a value.
     Setting(&'static str),
     /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
@@ -293,6 +297,11 @@ impl Dialogs {
         Ok(())
     }
 
+    pub(crate) fn ask_for_argument(&mut self, ws: &mut Workspace, prompt: ArgumentPrompt) {
+        let picker = argument::picker(ws, &prompt);
+        self.replace(ws, picker, Owner::Row(Box::new(prompt)));
+    }
+
     /// Prepares for the dialog that a command may open. Returns the command if it can run now.
     pub(crate) fn admit(
         &mut self,
@@ -343,7 +352,11 @@ impl Dialogs {
             {
                 None
             }
-            Owner::Sessions(..) | Owner::Themes | Owner::Arguments(_) | Owner::Setting(_) => None,
+            Owner::Sessions(..)
+            | Owner::Themes
+            | Owner::Arguments(_)
+            | Owner::Row(_)
+            | Owner::Setting(_) => None,
             Owner::SaveAs(_) => Some(queue::Step::Gap),
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
@@ -521,7 +534,8 @@ impl Dialogs {
                 return self.choose(ws, &targets, &choice);
             }
             Owner::SaveAs(view) => return save_as(ws, view, choice.query.trim()),
-            Owner::Setting(key) => settings::set(ws, key, choice.query.trim())?,
+            Owner::Row(prompt) => return argument::conclude(ws, &prompt, &picker).map(Some),
+            Owner::Setting(key) => settings::keep(ws, key, choice.query.trim())?,
             Owner::Themes => {
                 let line = picker.list.selected_label().map(|it| format!("Theme {it}"));
                 return Ok(line.map(Input::command).map(Intent::Input));
@@ -556,6 +570,11 @@ impl Dialogs {
         choice: &Choice,
     ) -> Result<Option<Intent>> {
         match choice.index.and_then(|index| targets.get(index as usize)) {
+            Some(Target::Ask(prompt)) if choice.is_alternate && prompt.tool.is_empty() => {
+                let owner = Owner::Arguments(prompt.line.clone());
+                self.show(ws, &prompt.line, Shape::Line, owner);
+            }
+            Some(Target::Ask(prompt)) => self.ask_for_argument(ws, (**prompt).clone()),
             Some(Target::Input {
                 input: Input::Command(name),
                 arguments,
@@ -571,7 +590,7 @@ impl Dialogs {
             Some(Target::Input { input, .. }) => return Ok(Some(Intent::Input(input.clone()))),
             Some(Target::Setting(setting)) => {
                 match setting.next_choice(palette::value_of(ws, setting)) {
-                    Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next)?,
+                    Some(next) if !choice.is_alternate => settings::keep(ws, setting.key, next)?,
                     _ => self.ask_for_setting(ws, setting),
                 }
             }

@@ -88,6 +88,7 @@ fn of_action(action: &Definition) -> Row {
         hint: own.hint.into(),
         icon: own.icon.into(),
         places: own.places.into(),
+        ..Listing::default()
     };
     Row {
         action: action.name,

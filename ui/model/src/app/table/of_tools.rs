@@ -69,7 +69,9 @@ fn declared_row(state: &State, tool: &str, mut listing: Listing, is_standard: bo
         return None;
     }
     let follows_role = is_standard && ToolRole::of_command(&listing.run).is_some();
-    let input = if follows_role || roles::is_bundled(state.meta(), tool) {
+    // Only this kind of input is asked for its argument. A typed command line runs as it is.
+    let asks = listing.argument.is_some();
+    let input = if !asks && (follows_role || roles::is_bundled(state.meta(), tool)) {
         Input::command(listing.run.clone())
     } else {
         Input::Tool {

@@ -1,5 +1,6 @@
 //! The table of what a user can do, and its views: the menu, the palette and `keys.toml`.
 
+mod arguments;
 mod habits;
 mod screen;
 
@@ -13,7 +14,7 @@ use apex_core::protocol::v2::extension::payload;
 use super::panes::{project, screen};
 use super::*;
 use crate::app::bindings::menu;
-use crate::app::table::Row;
+use crate::app::table::{ArgumentPrompt, Row};
 use crate::input::key::Code;
 
 impl World {
@@ -101,7 +102,8 @@ fn outcome(act: impl FnOnce(&mut World)) -> (Vec<String>, Vec<String>, bool) {
 
 #[test]
 fn every_row_has_a_label_and_runs_from_the_palette_and_the_menu() {
-    let rows = equipped(100).table_rows();
+    let fresh = equipped(100);
+    let rows = fresh.table_rows();
     assert!(rows.len() > 300);
     for row in &rows {
         let (name, label) = (row.name(), row.label());
@@ -117,7 +119,10 @@ fn every_row_has_a_label_and_runs_from_the_palette_and_the_menu() {
                 assert!(first.contains(&format!(" {name} ")), "{label}: {first}");
                 world.keys("Enter");
             });
-            if row.arguments.starts_with(|c| c != '[') {
+            if ArgumentPrompt::of(&fresh.uis[0].app.ws, row).is_some() {
+                assert!(chosen.0[1].contains(label), "{label}");
+                assert!(chosen.1.is_empty(), "{label}");
+            } else if row.arguments.starts_with(|c| c != '[') {
                 assert!(chosen.0[1].contains(row.arguments), "{label}");
             } else if name == "Palette" {
                 assert!(chosen.0[3].contains(label), "it is now a recent row");

@@ -15,7 +15,7 @@ use super::sources::Target;
 use super::terms::{Standing, Terms};
 use crate::app::bindings::Bindings;
 use crate::app::part::Reply;
-use crate::app::table::Row;
+use crate::app::table::{ArgumentPrompt, Row};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::input::keymap::Binding;
@@ -96,9 +96,12 @@ impl Palette {
             },
         };
         let detail = format!("{shown:KEYS_WIDTH$} {}", row.name());
-        let target = Target::Input {
-            input: row.input.clone(),
-            arguments: row.arguments,
+        let target = match ArgumentPrompt::of(ws, row) {
+            Some(prompt) => Target::Ask(Box::new(prompt)),
+            None => Target::Input {
+                input: row.input.clone(),
+                arguments: row.arguments,
+            },
         };
         (item(row.label().into(), detail), terms, target)
     }

@@ -14,6 +14,7 @@ use apex_core::sort::{Gather, Sort};
 use super::list::item;
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::presence;
+use crate::app::table::ArgumentPrompt;
 use crate::app::terminal::attention;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
@@ -30,6 +31,8 @@ pub(super) enum Target {
         input: Input,
         arguments: &'static str,
     },
+    /// Asks for a row's argument, and then runs it.
+    Ask(Box<ArgumentPrompt>),
     /// Gives a setting its next choice, or prompts for a value.
     Setting(&'static Setting),
     Window(WindowId),

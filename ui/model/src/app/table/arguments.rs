@@ -1,0 +1,132 @@
+//! The arguments that rows ask for, with their present values.
+
+use apex_config::actions::Argument;
+use apex_core::editing::BufferSettings;
+use apex_core::editing::indent::{self, Indent};
+use apex_core::editing::language::Languages;
+use apex_core::exec;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::format::{Eol, EolCounts, charset_of};
+use apex_core::text::charset::Charset;
+
+use super::row::Row;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+
+/// The question for a row's argument.
+#[derive(Clone, Debug)]
+pub(crate) struct ArgumentPrompt {
+    pub(crate) title: String,
+    /// The command line without the argument.
+    pub(crate) line: String,
+    /// The tool whose command it is, or empty.
+    pub(crate) tool: String,
+    pub(crate) answers: Answers,
+    pub(crate) present: Option<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Answers {
+    Text,
+    Path,
+    OneOf(Vec<String>),
+    /// The usual ones. The user can type another.
+    Suggested(Vec<String>),
+}
+
+impl ArgumentPrompt {
+    /// Returns none for a row that runs as it is.
+    pub(crate) fn of(ws: &Workspace, row: &Row) -> Option<Self> {
+        let (answers, present) = match (&row.listing.argument, &row.input) {
+            (Some(argument), _) => of_tool(ws, row, argument),
+            // With the acme preset, a command without its argument prints the value.
+            (None, Input::Command(name)) if row.tool.is_empty() && !ws.session.is_acme() => {
+                of_built_in(ws, name)?
+            }
+            (None, _) => return None,
+        };
+
+        Some(Self {
+            title: row.label().into(),
+            line: row.name().into(),
+            tool: row.tool.clone(),
+            answers,
+            present,
+        })
+    }
+
+    /// Returns the question for a built-in command that an action completes with a path.
+    pub(crate) fn for_path(title: &str, command: &str) -> Self {
+        Self {
+            title: title.into(),
+            line: command.into(),
+            tool: String::new(),
+            answers: Answers::Path,
+            present: None,
+        }
+    }
+}
+
+fn of_tool(ws: &Workspace, row: &Row, argument: &Argument) -> (Answers, Option<String>) {
+    let answers = match argument {
+        Argument::Text => Answers::Text,
+        Argument::Path => Answers::Path,
+        Argument::Choice(choices) => Answers::OneOf(choices.clone()),
+    };
+
+    let key = format!("tool.{}.{}", row.tool, row.listing.setting);
+    (answers, ws.session.setting(&key).map(String::from))
+}
+
+fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> {
+    let state = ws.state();
+    let buffer = ws.focused_body().and_then(|view| ws.buffer(view));
+    let settings = buffer.map(|buffer| BufferSettings::new(state, buffer));
+
+    let listed = |words: &[&str]| Vec::from_iter(words.iter().map(|word| (*word).to_owned()));
+    let completions = || exec::completions(state, &format!("{name} ")).unwrap_or_default();
+
+    Some(match name {
+        "Eol" => {
+            let usual = buffer.and_then(|buffer| EolCounts::of(buffer.text()).majority());
+            let present = usual.map(|eol| if eol == Eol::Crlf { "crlf" } else { "lf" });
+            (Answers::OneOf(completions()), present.map(String::from))
+        }
+        "Encoding" => {
+            let present = buffer.map(encoding_of);
+            (Answers::Suggested(completions()), present)
+        }
+        "Indent" => {
+            let present = settings.map(|settings| match indent::unit(&settings) {
+                Indent::Tab => "tabs".into(),
+                Indent::Spaces(width) => width.to_string(),
+            });
+            (
+                Answers::Suggested(listed(&["tabs", "2", "4", "8"])),
+                present,
+            )
+        }
+        "Tab" => {
+            let present = settings.map(|settings| indent::tab_stop(&settings).to_string());
+            (Answers::Suggested(listed(&["2", "4", "8"])), present)
+        }
+        "Language" => {
+            let names = Vec::from_iter(Languages::of(state, buffer).names());
+            let present = settings.and_then(|settings| settings.language().map(String::from));
+            (Answers::Suggested(listed(&names)), present)
+        }
+        "History" | "Incl" => (Answers::Path, None),
+        "Help" => (Answers::Text, None),
+        _ => return None,
+    })
+}
+
+/// Returns the name with which `Encoding` would keep a buffer as it is.
+fn encoding_of(buffer: &Buffer) -> String {
+    let charset = charset_of(buffer);
+    let has_bom = buffer.text().char_at(0) == Some('\u{feff}');
+    if charset == Charset::UTF_8 && has_bom {
+        return "utf-8-bom".into();
+    }
+    charset.to_string().to_lowercase()
+}

@@ -1,0 +1,134 @@
+//! Entries that ask for their argument, and choices that are saved.
+
+use super::*;
+
+impl World {
+    fn choose_entry(&mut self, label: &str) {
+        self.find_in_palette(label);
+        self.keys("Enter");
+    }
+
+    fn type_answer(&mut self, text: &str) {
+        self.letters(text);
+        self.keys("Enter");
+    }
+
+    fn saved_settings(&self) -> Vec<String> {
+        let requests = self.uis[0].requests.iter();
+        let saved = requests.filter_map(|(_, request)| match request {
+            extension::Request::KeepSetting { key, value } => Some(format!("{key}={value}")),
+            _ => None,
+        });
+        saved.collect()
+    }
+
+    fn row_with(&self, text: &str) -> String {
+        let rows = screen(self, 0);
+        let found = rows.iter().find(|row| row.contains(text));
+        found.unwrap_or_else(|| panic!("{rows:#?}")).clone()
+    }
+}
+
+fn with_travel_tool() -> World {
+    let mut world = equipped(100);
+    let rows = include_str!("../../../../../../tests/data/actions-2.toml");
+    world.record(TOOL_ACTIONS.at("t").set(rows));
+    world.add_tool("t", &["Go"]);
+    world
+}
+
+#[test]
+fn an_entry_that_changes_a_value_shows_it_and_takes_the_next_keys() {
+    for (label, before, typed, after) in [
+        ("change line endings", "lf", "cr", "crlf"),
+        ("change the tab width", "4", "3", "3"),
+        ("change indentation", "4", "tabs", "tabs"),
+        ("change the language", "rust", "c", "c"),
+        ("change the encoding", "utf-8", "utf-16le", "utf-16le"),
+        ("change the encoding", "utf-8", "utf-8-bom", "utf-8-bom"),
+    ] {
+        let mut world = equipped(100);
+        world.choose_entry(label);
+        let row = world.row_with("current");
+        assert!(row.contains(&format!(" {before} ")), "{label}: {row}");
+
+        world.type_answer(typed);
+        let text = world.text_of("/t/a.rs").unwrap();
+        assert_eq!(text.trim_start_matches('\u{feff}').trim_end(), "A.RS");
+        world.choose_entry(label);
+        let row = world.row_with("current");
+        assert!(row.contains(&format!(" {after} ")), "{label}: {row}");
+    }
+}
+
+#[test]
+fn a_typed_command_and_the_acme_preset_still_print_the_value() {
+    let mut world = equipped(100);
+    world.act(0, "key F8\ntype Eol\\n");
+    assert_eq!(world.status(0), "line endings: 1 LF, 0 CRLF");
+
+    let mut world = equipped(100);
+    world.use_acme_preset();
+    world.act(0, "key Alt-P\ntype change line endings\\n");
+    assert!(world.screen_has("1 LF, 0 CRLF"));
+}
+
+#[test]
+fn a_tools_row_asks_from_the_menu_and_the_palette() {
+    for (key, label, typed, line) in [
+        ('t', "go to a town", "Ely; rm *", "Go to Ely; rm *"),
+        ('m', "go with a map", "a map", "Go with /t/a map"),
+        ('h', "choose how to go", "train", "Go by train"),
+    ] {
+        let mut world = with_travel_tool();
+        world.keys("Ctrl-K Shift-X");
+        world.letters(&key.to_string());
+        assert!(world.commands_sent().is_empty());
+        world.type_answer(typed);
+        assert_eq!(world.commands_sent(), [line]);
+
+        let mut world = with_travel_tool();
+        world.choose_entry(label);
+        world.type_answer(typed);
+        assert_eq!(world.commands_sent(), [line]);
+    }
+}
+
+#[test]
+fn a_tools_row_shows_its_setting_and_runs_with_no_other_answer() {
+    let mut world = with_travel_tool();
+    world.set("tool.t.means", "by train");
+    world.choose_entry("choose how to go");
+    assert!(world.row_with("current").contains("by train"));
+
+    world.type_answer("by air");
+    world.keys("Esc");
+    world.choose_entry("go to a town");
+    world.type_answer(" ");
+    assert!(world.commands_sent().is_empty());
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.RS\n");
+}
+
+#[test]
+fn a_path_is_copied_whole_or_from_the_project() {
+    for (keys, pasted) in [("y", "/t/a.rs"), ("Shift-Y", "a.rs")] {
+        let mut world = equipped(100);
+        world.keys(&format!("Ctrl-K Shift-F {keys} Ctrl-V"));
+        assert_eq!(world.text_of("/t/a.rs").unwrap(), format!("{pasted}A.RS\n"));
+    }
+}
+
+#[test]
+fn choices_on_the_screen_are_saved_except_with_the_acme_preset() {
+    let mut world = equipped(100);
+    world.keys("Ctrl-K , w Ctrl-K , v");
+    assert_eq!(world.saved_settings(), ["wrap=off", "keys=vim"]);
+    world.keys("Space , v");
+    assert_eq!(world.saved_settings()[2], "keys=standard");
+
+    let mut world = equipped(100);
+    world.use_acme_preset();
+    world.act(0, "key Alt-P\ntype toggle-wrap\\n");
+    assert_eq!(world.uis[0].app.ws.session.setting("wrap"), Some("off"));
+    assert!(world.saved_settings().is_empty());
+}
