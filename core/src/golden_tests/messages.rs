@@ -765,7 +765,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with the catalogue", read("with the catalogue")),
         ("with output for UIs", read("with output for UIs")),
         ("with the timeline", read("with the timeline")),
-        ("with access", Features::ALL),
+        ("with access", read("with access")),
+        ("with kept settings", Features::ALL),
     ];
     check_lines(
         file,
