@@ -66,6 +66,14 @@ impl Process {
         self.entry.is_running()
     }
 
+    /// Internal: returns whether one of its threads is known to use a processor or a disk, or to
+    /// wait for one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_working(&self) -> bool {
+        self.entry.is_working()
+    }
+
     /// Returns whether the process has a handler for a signal.
     #[must_use]
     pub fn handles(&self, signal: Signal) -> bool {

@@ -18,9 +18,6 @@ pub struct Status {
     pub session: Option<Pid>,
     /// Whether SIGHUP is ignored, as under `nohup`.
     pub ignores_hang_up: bool,
-    /// Internal: whether it is known to be using a processor or a disk, or to be waiting for one.
-    #[doc(hidden)]
-    pub is_working: bool,
 }
 
 /// Returns whether a kernel's set of signals has this one.

@@ -152,6 +152,19 @@ fn other_shells_need_no_set_up_either() {
 }
 
 #[test]
+fn other_shells_may_sleep_between_drawing_a_line_and_running_it() {
+    let home = project();
+    let settings = "zmodload zsh/zselect
+        late() { zle -R; zselect -t 50; zle .accept-line }
+        zle -N accept-line late";
+    fs::write(home.path().join(".zshrc"), settings).unwrap();
+
+    let shell = Shell::start(&home, "zsh --no-globalrcs");
+
+    assert_eq!(shell.run("rm -r d")["summary"], "rm");
+}
+
+#[test]
 fn the_command_line_and_a_terminals_own_program_are_operations() {
     let home = project();
     let before = state(&home);

@@ -55,7 +55,16 @@ struct RunningCommand {
     /// The first program that was seen in the foreground, in case no line can be read.
     program: Option<String>,
     /// Until the shell has answered the last line, it only seems to be waiting.
-    awaits_echo: bool,
+    awaited_echo: Option<Echo>,
+}
+
+/// The output by which a shell shows that it has taken a line.
+#[derive(Clone, Copy, Debug)]
+enum Echo {
+    /// A line editor can draw the text and then sleep, as fish does while it colours it.
+    Newline,
+    /// A password has no echo.
+    Anything,
 }
 
 /// A line whose echo may be incomplete.
@@ -134,7 +143,12 @@ impl CommandLines {
                 at: entered.at,
             });
         }
-        self.running.get_or_insert_default().awaits_echo = true;
+        let echo = if entered.has_line_editor {
+            Echo::Newline
+        } else {
+            Echo::Anything
+        };
+        self.running.get_or_insert_default().awaited_echo = Some(echo);
         self.is_settling = false;
         self.entered = Some(EnteredLine {
             prompt,
@@ -147,7 +161,10 @@ impl CommandLines {
     pub(super) fn feed(&mut self, keys: &Keys, screen: &mut Screen, mut bytes: &[u8]) {
         self.on_input(keys, screen);
         if let Some(running) = &mut self.running {
-            running.awaits_echo = false;
+            running.awaited_echo.take_if(|echo| match echo {
+                Echo::Newline => bytes.contains(&b'\n'),
+                Echo::Anything => true,
+            });
         }
 
         while self.entered.is_some()
@@ -207,7 +224,7 @@ impl CommandLines {
         let awaits_echo = self
             .running
             .as_ref()
-            .is_some_and(|running| running.awaits_echo);
+            .is_some_and(|running| running.awaited_echo.is_some());
         let waiting = program.waiting_shell().filter(|now| {
             // A line editor gives up its mode for as long as a command runs.
             let is_between_programs = self.shell.as_ref().is_some_and(|before| {

@@ -40,9 +40,8 @@ pub(super) fn name(session: Pid, job: Pid) -> Option<String> {
 /// Returns whether a job's first process is a shell that sleeps, but not for a child in that job.
 pub(super) fn is_waiting_shell(session: Pid, job: Pid) -> bool {
     let shell = Process::from(job);
-    let is_asleep =
-        member(&shell, session).is_some_and(|status| is_shell(&status.name) && !status.is_working);
-    if !is_asleep {
+    let is_a_shell = member(&shell, session).is_some_and(|status| is_shell(&status.name));
+    if !is_a_shell || shell.is_working() {
         return false;
     }
 

@@ -53,6 +53,15 @@ impl Entry {
         !program.is_err_and(|error| error.kind() == ErrorKind::NotFound)
     }
 
+    pub(crate) fn is_working(&self) -> bool {
+        let mut threads = self.file("task").read_dir().into_iter().flatten().flatten();
+        threads.any(|thread| {
+            let stat = Self(thread.path()).stat().unwrap_or_default();
+            let fields = stat.rsplit_once(") ").map_or("", |(_, fields)| fields);
+            fields.starts_with(['R', 'D'])
+        })
+    }
+
     pub(crate) fn caught_signals(&self) -> Option<u128> {
         self.number("SigCgt:", 16)
     }
@@ -131,7 +140,6 @@ impl Status {
             group: group.parse().ok()?,
             session: parse_pid(session),
             ignores_hang_up: contains(ignored_signals.parse().ok()?, Signal::HUP),
-            is_working: matches!(state, "R" | "D"),
         })
     }
 }

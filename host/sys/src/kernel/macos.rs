@@ -82,13 +82,17 @@ impl Entry {
             // SAFETY: it takes no pointer. rustix's wrapper assumes that the result is never 0.
             session: pid(unsafe { libc::getsid(self.0) }),
             ignores_hang_up: contains(ignored.into(), Signal::HUP),
-            // This kernel calls a process running even while all of its threads sleep.
-            is_working: false,
         })
     }
 
     pub(crate) fn is_running(&self) -> bool {
         self.info().is_some()
+    }
+
+    /// This kernel calls a process running even while all of its threads sleep.
+    #[expect(clippy::unused_self, reason = "Linux has an answer")]
+    pub(crate) const fn is_working(&self) -> bool {
+        false
     }
 
     pub(crate) fn caught_signals(&self) -> Option<u128> {
