@@ -192,7 +192,7 @@ fn an_async_command_cannot_use_its_selection_with_later_text() {
     fs::write(project.directory.join("probe.toml"), fixture("probe.toml")).unwrap();
     project.build("src/lib.rs", &fixture("stale.rs"));
     project.run(
-        "file a.txt text\nopen a.txt\nrun Twice\n\
+        "allow process.run\nfile a.txt text\nopen a.txt\nrun Twice\n\
          expect screen contains has changed since the command started\n\
          expect buffer a.txt contains second first text\n",
     );
