@@ -218,12 +218,10 @@ impl State {
     async fn run_workflow(&self, call: &Call, line: &str) -> Result {
         let (at, _) = locate(call)?;
         let ctx = self.context(call, &at);
-        let Some(row) = self
-            .browser
-            .logs
-            .row(call, &at)
-            .filter(|_| !line.is_empty())
-        else {
+        let row = self.browser.logs.row(call, &at);
+        ctx.await_turn().await;
+
+        let Some(row) = row.filter(|_| !line.is_empty()) else {
             let outcome = match line {
                 "" => workflow::commit(ctx).await,
                 _ => workflow::run(ctx, line).await,
@@ -262,6 +260,7 @@ impl State {
                 return Err(Error::failed("this row is not a conflict; choose another"));
             }
             let ctx = self.context(call, &at);
+            ctx.await_turn().await;
             let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
             ctx.end(&outcome).await;
             self.browser
@@ -275,6 +274,7 @@ impl State {
             && status.conflict_label(&file.path).is_some()
         {
             let ctx = self.context(call, &file.repository);
+            ctx.await_turn().await;
             let outcome = workflow::take_side(ctx, Some(&file.path), choice).await;
             return self.conclude(ctx, outcome).await;
         }

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Duration;
 
 use apex_sdk::overlays::Item;
 use apex_sdk::{Call, Error, Event, ExitStatus, input, prompts, session, tasks};
@@ -21,6 +22,9 @@ use crate::running::{Ended, Running};
 use crate::top_row::TopRow;
 
 const INTERRUPTED: &str = "git was stopped; if it has changed files, `Git undo` restores them";
+
+/// How long a command waits for the one before it. After that, [`Context::lock`] refuses it.
+const TURN_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The result of a command is a line for the user.
 pub type Outcome<T = String> = Result<T, Stop>;
@@ -71,6 +75,8 @@ pub struct Workflow {
     pub(super) hooked: Processes,
     /// The call that is changing each repository, and its operation once that has begun.
     changing: RefCell<BTreeMap<Repository, (u64, Option<Recording>)>>,
+    /// Notified when a command has ended, or has begun a step that may take any time.
+    pub(super) turn: tasks::Signal,
 }
 
 impl Workflow {
@@ -130,6 +136,20 @@ impl Change {
 }
 
 impl Context<'_> {
+    /// Waits for the command that is changing the repository. The user sees its result before it is
+    /// recorded, and the next command must not fail for that. Hooks and transfers are not awaited.
+    pub async fn await_turn(self) {
+        let shared = self.shared;
+        let may_go_on = || {
+            let is_free = !shared.changing.borrow().contains_key(self.at);
+            let is_slow = |processes: &Processes| processes.borrow().contains_key(self.at);
+            is_free || is_slow(&shared.hooked) || is_slow(&shared.transfers)
+        };
+        if !may_go_on() {
+            tasks::timeout(TURN_TIMEOUT, shared.turn.wait_until(may_go_on)).await;
+        }
+    }
+
     /// Keeps other commands from changing the repository until [`Self::end`]. Returns whether this
     /// one has begun its operation.
     pub fn lock(self) -> Outcome<bool> {
@@ -206,6 +226,7 @@ impl Context<'_> {
                 recording.end(&summary).await;
             }
             changing.borrow_mut().remove(self.at);
+            self.shared.turn.notify();
         }
     }
 
@@ -315,6 +336,7 @@ impl Context<'_> {
         } = self.shared;
         let process = running.process.id();
         hooked.borrow_mut().insert(self.at.clone(), Some(process));
+        self.shared.turn.notify();
         // The manifest offers `Git cancel` by this text.
         let progress = format!("{activity} (hooks)");
         top_row.borrow_mut().set_progress(self.at, Some(progress));

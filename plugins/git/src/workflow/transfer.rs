@@ -19,6 +19,7 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program) -> Outcome<Ende
     transfers
         .borrow_mut()
         .insert(ctx.at.clone(), Some(process.id()));
+    ctx.shared.turn.notify();
     let top_row = &ctx.shared.top_row;
     let show = |text: String| top_row.borrow_mut().set_progress(ctx.at, Some(text));
     show(activity.into());
