@@ -28,7 +28,7 @@ pub struct Row {
     pub words: String,
     /// The heading that it is listed under.
     pub group: String,
-    /// The keys that lead to it in the menu. The menu shows only the first sequence.
+    /// The keys that lead to it in the menu. The first sequence is its place under its heading.
     pub menu: Vec<Vec<char>>,
     /// Where it applies.
     pub when: When,
@@ -42,6 +42,14 @@ pub struct Row {
     pub argument: Option<Argument>,
     /// The tool's own setting that has the argument's present value, or empty.
     pub setting: String,
+}
+
+impl Row {
+    /// Returns whether it only describes a setting, for the list of settings.
+    #[must_use]
+    pub fn is_setting(&self) -> bool {
+        self.run.is_empty() && self.menu.is_empty() && !self.setting.is_empty()
+    }
 }
 
 /// The kind of answer that a row needs.
@@ -226,10 +234,11 @@ fn parse_row(row: &Value) -> Result<Row, String> {
             }
         }
     }
-    if row.label.is_empty() || row.run.is_empty() && row.menu.is_empty() {
-        return Err("it needs a label, and either run or menu".into());
+    let is_setting = row.is_setting();
+    if row.label.is_empty() || row.run.is_empty() && row.menu.is_empty() && !is_setting {
+        return Err("it needs a label, and either run, menu or setting".into());
     }
-    if row.run.is_empty() && row.argument.is_some() {
+    if row.run.is_empty() && row.argument.is_some() && !is_setting {
         return Err("a submenu cannot ask; add run, or remove ask".into());
     }
     Ok(row)

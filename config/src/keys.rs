@@ -44,7 +44,8 @@ pub const SHORTCUTS: &str = "\
 pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-forward \
     delete-word delete-next-word delete-to-line-start upper-case lower-case title-case reflow \
     toggle-comment indent outdent move-line-up move-line-down duplicate-line delete-line \
-    open-line-below open-line-above join-lines sort-lines select-all select-line select-next \
+    open-line-below open-line-above join-lines trim-lines sort-lines convert-to-tabs \
+    convert-to-2-spaces convert-to-4-spaces select-all select-line select-next \
     skip-occurrence select-all-occurrences split-into-lines add-cursor-above add-cursor-below \
     select-block-up select-block-down select-block-left select-block-right surround-parentheses \
     surround-brackets surround-braces surround-double-quotes surround-single-quotes \

@@ -123,6 +123,13 @@ impl Setting {
         self
     }
 
+    /// Internal: returns its values, or none if they cannot be listed.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn listed_choices(&self) -> &'static [&'static str] {
+        self.choices
+    }
+
     /// Returns the listed choice for another spelling of it, such as `off` for `false`.
     #[must_use]
     pub fn canonical<'a>(&self, value: &'a str) -> &'a str {

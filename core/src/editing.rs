@@ -60,6 +60,9 @@ pub mod cursors;
 
 pub mod case;
 
+#[doc(hidden)]
+pub mod conversion;
+
 pub mod vi;
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ mod job;
 pub mod keyboard;
 mod kind;
 mod location;
+mod obstacle;
 mod origin;
 mod output;
 pub mod path;
@@ -40,6 +41,8 @@ mod walk;
 pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 pub use self::builtins::settings::is_indented;
 pub use self::dispatch::commit_rename;
+#[doc(hidden)]
+pub use self::effect::Step;
 pub use self::effect::{Effect, Ticket, UiCommand};
 pub use self::engine::Engine;
 #[doc(hidden)]
@@ -50,6 +53,8 @@ pub use self::invocation::Invocation;
 pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
+#[doc(hidden)]
+pub use self::obstacle::is_confirmed_by_repeating;
 pub use self::table::{
     Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
     is_tool_command, kind_of, sets_variables,

@@ -63,6 +63,9 @@ pub mod plumb;
 
 pub mod state;
 
+#[doc(hidden)]
+pub mod place;
+
 pub mod preset;
 
 pub mod switch;

@@ -106,7 +106,7 @@ pub(super) fn behind(proxy: &Proxy, home: &Home, path: &Path) -> Pty {
 /// Waits until a window shows a file.
 #[track_caller]
 fn wait_window(pty: &Pty, path: &Path) {
-    pty.wait_for(&tag_of(path));
+    pty.wait_tag(&tag_of(path));
 }
 
 /// Executes a word of a file's tag with the second button.
@@ -118,9 +118,10 @@ pub(super) fn execute(pty: &mut Pty, path: &Path, word: &str) {
 /// Executes a word of the tag that starts with this text.
 #[track_caller]
 pub(super) fn execute_in(pty: &mut Pty, name: &str, word: &str) {
+    pty.point_at_tag(name);
     let word = format!(" {word} ");
     let cell = pty.wait(&format!("{word:?} in the tag of {name}"), |screen| {
-        let (x, y) = screen.find(name)?;
+        let (x, y) = screen.find_tag(name)?;
         let row = screen.row(y.into()) + " ";
         let before = row.chars().count() - row.chars().skip(x.into()).count();
         let tag: String = row.chars().skip(before).collect();

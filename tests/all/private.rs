@@ -37,7 +37,7 @@ fn every_directory_and_file_of_daemon_and_screen_is_for_their_user_alone() {
     }
     // Nothing but apex forbids others anything; the daemon is started by the screen.
     let mut pty = Pty::apex_of(&home, &[text(&path)], |command| command.umask(Some(0)));
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     home.ok(&["tool", "grant", TIDY]);
     let mut peer = Peer::follow(&home);
     peer.wait_attached(TIDY);

@@ -96,7 +96,7 @@ fn the_other_architecture_edits_saves_and_runs_a_tool_under_qemu() {
             command.env_remove("APEX_PLUGINS");
         },
     );
-    ui.wait_for(&tag_of(&file));
+    ui.wait_tag(&tag_of(&file));
     home.wait_tool("tidy", |tool| tool["state"] == "running");
     ui.keys(&format!("emulated  {PUT}"));
     wait_contents(&ui, &file, "emulated\n");

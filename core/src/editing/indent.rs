@@ -116,7 +116,7 @@ fn configured(settings: &BufferSettings<'_>) -> Option<Indent> {
 }
 
 /// Returns the most common step by which indentation increases from one line to the next.
-fn detect(text: &Text) -> Option<Indent> {
+pub(super) fn detect(text: &Text) -> Option<Indent> {
     let (mut tabbed, mut spaced, mut previous) = (0_u32, 0_u32, 0);
     let mut steps = [0_u32; 9];
     for line in text

@@ -7,6 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::builtins::open::{self, Target};
+use super::builtins::windows::save_and_close;
 use super::builtins::{edit, files, foreground, history, look, shell, show, tools, versions};
 use super::call::Call;
 use super::consent;
@@ -148,6 +149,8 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             path,
             is_forced,
         } => cx.spawn(view, |cx| files::save_as(cx, view, path, is_forced)),
+        Invocation::SaveAndClose { view } => cx.spawn(view, |cx| save_and_close(cx, view)),
+        Invocation::SaveAndExit { view } => cx.spawn(view, |cx| files::save_and_exit(cx, view)),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
         Invocation::Forget(path) => cx.spawn(ViewId::Top, |cx| versions::forget(cx, path)),

@@ -218,7 +218,43 @@ pub enum Effect {
     Choose {
         title: String,
         detail: String,
-        /// Each label, and the line of the built-in command that it runs.
-        choices: Vec<(String, String)>,
+        steps: Vec<Step>,
     },
+}
+
+/// Internal: an answer to [`Effect::Choose`].
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    pub label: String,
+    pub invocation: Invocation,
+}
+
+impl Step {
+    #[must_use]
+    pub fn new(label: &str, invocation: Invocation) -> Self {
+        let label = label.into();
+        Self { label, invocation }
+    }
+
+    /// Returns the step that runs a command line in a view.
+    #[must_use]
+    pub fn command(label: &str, view: ViewId, line: impl Into<String>) -> Self {
+        let text = line.into();
+        Self::new(label, Invocation::Command { view, text })
+    }
+
+    /// The same for a built-in command whose name a tool could take.
+    pub(crate) fn built_in(label: &str, view: ViewId, text: String) -> Self {
+        let (place, tool) = (None, String::new());
+        Self::new(
+            label,
+            Invocation::Tool {
+                view,
+                place,
+                tool,
+                text,
+            },
+        )
+    }
 }

@@ -425,6 +425,12 @@ impl Engine {
     pub fn forget_warning(&mut self, buffer: BufferId) {
         self.runtime.warned.remove(&buffer);
     }
+
+    /// Internal: the same for every buffer.
+    #[doc(hidden)]
+    pub fn forget_warnings(&mut self) {
+        self.runtime.warned.clear();
+    }
 }
 
 fn show_new_output(cx: &mut Context<'_>) {

@@ -134,6 +134,12 @@ pub enum Invocation {
         path: String,
         is_forced: bool,
     },
+    /// Internal: save a window's file, and close the window if that succeeds.
+    #[doc(hidden)]
+    SaveAndClose { view: ViewId },
+    /// Internal: save all files, and exit if that succeeds.
+    #[doc(hidden)]
+    SaveAndExit { view: ViewId },
     /// Internal: take back a UI's unsaved edits in these bodies.
     #[doc(hidden)]
     Discard { views: Vec<ViewId>, own: OwnEdits },

@@ -358,7 +358,7 @@ const COMMANDS: &[Command] = &[
         cx.in_ui(call.view, UiCommand::Preview)
     })
     .label("Preview Markdown")
-    .help("in a browser, show Markdown or a picture beside its source")
+    .help("show Markdown, or in a browser a picture, beside its source")
     .kind(Kind::Focus),
     Command::new("Private", settings::private)
         .label("Make the file private")

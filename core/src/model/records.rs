@@ -203,6 +203,10 @@ registry! {
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
     EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
+    /// Internal: the cursor and the folds of a recent file, in format 1, by its path. They are
+    /// stored in the top row's buffer.
+    #[doc(hidden)]
+    FILE_PLACE: Family<PathDigest, str> = "file-place.1.*", Buffer, Leader, Permanent;
     /// Internal: exists if the buffer is read-only, and its later entries are not journaled.
     #[doc(hidden)]
     FIXED: Record<str> = "fixed", Buffer, Leader, Permanent;
@@ -236,8 +240,8 @@ registry! {
     /// The leading UI's splits and panel, as words among which are the ids of the visible windows.
     /// It is stored in the top row's buffer, and absent while only the focused window is visible.
     PANES: Record<str> = "panes", Buffer, Leader, Permanent;
-    /// The widths that the user has given the left and the right panels, or 0 for none. They are
-    /// stored in the top row's buffer.
+    /// The widths that the user has given the left and the right panels, or 0 for none, and
+    /// perhaps the height of the bottom one. They are stored in the top row's buffer.
     PANEL_WIDTHS: Record<str> = "panes.widths", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;

@@ -134,9 +134,13 @@ pub enum DaemonRequest {
     /// Internal: lists or installs the tools of catalogues.
     #[doc(hidden)]
     Catalogue(CatalogueRequest),
-    /// Internal: writes a setting to the user's settings file.
+    /// Internal: writes a setting to the file of the project with this root, or else the user's.
     #[doc(hidden)]
-    KeepSetting { key: String, value: String },
+    KeepSetting {
+        key: String,
+        value: String,
+        root: Option<String>,
+    },
     /// Internal: decides about one more host or folder for the tool of this name.
     #[doc(hidden)]
     SetAccess(String, Access, trust::Action),

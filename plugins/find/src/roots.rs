@@ -1,7 +1,8 @@
 //! Chooses the directory that a command searches.
 //!
-//! A script gets the project of its window. In a UI, opening a file in a submodule or subfolder
-//! must not narrow the next search, so a project can be searched as part of an enclosing one.
+//! A script gets the project of its window. A UI gets the project in its top row, even while a
+//! library's file is in front. Without one, opening a file in a submodule or subfolder must not
+//! narrow the next search, so a project can be searched as part of an enclosing one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -27,10 +28,14 @@ struct Rows {
 
 impl Roots {
     pub fn of(&mut self, call: &Call) -> Result<String> {
-        let project = call.project()?;
         if !call.is_interactive() {
-            return Ok(project);
+            return call.project();
         }
+        if let Some(root) = in_top_row(call) {
+            return Ok(root);
+        }
+
+        let project = call.project()?;
         let root = self.widen(project.clone());
         self.kept.insert(project, root.clone());
         Ok(root)
@@ -84,11 +89,25 @@ impl Roots {
     }
 }
 
+/// Returns the project that the UI names, if this tool can read it.
+fn in_top_row(call: &Call) -> Option<String> {
+    let body = call.current_body().ok()?;
+    let root = files::root(&body.settings().ok()?.remove("project.current")?).ok()?;
+
+    // A plain folder may only hold projects, each of which is searched on its own.
+    let is_inside = Path::new(&body.directory).starts_with(&root);
+    (!is_inside || is_repository(&root)).then_some(root)
+}
+
+fn is_repository(root: &str) -> bool {
+    let has = |marker: &&str| matches!(files::kind(&format!("{root}/{marker}")), Ok(1..));
+    [".git", ".hg", ".jj", ".svn"].iter().any(has)
+}
+
 /// Returns the nearest open project of which this one is a submodule or a plain subfolder.
 fn enclosing(project: &str) -> Option<String> {
     let parent = files::root(Path::new(project).parent()?.to_str()?).ok()?;
-    let has = |marker: &&str| matches!(files::kind(&format!("{project}/{marker}")), Ok(1..));
-    if [".git", ".hg", ".jj", ".svn"].iter().any(has) {
+    if is_repository(project) {
         let modules = files::read(&format!("{parent}/.gitmodules")).ok()?;
         let mut settings = modules.lines().filter_map(|line| line.split_once('='));
         let is_submodule = settings.any(|(key, path)| {

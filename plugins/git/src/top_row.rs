@@ -20,6 +20,9 @@ const CHANGE_DELAY: Duration = Duration::from_millis(300);
 pub struct TopRow {
     /// The visible buffers. Finding the repository of one reads the disk.
     visible: BTreeMap<BufferId, Option<Repository>>,
+    first_visible: Option<BufferId>,
+    /// A file of the project in the top row, which counts as visible while a library is in front.
+    stand_in: Option<BufferId>,
     branches: BTreeMap<Repository, String>,
     progress: BTreeMap<Repository, String>,
     reading: Task<BTreeMap<Repository, String>>,
@@ -97,7 +100,14 @@ impl TopRow {
     }
 
     fn update_visible(&mut self) {
-        let visible = BTreeSet::from_iter(viewports::visible().iter().map(|it| it.buffer));
+        let mut visible = BTreeSet::from_iter(viewports::visible().iter().map(|it| it.buffer));
+        // Scrolling must not read a buffer's settings.
+        let first = visible.first().copied();
+        if std::mem::replace(&mut self.first_visible, first) != first {
+            self.stand_in = first.and_then(file_of_current_project);
+        }
+        visible.extend(self.stand_in);
+
         self.visible.retain(|id, _| visible.contains(id));
         for id in visible {
             self.visible.entry(id).or_insert_with(|| repository_of(id));
@@ -125,6 +135,21 @@ impl TopRow {
         // Without the permission nothing is shown.
         status::set_segment(&at.root, text.map_or("", String::as_str), command).ok();
     }
+}
+
+/// Returns a file of the project in the top row, if a buffer is outside it.
+fn file_of_current_project(visible: BufferId) -> Option<BufferId> {
+    let buffer = session::buffer(visible).ok()?;
+    let root = buffer.settings().ok()?.remove("project.current")? + "/";
+    if buffer.name.starts_with(&root) {
+        return None;
+    }
+
+    let mut all = session::buffers().into_iter();
+    Some(
+        all.find(|it| it.is_file() && it.name.starts_with(&root))?
+            .id,
+    )
 }
 
 /// Returns the repository of a buffer for which changes are watched.

@@ -368,6 +368,18 @@ function visibleBuffers() {
   return apex.buffers().filter((buffer) => buffer.visible().length > 0);
 }
 
+/** Returns the repository in the top row, which the status describes even in a library. */
+function currentRoot() {
+  try {
+    const current = visibleBuffers()[0]?.settings()["project.current"];
+    const own = current && apex.buffers().find((buffer) => buffer.name.startsWith(`${current}/`));
+    return own ? rootOf(own) : undefined;
+  } catch {
+    // The buffer has been closed.
+    return undefined;
+  }
+}
+
 // The screen
 
 /** Updates the marks, the panels and the status row, after any update that is in progress. */
@@ -378,7 +390,7 @@ function refresh() {
     for (const buffer of baselines.keys()) if (!roots.get(buffer)) unmark(buffer);
 
     const stale = new Set(shownRoots);
-    for (const root of new Set(roots.values())) {
+    for (const root of new Set([...roots.values(), currentRoot()])) {
       if (!root) continue;
       const buffers = [...visible].filter((buffer) => roots.get(buffer) === root);
       try {

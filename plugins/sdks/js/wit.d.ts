@@ -617,6 +617,8 @@ declare module "apex:tool/project@1.5.0" {
    * - `eol`: "crlf" if new lines end in CRLF.
    * - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
    * - `project.root`: the project root.
+   * - `project.current`: the root of the project in the UI's top row, which need not contain the
+   *   file. A search that the user starts should cover this one. Requires `dir.read`. Since 1.5.
    * - `project.file`: the file's absolute path with symbolic links resolved.
    * - `editorconfig.KEY`: an EditorConfig property. Keys and standard values are lower case.
    * - `project.error`: why `.editorconfig` could not be read. No properties are set then.
@@ -2083,6 +2085,8 @@ declare module "apex:tool/consoles@1.5.0" {
  *
  * Every UI announces the question in its status row, including a UI that attaches later. It takes the
  * keyboard only when the user opens it, and no choice is selected then, so typing cannot answer.
+ * Since 1.5, a question whose last choice is "Cancel" opens at once in the UI whose last input ran a
+ * command of the tool. Esc then gives that answer.
  *
  * The first answer reaches `question-events.answered`. Questions end with the instance, and are
  * not journaled.

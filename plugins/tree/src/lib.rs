@@ -34,7 +34,7 @@ impl Tool for Tree {
     ];
 
     fn start(&mut self) -> Result {
-        overlays::declare_commands(&["NewFile", "RenameFile", "DeleteFile"].map(String::from))?;
+        overlays::declare_commands(&["NewFile", "RenameFile"].map(String::from))?;
         self.views = View::resume();
         Ok(())
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::ask::Question;
 use apex_sdk::{
     Call, Error, Event, OverlayEvent, Progress, RequestEvent, Response, Result, directories, files,
     overlays,
@@ -11,6 +12,7 @@ use crate::paths;
 use crate::renaming::Renaming;
 
 const DIRECTORY: u32 = 2;
+const WAY_BACK: &str = "To get it back, choose History and then Timeline in the menu.";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -29,6 +31,8 @@ pub enum Outcome {
 #[derive(Default)]
 pub struct Operations {
     prompts: BTreeMap<u64, (Call, Kind, String)>,
+    /// The paths that go to the trash if the user agrees, by question.
+    deletions: BTreeMap<u64, (Call, Question, String)>,
     requests: BTreeMap<u64, (Call, Outcome)>,
     renamings: BTreeMap<u64, (Call, Renaming)>,
 }
@@ -70,11 +74,21 @@ impl Operations {
             }
             Kind::Create => (format!("New file in {name}/ (or directory/)"), ""),
             Kind::Rename => (format!("Rename {name} to"), name),
-            Kind::Delete if is_directory => (format!("Move all of {name}/ to the trash? y/n"), ""),
-            Kind::Delete => (format!("Move {name} to the trash? y/n"), ""),
+            Kind::Delete if is_directory => {
+                return self.ask_to_delete(call, &format!("all of {name}/"), &target);
+            }
+            Kind::Delete => return self.ask_to_delete(call, name, &target),
         };
         let prompt = overlays::prompt(call.call, &title, text)?;
         self.prompts.insert(prompt, (call, kind, target));
+        Ok(Progress::Pending)
+    }
+
+    fn ask_to_delete(&mut self, call: Call, subject: &str, path: &str) -> Result<Progress> {
+        let title = format!("Move {subject} to the trash?");
+        let question = Question::ask(&title, WAY_BACK, &["Move to the trash", "Cancel"])?;
+        self.deletions
+            .insert(question.id(), (call, question, path.into()));
         Ok(Progress::Pending)
     }
 
@@ -86,10 +100,14 @@ impl Operations {
                 let OverlayEvent::Submitted(answer) = event else {
                     return Some((call, Ok(Outcome::Cancelled)));
                 };
-                match self.request(call.clone(), kind, &target, answer.trim()) {
-                    Ok(Progress::Pending) => None,
-                    result => Some((call, result.map(|_| Outcome::Cancelled))),
+                self.proceed(call, kind, &target, answer.trim())
+            }
+            Event::Answered { question, choice } => {
+                let (call, _, path) = self.deletions.remove(question)?;
+                if *choice != 0 {
+                    return Some((call, Ok(Outcome::Cancelled)));
                 }
+                self.proceed(call, Kind::Delete, &path, "")
             }
             Event::Request(id, RequestEvent::Finished(result)) => {
                 if let Some((call, renaming)) = self.renamings.remove(id) {
@@ -99,6 +117,20 @@ impl Operations {
                 Some((call, result.clone().map(|_| outcome)))
             }
             _ => None,
+        }
+    }
+
+    /// Goes on after the user's answer. Returns the command if it has ended.
+    fn proceed(
+        &mut self,
+        call: Call,
+        kind: Kind,
+        target: &str,
+        answer: &str,
+    ) -> Option<(Call, Result<Outcome>)> {
+        match self.request(call.clone(), kind, target, answer) {
+            Ok(Progress::Pending) => None,
+            result => Some((call, result.map(|_| Outcome::Cancelled))),
         }
     }
 
@@ -125,6 +157,7 @@ impl Operations {
         let (parent, name) = paths::split(target);
         let typed = paths::expand_home(answer);
         let (id, outcome) = match kind {
+            Kind::Delete => (directories::trash(target)?, Outcome::Deleted),
             _ if answer.is_empty() => return Ok(Progress::Done),
             Kind::Create => {
                 let path = paths::resolve(target, &typed)?;
@@ -145,10 +178,6 @@ impl Operations {
                 self.renamings.insert(id, (call, renaming));
                 return Ok(Progress::Pending);
             }
-            Kind::Delete if ["y", "yes"].contains(&&*answer.to_lowercase()) => {
-                (directories::trash(target)?, Outcome::Deleted)
-            }
-            Kind::Delete => return Ok(Progress::Done),
         };
         self.requests.insert(id, (call, outcome));
         Ok(Progress::Pending)

@@ -27,7 +27,7 @@ pub(super) fn wait_errors(peer: &mut Peer, home: &Home, words: &[&str]) {
 
 pub(super) fn open(home: &Home, path: &Path) -> (Pty, Peer) {
     let pty = Pty::apex(home, &[text(path)]);
-    pty.wait_for(&tag_of(path));
+    pty.wait_tag(&tag_of(path));
     let mut peer = Peer::follow(home);
     peer.wait_buffer(path, |_| true);
     (pty, peer)
@@ -67,7 +67,7 @@ fn a_directory_opens_as_a_listing_and_is_not_put() {
     let home = Home::new();
     home.file("a.txt", b"");
     let pty = Pty::apex(&home, &[text(&home.files())]);
-    pty.wait_for(&format!("{}/ Del", text(&home.files())));
+    pty.wait_tag(&format!("{}/", text(&home.files())));
     let (x, y) = pty.wait_for("a.txt");
     let mut pty = pty;
     pty.click(Button::B1, (x, y));
@@ -97,10 +97,7 @@ fn a_file_in_a_missing_directory_is_refused_by_put_and_stays_in_the_window() {
     let (mut pty, mut peer) = open(&home, &path);
     type_at_end(&mut pty, &mut peer, &path, "one");
     pty.keys(PUT);
-    let errors = home.files().join("missing/+Errors");
-    peer.wait_buffer(&errors, |buffer| {
-        buffer.text().to_string().contains("missing/new.txt")
-    });
+    pty.wait_for("Create the folder and save");
     let (_, buffer) = peer.buffer(&path).unwrap();
     assert!(buffer.is_modified() && *buffer.text() == "one".into());
 }
@@ -126,26 +123,14 @@ fn a_put_over_a_file_that_changed_is_refused_and_put_with_a_bang_writes_over_it(
     type_at_end(&mut pty, &mut peer, &path, "mine");
     fs::write(&path, b"theirs\n").unwrap();
     pty.keys(PUT);
-    wait_errors(&mut peer, &home, &["a.txt", "changed", "Put!"]);
+    wait_errors(&mut peer, &home, &["a.txt", "changed", "overwrite"]);
     assert_eq!(fs::read(&path).unwrap(), b"theirs\n");
     assert!(peer.buffer(&path).unwrap().1.is_modified());
     // The panel shows the error or the differences, whichever came last.
     pty.wait("the panel", |screen| {
-        (screen.find("Output  Del")).or_else(|| screen.find("a.txt diff"))
+        (screen.find_tag("Output")).or_else(|| screen.find("a.txt diff"))
     });
-    let (x, y) = pty.wait_for(&tag_of(&path));
-    let end = pty.wait("the tag's end", |screen| {
-        u16::try_from(screen.row(y.into()).chars().count()).ok()
-    });
-    assert!(end > x);
-    pty.click(Button::B1, (end, y));
-    pty.keys(" Put!");
-    let at = pty.wait("the word Put! in the tag", |screen| {
-        let row = screen.row(y.into());
-        let at = row.find("Put!")?;
-        u16::try_from(row[..at].chars().count() + 1).ok()
-    });
-    pty.click(Button::B2, (at, y));
+    pty.keys("\x0bFO");
     peer.wait_buffer(&path, |b| {
         b.saved().is_some_and(|saved| saved.cause == SaveCause::Put)
     });

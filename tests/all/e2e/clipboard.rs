@@ -38,7 +38,7 @@ fn what_is_copied_goes_to_the_desktop_and_comes_from_it() {
         command.env("PATH", format!("{}:{path}", text(&programs)));
         command.env("WAYLAND_DISPLAY", "stand-in");
     });
-    pty.wait_for("a.txt Del");
+    pty.wait_tag("a.txt");
     pty.keys(&format!("héllo{TO_START}{SELECT_LINE}{COPY}"));
     let patience = Patience::new();
     while fs::read_to_string(&held).unwrap_or_default() != "héllo" {
@@ -62,7 +62,7 @@ fn a_terminal_tells_the_clipboard_where_there_is_no_desktop() {
     let _daemon = home.daemon();
     fs::write(home.files().join("a.txt"), "").unwrap();
     let mut pty = Pty::apex(&home, &["a.txt"]);
-    pty.wait_for("a.txt Del");
+    pty.wait_tag("a.txt");
     pty.keys(&format!("\x1b]52;c;ZsO8ciBkaWNo\x07{PASTE}"));
     pty.wait_for("für dich");
 }

@@ -24,7 +24,7 @@ fn after_kill_9_of_the_screen_text_undo_and_views_are_there() {
     let mut peer = Peer::follow(&home);
     pty.keys(TO_END);
     pty.keys("one");
-    pty.click(Button::B1, pty.wait_for("Del Snarf"));
+    pty.click(Button::B1, pty.wait_tag("rope.rs"));
     pty.click(Button::B1, pty.wait_for("one"));
     pty.keys(TO_END);
     pty.keys(" two");

@@ -426,7 +426,7 @@ fn recovered_text_counts_as_modified_but_is_not_written_by_putall() {
     scene.home.ok(&["window", "-w", &window, "exec", "Putall"]);
     Peer::follow(&scene.home).wait_buffer(&scene.path, |buffer| !buffer.is_modified());
     execute(&mut pty, &path, "Del");
-    pty.wait_for("Del again");
+    pty.wait_for("Discard and close");
     assert_eq!(scene.home.ok(&["cat", text(&path)]), "precious");
     scene.home.ok(&["window", "-w", &window, "exec", "Del"]);
     pty.wait_gone("precious");

@@ -94,7 +94,7 @@ fn a_spool_of_version_2_is_recovered_and_a_changed_digit_in_it_is_reported() {
         fs::write(spool.join("left"), bytes).unwrap();
         let pty = Pty::apex(&home, &[]);
         pty.wait_for(if is_damaged {
-            "+Recovered Del"
+            "+Recovered"
         } else {
             "pay 1000 now"
         });

@@ -408,7 +408,7 @@ fn removal_ends_no_work_and_keeps_sessions() {
     pty.keys("unsaved");
     machines.expect(REMOVE, 1, "a UI is attached");
     pty.keys(EXIT);
-    pty.wait_for("Exit again");
+    pty.wait_for("Quit again");
     pty.keys(EXIT);
     assert_eq!(pty.end().0, 0);
     let window = machines.ok(&["term", "new", "sh"]);

@@ -52,20 +52,20 @@ fn paths_are_relative_to_the_repository_and_panes_survive_a_reattach() {
         })
     };
     let mut ui = start_in_src(&["a"]);
-    ui.wait_for("□ src/a Del");
+    ui.wait_for("□ src/a");
     ui.wait_for("Ctrl-K menu");
     ui.keys("\x1b3");
     run(&mut ui, "New b");
-    assert_eq!(ui.wait_for("□ src/b Del"), (50, 1));
+    assert_eq!(ui.wait_for("□ src/b"), (50, 1));
     run(&mut ui, "no-such-program");
     assert_eq!(ui.wait_for("not found").1, 23, "a short error is a message");
     run(&mut ui, "echo $((6*7))!");
-    ui.wait_for("□ Output  Del");
+    ui.wait_for("□ Output");
     ui.wait_for("│ 42!");
     ui.keys("\x11");
     ui.end();
     let ui = start_in_src(&[]);
-    for expected in ["□ src/a Del", "□ src/b Del", "│ 42!"] {
+    for expected in ["□ src/a", "□ src/b", "│ 42!"] {
         ui.wait_for(expected);
     }
 }
@@ -116,6 +116,7 @@ fn output_gets_a_second_column_on_a_wide_screen() {
     ui.click(Button::B1, location);
     ui.click(Button::B3, location);
     assert!(ui.wait_for("b-42.").0 < 80, "{ui:?}");
+    ui.point_at_tag("+Errors");
     let (x, y) = ui.wait_for("+Errors Del");
     ui.click(Button::B2, (x + 9, y));
     ui.wait("one column", |screen| {
@@ -136,6 +137,8 @@ fn a_long_path_is_shortened_and_lines_wrap_at_words() {
     let mut ui = start(&home, &[&name], 80, 24);
     ui.wait_for("↪ overflowing");
     ui.keys("typed");
+    let (x, y) = ui.wait_for("■");
+    ui.keys(&format!("\x1b[<35;{};{}M", x + 3, y + 1));
     let undo = ui.wait_for("Undo Put");
     assert_eq!(undo.1, 1);
     ui.click(Button::B2, undo);
@@ -153,7 +156,7 @@ fn the_acme_preset_keeps_the_listing_and_has_no_gutter() {
     numbered(&home, "a");
     let ui = start(&home, &["a"], 80, 24);
     assert_eq!(ui.wait_for("a-1."), (1, 14));
-    ui.wait_for("files/ Del");
+    ui.wait_tag("files/");
 }
 
 #[test]
@@ -204,6 +207,8 @@ fn the_theme_picker_previews_a_file_in_helixs_directory() {
 fn a_new_file_with_a_bad_address_gets_the_screen() {
     let home = Home::new();
     let ui = start(&home, &["new:4:16"], 160, 24);
-    ui.wait_for("new Del");
-    ui.wait_gone("/ Del");
+    ui.wait_tag("new");
+    ui.wait("no listing", |screen| {
+        screen.find_tag("/").is_none().then_some(())
+    });
 }

@@ -196,7 +196,7 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_restored_by_the_next_one
             pty.keys("\x0c");
             // The first Exit warns that a file is modified, the second one leaves.
             pty.keys(EXIT);
-            pty.wait_for("Exit again to quit");
+            pty.wait_for("Quit again to leave");
             pty.keys(EXIT);
             assert_eq!(pty.end().0, 0);
             let spool = home.path().join("state/apex/spool");

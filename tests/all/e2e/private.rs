@@ -122,7 +122,7 @@ fn arguments_of_term_and_win_are_not_stored() {
         let (_, mut pty) = private_screen(&home);
         run(&mut pty, &format!("{command} -c 'echo be\"\"gun; read x'"));
         pty.wait_for("begun");
-        pty.wait_for("-private Del");
+        pty.wait_tag("-private");
         assert!(!home.ok(&["term", "ls"]).contains(SECRET));
         assert_not_stored(&home);
     }
@@ -143,7 +143,7 @@ fn a_private_selection_that_a_chord_passes_to_term_is_not_its_name() {
     }
     pty.wait_for("Alt-Shift-Y yes");
     pty.keys("\x1bY");
-    pty.wait_for("-private Del");
+    pty.wait_tag("-private");
     assert!(!home.ok(&["term", "ls"]).contains(SECRET));
 }
 
@@ -169,6 +169,7 @@ fn a_live_ui_restores_private_text_after_each_restart() {
         pty.wait_for(&expect);
         pty.keys(EXIT);
         pty.wait_for("private text is lost on exit");
+        pty.keys("\x1b[27u");
         assert!(!contains(&home.path().join("state"), SECRET));
         daemon = home.daemon();
         let mut peer = Peer::follow(&home);

@@ -126,10 +126,10 @@ fn win_sends_lines_that_are_edited_freely_until_then() {
     let home = Home::new();
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     pty.keys(PROMPT);
     pty.keys("win env PS1=prompt: sh\r");
-    pty.wait_for("-env Del");
+    pty.wait_tag("-env");
     pty.wait_for("│ prompt:");
     // To its end, behind the prompt.
     pty.keys("\x1b[1;5F");
@@ -158,7 +158,7 @@ fn what_is_typed_beside_output_reaches_the_program_whole() {
     let program = "while echo tick; do :; done & while read line; do echo \"$line\"; done >";
     let script = home.file("program", format!("{program}{}", text(&typed)).as_bytes());
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     pty.keys(PROMPT);
     pty.keys(&format!("win sh {}\r", text(&script)));
     pty.wait_for("│ tick");
@@ -176,16 +176,16 @@ fn an_editor_for_other_programs_waits_until_its_window_is_closed() {
     let home = Home::new();
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     pty.keys(PROMPT);
     pty.keys("apex --wait $HOME/message; echo it is w'ritten'\r");
-    pty.wait_for("/message Del");
+    pty.wait_tag("/message");
     pty.keys("a message\x13");
     let patience = Patience::new();
     while fs::read(home.path().join("message")).unwrap_or_default() != b"a message" {
         patience.check(|| pty.text());
     }
-    pty.wait_for("message Del Snarf Undo |");
+    pty.wait_gone("■");
     assert!(!pty.text().contains("it is written"));
     pty.keys("\x1bd");
     pty.wait_for("it is written");
@@ -215,11 +215,13 @@ fn a_script_does_in_a_window_what_a_user_does() {
     window(&["exec", "echo", "run by a script"]);
     pty.wait_for("run by a script");
     window(&["tag", "Mine"]);
-    pty.wait_for("| Mine");
+    pty.wait_for("some.txt Mine");
     window(&["exec", "Undo"]);
     pty.wait_for("three");
     window(&["del"]);
-    pty.wait_gone("some.txt Del");
+    pty.wait("the window to close", |screen| {
+        screen.find_tag("some.txt").is_none().then_some(())
+    });
     let refused = home.run(&["window", "-w", "7", "read"]);
     assert!(
         refused.stderr.contains("apex window ls"),

@@ -63,14 +63,14 @@ fn files_of_all_kinds_end_equal_to_their_golden_results() {
     let names = ["blanks.txt", "crlf.txt", "invalid.txt", "notes.md"];
     let mut pty = Pty::apex(&home, &[]);
     // It has a screen to open files in.
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     let mut peer = Peer::follow(&home);
     peer.wait_attached(TIDY);
     for name in names {
         let path = home.file(name, &case(&format!("tidy/{name}.before")));
         home.ok(&["open", name]);
         // Gives it the keyboard. A Put needs no change before it.
-        let (x, y) = pty.wait_for(&tag_of(&path));
+        let (x, y) = pty.wait_tag(&tag_of(&path));
         pty.click(Button::B1, (x + 1, y + 1));
         pty.keys(PUT);
         wait_fixed(&mut peer, &path);

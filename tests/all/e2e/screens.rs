@@ -39,7 +39,7 @@ fn check_screen(size: (u16, u16)) {
     let mut pty = Pty::program(&home, (&apex, &["notes.txt"]), size, |command| {
         command.cwd(&files);
     });
-    pty.wait_for("notes.txt Del");
+    pty.wait_tag("notes.txt");
     let at = pty.wait_for("Newcol");
     pty.click(Button::B2, at);
     let at = pty.wait_for("src/");
@@ -118,6 +118,8 @@ fn inside_of_tmux_the_mouse_and_the_keys_do_what_they_do_outside() {
     wait_inside(&home, "two three");
     pty.keys("zero ");
     // A click just behind another one is something else to tmux: there is only this.
+    let (x, y) = wait_inside(&home, "■");
+    pty.keys(&format!("\x1b[<35;{};{}M", x + 3, y + 1));
     let (x, y) = wait_inside(&home, "Undo Put");
     pty.click(Button::B2, (x + 5, y));
     let patience = Patience::new();
@@ -139,7 +141,7 @@ fn the_tutor_begins_anew_each_time_and_its_first_steps_work() {
         pty.keys("\x0bww\x06lime\x1b[27u\x04\x04fig");
         pty.wait_for("cherry and fig");
         pty.keys("\x13");
-        pty.wait_for("practice.txt Del Snarf Undo |");
+        pty.wait_gone("■");
         pty.keys("\x11");
         pty.end();
     }

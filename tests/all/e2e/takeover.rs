@@ -49,7 +49,7 @@ fn leases(peer: &Peer, buffer: BufferId) -> Vec<(bool, AttachmentId)> {
 /// Returns the rows of a window's body, none below its text, without the scroll bar, the gutter
 /// and the other UI's name.
 fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
-    let (_, y) = screen.find(&tag_of(path))?;
+    let (_, y) = screen.find_tag(&tag_of(path))?;
     let all = screen.text();
     let body = all.lines().skip(usize::from(y) + 1);
     let mut rows: Vec<String> = body

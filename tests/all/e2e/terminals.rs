@@ -22,12 +22,12 @@ const TO_TAG: &str = "\x1b[1;2S";
 
 /// Opens a shell in a window of a screen, which has the keyboard then.
 pub(crate) fn open_shell(pty: &mut Pty) {
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     pty.keys(TO_TOP);
     pty.keys(TO_END);
     pty.keys(" Term");
     pty.keys(EXECUTE);
-    pty.wait_for("Look Send");
+    pty.wait_for_terminal();
     // Its echo would look like the answer.
     pty.keys("stty -echo; PS1=; echo the shell is r'eady'\r");
     pty.wait_for("the shell is ready");
@@ -104,7 +104,7 @@ fn kill_in_its_tag_ends_what_hangs_and_not_the_shell() {
     execute_in_tag(&mut pty, "Kill");
     pty.wait_for("it is over");
     pty.keys("exit 4\r");
-    pty.wait_for("ended with 4 |");
+    pty.wait_for("ended with 4");
 }
 
 #[test]
@@ -118,8 +118,8 @@ fn what_fills_its_window_is_ended_by_a_second_del() {
     pty.wait_for("in full");
     pty.keys(TO_TAG);
     pty.keys(DEL);
-    pty.wait_for("Del again to kill it");
-    pty.keys(DEL);
+    pty.wait_for("Stop it and close");
+    pty.choose(1);
     pty.wait_gone("in full");
 }
 

@@ -212,7 +212,7 @@ fn a_draft_that_was_discarded_before_a_command_does_not_return() {
         sh(&home, "echo >>a");
         exec(&home, "true");
         ui.keys("\x1b[19~Get\r");
-        ui.wait_for("again");
+        ui.wait_for("Discard and reload");
         ui.keys("\x1b[19~Get\r");
         ui.wait_gone("discarded");
         if retypes {
@@ -295,19 +295,19 @@ fn unclear_changes_are_shown_and_asked_about_over_a_slow_link() {
     };
 
     ask(&mut ui);
-    ui.keys("\x1b[B\x1b[B\r");
+    ui.choose(2);
     ui.wait_for("d/b  deleted");
     assert!(!home.files().join("a").exists());
 
     // The answer is about the author, and does not overwrite later work.
     sh(&home, "echo later >a");
     ask(&mut ui);
-    ui.keys("\x1b[B\r");
+    ui.choose(1);
     ui.wait_for("nothing was taken back, because");
     assert_eq!(sh(&home, "cat a; rm a; ls d"), "later\ne\n");
 
     ask(&mut ui);
-    ui.keys("\x1b[B\r");
+    ui.choose(1);
     ui.wait_for("took back");
     assert_eq!(state(&home), before);
 }

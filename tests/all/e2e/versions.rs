@@ -174,7 +174,8 @@ fn versions_follow_the_tree_and_outlive_their_files() {
     assert_eq!(history.texts("lib/a"), ["one", "xone"]);
     assert_eq!(history.list("src/a"), []);
     editor.ui.wait_for("lib •");
-    editor.ui.keys("\x1b[Hjdy\r");
+    editor.ui.keys("\x1b[Hjd");
+    editor.ui.choose(1);
     let patience = Patience::new();
     while moved.exists() {
         patience.check(|| editor.ui.text());

@@ -21,7 +21,7 @@ fn start_through(home: &Home, proxy: &Proxy, script: &str) -> Pty {
 
 fn start_in(mut pty: Pty, home: &Home, script: &str) -> Pty {
     let path = home.file("script", script.as_bytes());
-    pty.wait_for("Del Snarf");
+    pty.wait_for_window();
     run(&mut pty, &format!("win sh {}", text(&path)));
     pty
 }

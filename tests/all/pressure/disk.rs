@@ -94,7 +94,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
         // It cannot start one by itself.
         command.env("APEXD", home.path().join("none"));
     });
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     let mut peer = Peer::follow(home);
     home.wait_kept();
     narrow.fill(&daemon);
@@ -167,7 +167,7 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let path = home.file("a.txt", b"");
     let daemon = home.daemon();
     let mut pty = Pty::apex(home, &[text(&path)]);
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     let mut peer = Peer::follow(home);
     home.wait_kept();
     disk.fill();
@@ -205,7 +205,7 @@ fn on_a_full_disk_two_uis_take_turns_to_type_and_save() {
     let _daemon = home.daemon();
     let mut uis = [(); 2].map(|()| {
         let pty = Pty::apex(home, &[text(&path)]);
-        pty.wait_for(&tag_of(&path));
+        pty.wait_tag(&tag_of(&path));
         pty
     });
     let mut peer = Peer::follow(home);
@@ -243,7 +243,7 @@ fn on_a_full_disk_a_ui_that_exits_writes_its_unsent_text_to_a_rescue_file() {
         command.env("APEXD", home.path().join("none"));
         command.env("TMPDIR", &elsewhere);
     });
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     home.wait_kept();
     disk.fill();
     drop(daemon);
@@ -252,7 +252,7 @@ fn on_a_full_disk_a_ui_that_exits_writes_its_unsent_text_to_a_rescue_file() {
     pty.keys(&typed.replace('\n', "\r"));
     pty.wait_for("last words");
     pty.keys("\x11");
-    pty.wait_for("Exit again");
+    pty.wait_for("Quit again");
     pty.keys("\x11");
     pty.end();
 

@@ -8,8 +8,6 @@ use apex_tests::harness::{Home, Pty};
 
 use super::{note, state};
 
-const DOWN: &str = "\x1b[B";
-
 /// Puts a version of the tool `hello` into the user's catalogue `team`.
 fn offer(home: &Home, version: u32) {
     let script = format!(
@@ -87,28 +85,39 @@ fn the_list_installs_grants_updates_disables_and_removes() {
     let row = ui.wait_for("hello  available");
     ui.click(Button::B1, row);
     ui.wait_for("Show notices");
-    let install = ui.wait_for("○ Install");
-    ui.click(Button::B1, install);
-    ui.wait_for("Enter or click");
+    ui.wait_for("Down: choose");
     assert!(home.tool("hello").is_none());
-    ui.click(Button::B1, install);
-    ui.wait_for("Let hello run?");
-    home.wait_tool("hello", |tool| state(tool) == "waiting");
+    ui.click(Button::B1, ui.wait_for("○ Install and grant"));
+    ui.wait_for("enabled hello");
+    home.wait_tool("hello", |tool| state(tool) != "waiting");
+
     offer(&home, 2);
-    for (keys, shown) in [
-        (format!("{DOWN}\r"), "enabled hello"),
-        ("\r".into(), "○ Update"),
-        (format!("{DOWN}\r"), "no new permissions"),
-        (format!("{DOWN}\r"), "enabled hello"),
-        ("\r".into(), "○ Disable"),
-        (format!("{DOWN}\r"), "disabled hello"),
-        ("\r".into(), "○ Enable"),
-        (format!("{DOWN}{DOWN}\r"), "removed hello"),
+    ui.keys("\x1bxTools greets\r");
+    ui.click(Button::B1, ui.wait_for("hello  outdated"));
+    for (label, step, result) in [
+        ("○ Update", 1, "no new permissions"),
+        ("○ Grant", 1, "enabled hello"),
+        ("○ Disable", 1, "disabled hello"),
+        ("○ Enable", 2, "removed hello"),
     ] {
-        ui.keys(&keys);
-        ui.wait_for(shown);
+        ui.wait_for(label);
+        ui.choose(step);
+        ui.wait_for(result);
+        if result.ends_with("abled hello") {
+            ui.keys("\r");
+        }
     }
     assert!(home.tool("hello").is_none());
+}
+
+#[test]
+fn a_file_that_requests_more_than_was_shown_is_asked_about() {
+    let home = user();
+    let mut ui = Pty::apex(&home, &["hello.js"]);
+    ui.wait_for("apex-tool");
+    ui.keys("\x1bxTools -add hello digest-of-other-permissions\r");
+    ui.wait_for("Let hello run?");
+    home.wait_tool("hello", |tool| state(tool) == "waiting");
 }
 
 /// Installs and grants a version of the tool `hello`.

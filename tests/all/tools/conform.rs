@@ -66,7 +66,7 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
     pty.keys("Edit f c.txt");
     pty.sweep(Button::B2, "Edit f c.txt");
     let path = home.files().join("c.txt");
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     pty.keys(TO_START);
     pty.keys(TAG_OR_BODY);
 

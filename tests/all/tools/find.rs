@@ -24,16 +24,34 @@ fn the_pickers_open_files_and_matches_through_every_disruption() {
         );
         let mut peer = Peer::follow(&editor.home);
         editor.ui.keys(&format!("\x10pckd{round}\r"));
-        editor.ui.wait_for(&format!("picked-{round}.txt Del"));
+        editor.ui.wait_tag(&format!("picked-{round}.txt"));
         editor.ui.keys("typed");
         wait_end(&mut peer, &named, "typed");
         editor.ui.keys(&format!("\x1b/needle{round}("));
         editor.ui.wait_for(&format!("m{round}:2: é needle"));
         editor.ui.keys("\r");
-        editor.ui.wait_for(&format!("m{round} Del"));
+        editor.ui.wait_tag(&format!("m{round}"));
         editor.ui.keys("X");
         wait_end(&mut peer, &matching, &format!("é Xneedle{round}(\n"));
     });
+}
+
+#[test]
+fn a_search_covers_the_project_in_the_top_row_while_a_library_is_in_front() {
+    let home = Home::new();
+    for root in ["", "library"] {
+        fs::create_dir_all(home.files().join(root).join(".git")).unwrap();
+    }
+    let path = home.file("cart.txt", b"needle MINE\n");
+    let source = home.file("library/source.txt", b"DEFINITION\n");
+    home.file("library/more.txt", b"needle THEIRS\n");
+    let mut editor = Editor::open(home, "find", &path);
+    editor.command(&format!("New {}", source.display()));
+    editor.ui.wait_for("DEFINITION");
+
+    editor.ui.keys("\x1b/needle");
+    editor.ui.wait_for("cart.txt:1: needle MINE");
+    assert!(!editor.ui.text().contains("THEIRS"));
 }
 
 #[test]
@@ -53,7 +71,7 @@ fn results_are_edited_applied_and_undone_by_keyboard() {
     let mut editor = Editor::open(home, "find", &paths[0]);
     let mut peer = Peer::follow(&editor.home);
     editor.ui.keys("\x1b/old\x05");
-    editor.ui.wait_for("Del Apply");
+    editor.ui.wait_for("results  Apply");
     editor.command("Edit ,s/old/new/g");
     editor.command("Apply");
     editor.ui.wait_for("Changed 2 lines in 2 files");
@@ -61,8 +79,8 @@ fn results_are_edited_applied_and_undone_by_keyboard() {
         .iter()
         .for_each(|path| wait_end(&mut peer, path, "new\n"));
     editor.ui.keys("\x11");
-    editor.ui.wait_for("Exit again");
-    editor.ui.keys("\x1a");
+    editor.ui.wait_for("Quit again");
+    editor.ui.keys("\x1b[27u\x1a");
     paths
         .iter()
         .for_each(|path| wait_end(&mut peer, path, "old\n"));

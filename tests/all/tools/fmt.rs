@@ -42,7 +42,7 @@ fn screen(home: &Home, path: &Path) -> Pty {
     let pty = Pty::apex_of(home, &[text(path)], |command| {
         command.env("PATH", search_path(home));
     });
-    pty.wait_for(&format!("{} Del", path.file_name().unwrap().display()));
+    pty.wait_tag(&tag_of(path));
     pty
 }
 
@@ -118,7 +118,7 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
     // A language whose formatter is not there is left alone, and the log says why.
     let path = home.file("b.rs", b"fn  x\n");
     home.ok(&["open", text(&path)]);
-    pty.wait_for(&tag_of(&path));
+    pty.wait_tag(&tag_of(&path));
     pty.keys(PUT);
     wait_saved(&mut peer, &path, SaveCause::Put);
     home.wait_tool("fmt", |_| {
@@ -128,7 +128,7 @@ fn what_a_formatter_complains_of_is_shown_with_the_name_of_the_file() {
     assert_eq!(on_disk(&path), "fn  x\n");
     // The formatter does not need the directory of a new file.
     home.ok(&["open", "gone/c.go"]);
-    pty.wait_for("c.go Del");
+    pty.wait_tag("c.go");
     pty.keys(&format!("x  y{PUT}"));
     let path = home.files().join("gone/c.go");
     peer.wait_buffer(&path, |buffer| *buffer.text() == "x y".into());

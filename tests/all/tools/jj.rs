@@ -225,7 +225,8 @@ fn it_has_gits_place_while_git_serves_the_project_next_to_it() {
 
     editor.command(&format!("New {}/b.txt", text(&other)));
     wait_sign(&editor, "neighbour", Some('+'));
-    editor.ui.wait_for("trunk");
+    // The status row stays with the project in the top row.
+    editor.ui.wait_for("(no description)");
     editor.ui.keys(&format!("{MENU}g"));
     editor.ui.wait_for("Git status");
     assert!(!editor.ui.text().contains("Jujutsu"));

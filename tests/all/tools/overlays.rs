@@ -26,7 +26,7 @@ fn a_picker_filters_100_000_items_and_previews_and_opens_one() {
     editor.ui.wait_for(" 1/100000 ");
     editor.ui.wait_for(" 1 one ");
     editor.ui.keys("\r");
-    editor.ui.wait_for("f98765.txt Del");
+    editor.ui.wait_tag("f98765.txt");
     editor.ui.keys("!");
     Peer::follow(&editor.home)
         .wait_buffer(&target, |buffer| buffer.text().to_string().contains("t!wo"));

@@ -46,7 +46,8 @@ fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual()
 
     // What it leaves is done, with the argument that was given by the chord.
     pty.sweep(Button::B1, "gamma");
-    let tag = tag_of(&path) + " Snarf | ";
+    pty.point_at_tag(&tag_of(&path));
+    let tag = tag_of(&path) + " Del Snarf | ";
     let (x, y) = pty.wait_for(&tag);
     let (x, y) = (usize::from(x) + tag.len() + 1, y + 1);
     pty.keys(&format!(

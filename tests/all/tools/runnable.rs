@@ -40,7 +40,7 @@ pub(super) fn attach(editor: &mut Editor, programs: &[&str], proxy: Option<&Prox
         }
     });
     let name = editor.path.file_name().unwrap();
-    ui.wait_for(&format!("{} Del", name.display()));
+    ui.wait_tag(&name.display().to_string());
     let old = std::mem::replace(&mut editor.ui, ui);
     editor.sync();
     old

@@ -414,7 +414,7 @@ fn the_stored_manifest_puts_its_actions_in_the_menu_and_the_palette() {
     fs::write(&author.script, stored).unwrap();
     author.start("Note");
     let mut ui = Pty::apex(&author.home, &[]);
-    ui.wait_for("a.txt Del");
+    ui.wait_tag("a.txt");
     ui.keys("\x0b memo");
     ui.wait_for("Add a note");
     ui.keys("\x1b[27u\x0bNa");

@@ -50,7 +50,7 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
 
     // The panel moves when it grows.
     pty.wait_for("a.txt:4: two FIXME");
-    execute_in(&mut pty, "Todo  Del", "Del");
+    execute_in(&mut pty, "Todo", "Del");
     peer.wait(|peer| peer.buffer(Path::new(LIST)).is_none().then_some(()));
     // It stays closed, whatever is typed, until it is asked for again.
     pty.click(Button::B1, word);

@@ -37,17 +37,22 @@ fn wait_text(editor: &Editor, name: &str, expected: &str) {
     Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == expected);
 }
 
-/// Every key is typed before the tree has answered the first.
+/// Except for the answers about the trash, each key is typed before the tree has reacted.
 fn create_rename_and_delete(editor: &mut Editor, round: usize) {
     let (old, new) = (format!("old{round}.txt"), format!("new{round}.txt"));
     editor.ui.keys(&format!("{TREE}a{old}\rone"));
     editor.ui.keys(&format!("{TREE}r{CLEAR}{new}\r\r two"));
     wait_text(editor, &format!("src/{new}"), "one two");
-    editor.ui.keys(&format!("{TREE}dy\r"));
+    editor.ui.keys(&format!("{TREE}d"));
+    editor.ui.choose(1);
     editor.ui.wait_for("unsaved changes");
     editor.ui.keys(&format!("\r{PUT}"));
     editor.ui.wait_for(&format!("{new} U"));
-    editor.ui.keys(&format!("{TREE}dn\rdy\r"));
+    editor.ui.keys(&format!("{TREE}d\x1b[27ud"));
+    editor.ui.choose(1);
+    // The question covers the row.
+    editor.ui.wait_gone("to the trash?");
+    editor.ui.wait_for("main.txt");
     editor.ui.wait_gone(&format!("{new} U"));
     let trashed = editor.home.path().join("data/Trash/files").join(new);
     assert_eq!(fs::read_to_string(trashed).unwrap(), "one two");
@@ -143,9 +148,12 @@ fn a_link_is_deleted_without_its_target_after_one_question() {
     editor.ui.wait_for("tree wants to change files");
     trust_for(&mut editor.ui, "DeleteFile");
     editor.ui.wait_for("Move a-file to the trash?");
-    editor.ui.keys(&format!("y\r{TREE}"));
+    editor.ui.choose(1);
+    editor.ui.keys(TREE);
     editor.ui.wait_for("a-directory@");
-    editor.ui.keys(&format!("{HOME}jdy\r"));
+    editor.ui.keys(&format!("{HOME}jd"));
+    editor.ui.choose(1);
+    editor.ui.wait_gone("to the trash?");
     editor.ui.wait_gone("a-directory@");
     assert!(!files.join("a-file").is_symlink() && files.join("src/next.txt").exists());
     assert!(!editor.home.ok(&["trust", "--list"]).contains("trusted "));

@@ -29,12 +29,11 @@ fn a_changed_file_is_read_again_unless_that_would_lose_text() {
     pty.keys("mine");
     wait_end(&mut peer, &path, "mine");
     fs::write(&path, "theirs\n").unwrap();
+    pty.point_at_tag("a.txt");
     let (x, y) = pty.wait_for("newer-on-disk Get");
     pty.click(Button::B2, (x + 14, y));
-    // It would lose what was typed, so that it asks for a second time.
-    pty.wait_for("Get again");
-    let (x, y) = pty.wait_for("newer-on-disk Get");
-    pty.click(Button::B2, (x + 14, y));
+    pty.wait_for("Discard and reload");
+    pty.choose(1);
     wait_end(&mut peer, &path, "theirs\n");
     pty.wait_gone("newer-on-disk");
 
@@ -54,7 +53,7 @@ fn a_daemon_restart_leaves_no_old_attachment_and_no_old_words() {
     home.add_tool("watch");
     home.wait_tool("watch", |tool| tool["state"] == "running");
     fs::remove_file(&path).unwrap();
-    pty.wait_for("gone-from-disk Put");
+    pty.wait_for("gone-from-disk");
     home.ok(&["daemon", "stop"]);
     assert!(daemon.wait());
     fs::write(&path, "one\n").unwrap();

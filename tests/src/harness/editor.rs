@@ -163,7 +163,7 @@ impl Editor {
 
     fn wait_ready(&mut self) {
         let name = self.path.file_name().unwrap();
-        self.ui.wait_for(&format!("{} Del", name.display()));
+        self.ui.wait_tag(&name.display().to_string());
         self.sync();
     }
 

@@ -562,5 +562,5 @@ pub fn text(path: &Path) -> &str {
 /// and the first command of its tag.
 #[must_use]
 pub fn tag_of(path: &Path) -> String {
-    format!("{} Del", path.file_name().unwrap_or_default().display())
+    path.file_name().unwrap_or_default().display().to_string()
 }

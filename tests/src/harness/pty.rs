@@ -152,6 +152,51 @@ impl Pty {
         self.keys.flush().unwrap();
     }
 
+    /// Waits for the tag of the window whose name ends like this, and returns that place.
+    #[track_caller]
+    pub fn wait_tag(&self, name: &str) -> (u16, u16) {
+        self.wait(&format!("the tag of {name}"), |screen| {
+            screen.find_tag(name)
+        })
+    }
+
+    /// Waits for the box of a window that has no unsaved changes.
+    #[track_caller]
+    pub fn wait_for_window(&self) -> (u16, u16) {
+        self.wait_for("□")
+    }
+
+    /// Waits for the tag of a terminal, whose name starts with a dash.
+    #[track_caller]
+    pub fn wait_for_terminal(&self) {
+        let is_terminal = |tag: &str| {
+            let name = tag.split_whitespace().next().unwrap_or_default();
+            name.starts_with('-') || name.contains("/-")
+        };
+        self.wait("a terminal", |screen| {
+            screen
+                .text()
+                .split(['□', '■'])
+                .skip(1)
+                .any(is_terminal)
+                .then_some(())
+        });
+    }
+
+    /// Moves the pointer to a window's tag, which then shows its commands.
+    #[track_caller]
+    pub fn point_at_tag(&mut self, name: &str) {
+        let (x, y) = self.wait_tag(name);
+        self.keys(&format!("\x1b[<35;{};{}M", x + 1, y + 1));
+    }
+
+    /// Takes a step of the open question, counted from 1, once it can be answered.
+    #[track_caller]
+    pub fn choose(&mut self, step: usize) {
+        self.wait_for("Down: choose");
+        self.keys(&format!("{}\r", "\x1b[B".repeat(step)));
+    }
+
     /// Presses and releases a button over a cell.
     pub fn click(&mut self, button: Button, (x, y): (u16, u16)) {
         let (button, x, y) = (button as u8, x + 1, y + 1);

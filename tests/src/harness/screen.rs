@@ -82,6 +82,32 @@ impl Screen {
         })
     }
 
+    /// Returns the place of a window's name, or of its end, in the window's tag.
+    #[must_use]
+    pub fn find_tag(&self, name: &str) -> Option<(u16, u16)> {
+        let beside_box = |y: usize| {
+            let row = self.row(y) + " ";
+            let mut places = row
+                .match_indices(&format!("{name} "))
+                .map(|(at, _)| at)
+                .collect::<Vec<_>>();
+            places.retain(|at| {
+                row[..*at]
+                    .rsplit('│')
+                    .next()
+                    .is_some_and(|it| it.contains(['□', '■']))
+            });
+            let x = self
+                .chars(y)
+                .nth(row[..*places.first()?].chars().count())?
+                .0;
+            Some((u16::try_from(x).ok()?, u16::try_from(y).ok()?))
+        };
+        // The commands show that a tag has wrapped below its box.
+        (self.find(&format!("{name} Del")))
+            .or_else(|| (0..self.term.screen_lines()).find_map(beside_box))
+    }
+
     /// Returns the foreground colour of the first cell of a text.
     #[must_use]
     pub fn colour_of(&self, text: &str) -> Option<Color> {

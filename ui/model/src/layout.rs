@@ -8,6 +8,7 @@ use apex_core::ids::{ColumnId, ViewId, WindowId};
 pub(crate) mod differences;
 pub(crate) mod docks;
 pub(crate) mod folds;
+pub(crate) mod markdown;
 pub(crate) mod pair;
 pub(crate) mod panes;
 pub(crate) mod share;

@@ -68,7 +68,7 @@ scenario("a double click closes one file, and discards nothing", async (user) =>
   await tab.type("my ");
   await tab.page.getByRole("tab", { name: "a3, unsaved" }).waitFor();
   await close("a3");
-  await choose(tab, "Save and close");
+  await tab.page.locator(".choices [tabindex]", { hasText: "Save and close" }).click();
   await user.waitForFile("a3", "my text of a3\n");
   await tab.waitFor("text of a2");
 });
@@ -90,7 +90,7 @@ scenario("files go up and come down unchanged, and replacing asks", async (user)
   const { x, y } = await find(tab, "pictures");
   await tab.page.mouse.click(x, y);
   await rightClick(tab, "1.bin");
-  await tab.page.getByRole("menuitem", { name: "Rename file" }).waitFor();
+  await tab.page.getByRole("menuitem", { name: "Rename or move file" }).waitFor();
   const [saved] = await Promise.all([tab.page.waitForEvent("download"), choose(tab, "Download")]);
   assert.ok(readFileSync(await saved.path()).equals(bytes));
 

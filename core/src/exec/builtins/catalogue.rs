@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::lists::{self, List};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Then, ThenWith};
-use crate::exec::effect::Effect;
+use crate::exec::effect::{Effect, Step};
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::comparison::Row;
@@ -37,9 +37,8 @@ pub(crate) fn tools(cx: &mut Context<'_>, call: &Call) -> Result {
             Ok(())
         }),
         _ if name.is_empty() => Err(usage()),
-        "-install" | "-update" => ask(cx, CatalogueRequest::Install(name.clone()), |cx, _| {
-            list(cx, String::new(), name.clone(), |cx| offer_grant(cx, name))
-        }),
+        "-install" | "-update" => install(cx, name.clone(), |cx| offer_grant(cx, name)),
+        "-add" | "-add-needed" | "-accept" | "-accept-needed" => accept(cx, verb, &name),
         "-enable" => offer_grant(cx, name),
         "-grant" => change(cx, ToolOrder::Grant, name, "enabled"),
         "-grant-needed" => change(cx, ToolOrder::GrantNeeded, name, "enabled"),
@@ -50,6 +49,75 @@ pub(crate) fn tools(cx: &mut Context<'_>, call: &Call) -> Result {
         "-remove" => change(cx, ToolOrder::Remove, name, "removed"),
         _ => Err(usage()),
     }
+}
+
+/// Fetches a tool, which does not run until its request is granted.
+fn install(cx: &mut Context<'_>, name: String, then: impl Then) -> Result {
+    ask(cx, CatalogueRequest::Install(name.clone()), |cx, _| {
+        list(cx, String::new(), name, then)
+    })
+}
+
+/// Returns the steps that install or enable a tool, and grant the permissions in its details.
+fn accepting_steps(view: ViewId, verb: &str, name: &str, detail: &str) -> Vec<Step> {
+    let permissions = Vec::from_iter(detail.lines().filter(|line| line.starts_with("  ")));
+    let shown = digest_of(&permissions);
+    let option = if verb == "Install" { "add" } else { "accept" };
+    let step = |label: String, extent| {
+        Step::built_in(
+            &label,
+            view,
+            format!("Tools -{option}{extent} {name} {shown}"),
+        )
+    };
+
+    let mut steps = Vec::from([step(format!("{verb} and grant"), "")]);
+    if permissions.iter().any(|it| is_optional_permission(it)) {
+        steps.push(step(
+            format!("{verb} without the optional permissions"),
+            "-needed",
+        ));
+    }
+    steps
+}
+
+/// Runs one of those steps, whose arguments are `NAME DIGEST`. Asks again unless the tool's file
+/// requests exactly the permissions with that digest: a list can be outdated, and it lacks roles.
+fn accept(cx: &mut Context<'_>, option: &str, arguments: &str) -> Result {
+    let (name, shown) = arguments.rsplit_once(' ').ok_or_else(usage)?;
+    let (name, shown) = (String::from(name), String::from(shown));
+    let grant = match option.ends_with("-needed") {
+        true => ToolOrder::GrantNeeded,
+        false => ToolOrder::Grant,
+    };
+
+    let tool = name.clone();
+    let grant_if_shown = move |cx: &mut Context<'_>| {
+        order(cx, ToolOrder::Wants(name.clone()), move |cx, answer| {
+            let Answer::Lines(lines) = answer else {
+                return Ok(());
+            };
+            let terms = lines
+                .iter()
+                .skip_while(|it| !it.starts_with("Summary:"))
+                .skip(1);
+            if digest_of(&Vec::from_iter(terms.map(String::as_str))) == shown {
+                return change(cx, grant, name, "enabled");
+            }
+            offer_grant(cx, name)
+        })
+    };
+    match option.starts_with("-add") {
+        true => install(cx, tool, grant_if_shown),
+        false => grant_if_shown(cx),
+    }
+}
+
+fn digest_of(lines: &[&str]) -> String {
+    blake3::hash(lines.join("\n").as_bytes())
+        .to_hex()
+        .as_str()
+        .into()
 }
 
 fn usage() -> Error {
@@ -135,16 +203,17 @@ fn offer_verbs(cx: &mut Context<'_>, view: ViewId) -> Result {
     let (_, id) = row.ok_or_else(usage)?;
     let mut parts = id.splitn(3, '\n');
     let [name, verbs, detail] = core::array::from_fn(|_| parts.next().unwrap_or_default());
-    let choice = |verb: &str| {
-        (
-            verb.into(),
-            format!("Tools -{} {name}", verb.to_lowercase()),
-        )
+    let steps = |verb: &str| match verb {
+        "Install" | "Enable" => accepting_steps(view, verb, name, detail),
+        _ => {
+            let line = format!("Tools -{} {name}", verb.to_lowercase());
+            Vec::from([Step::built_in(verb, view, line)])
+        }
     };
     cx.emit(Effect::Choose {
         title: name.into(),
         detail: detail.into(),
-        choices: verbs.split_whitespace().map(choice).collect(),
+        steps: verbs.split_whitespace().flat_map(steps).collect(),
     });
     Ok(())
 }
@@ -159,15 +228,19 @@ fn offer_grant(cx: &mut Context<'_>, name: String) -> Result {
             cx.say(&format!("`apex tool grant {name}` lets it run"));
             return Ok(());
         }
-        let mut choices = Vec::from([("Grant".into(), format!("Tools -grant {name}"))]);
+        let view = cx.env.focus.unwrap_or(ViewId::Top);
+        let step = |label, verb| Step::built_in(label, view, format!("Tools -{verb} {name}"));
+        let mut steps = Vec::from([step("Grant", "grant")]);
         if lines.iter().any(|it| is_optional_permission(it)) {
-            let label = "Grant without the optional permissions";
-            choices.push((label.into(), format!("Tools -grant-needed {name}")));
+            steps.push(step(
+                "Grant without the optional permissions",
+                "grant-needed",
+            ));
         }
         cx.emit(Effect::Choose {
             title: format!("Let {name} run?"),
             detail: lines.join("\n"),
-            choices,
+            steps,
         });
         Ok(())
     })

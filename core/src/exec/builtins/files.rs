@@ -2,18 +2,22 @@
 
 pub(super) mod disk;
 mod exit;
+mod refusal;
 pub(crate) mod sudo;
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec;
 use alloc::vec::Vec;
 
-pub(crate) use self::exit::exit;
+pub(crate) use self::exit::{exit, save_first};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
+use crate::exec::effect::Step;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::kind::Kind;
+use crate::exec::obstacle;
 use crate::exec::path::resolve;
 use crate::exec::save::Save;
 use crate::ids::{BufferId, Shard, ViewId};
@@ -86,6 +90,15 @@ pub(crate) fn save_as(cx: &mut Context<'_>, view: ViewId, path: String, is_force
 
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     exit::guard(cx);
+    write_all(cx)
+}
+
+pub(crate) fn save_and_exit(cx: &mut Context<'_>, view: ViewId) -> Result {
+    exit::exit_after_saving(cx, view);
+    cx.with_lead(Vec::new(), write_all)
+}
+
+fn write_all(cx: &mut Context<'_>) -> Result {
     if !must_defer(cx) {
         cx.env.require_lead()?;
     }
@@ -257,7 +270,8 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
                 cx.attempt(|cx| disk::show_conflict(cx, buffer, cause));
             }
         }
-        Err(sudo::offer(cx, &save, error.into()))
+        let error = sudo::offer(cx, &save, error.into());
+        refusal::report(cx, save, error)
     })
 }
 
@@ -302,13 +316,26 @@ pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result
             ));
         }
         if !is_forced && buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
-            return Err(Error::logged(format!(
-                "{} modified; Get again to discard your edits",
-                buffer.name()
-            )));
+            let name = String::from(buffer.name());
+            return Err(refuse_to_reload(cx, body, &name));
         }
         reload(cx, id)
     })
+}
+
+fn refuse_to_reload(cx: &mut Context<'_>, body: ViewId, name: &str) -> Error {
+    if !obstacle::can_ask(cx) {
+        return Error::logged(format!("{name} modified; Get again to discard your edits"));
+    }
+
+    let steps = vec![Step::command("Discard and reload", body, "Get")];
+    let title = format!("{name} has unsaved changes");
+    obstacle::ask(
+        cx,
+        title,
+        "Undo brings them back after a reload.".into(),
+        steps,
+    )
 }
 
 pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {

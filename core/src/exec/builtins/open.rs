@@ -12,11 +12,13 @@ use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::keyboard::Right;
+use crate::exec::obstacle;
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::place::Place;
 use crate::model::records::PROJECT_TERMINAL;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::{self, Request};
@@ -184,6 +186,7 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         }
     };
     let view = ViewId::Body(window);
+    let is_reopened = cx.task().created == Some(window) && target.address.is_empty();
     if cx.task().right == Right::Waived {
         cx.restore_focus()?;
         if is_in_file(&cx.env) {
@@ -196,7 +199,12 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
 
     let name = cx.env.name(buffer).to_owned();
     after_acceptance(cx, window, move |cx, is_open| {
-        if is_open {
+        if is_open
+            && is_reopened
+            && let Some(place) = last_place(cx, &name)
+        {
+            return_to(cx, view, place)
+        } else if is_open {
             go_to_address(cx, view, target)
         } else if cx.env.state().buffer(buffer).is_some() {
             show(cx, buffer, target)
@@ -228,6 +236,29 @@ pub(super) fn after_acceptance(
     cx.until(None, is_decided, move |cx| {
         let is_open = cx.env.buffer(ViewId::Body(window)).is_ok();
         then(cx, is_open)
+    })
+}
+
+/// Returns where the user has left a file. Scripts and the acme preset start at its beginning.
+fn last_place(cx: &mut Context<'_>, name: &str) -> Option<Place> {
+    let is_wanted = obstacle::can_ask(cx) && cx.task().right != Right::Waived;
+    Place::stored(cx.env.state(), name).filter(|_| is_wanted)
+}
+
+/// Keys wait for this as they do for an address, so that they land in one place on any link.
+fn return_to(cx: &mut Context<'_>, view: ViewId, place: Place) -> Result {
+    let (buffer, _) = cx.env.buffer(view)?;
+    cx.task().moves_focus = true;
+    cx.after_load(buffer, move |cx| {
+        cx.task().moves_focus = false;
+        // A tool may have selected something meanwhile.
+        match cx.env.buffer(view) {
+            Ok((_, found)) if cx.env.dot(view) == Span::at(0) => {
+                let at = Span::at(place.position_in(found.text()));
+                reveal(cx, view, at)
+            }
+            _ => Ok(()),
+        }
     })
 }
 

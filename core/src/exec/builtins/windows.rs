@@ -1,32 +1,29 @@
 //! Commands that create, close and arrange windows and columns.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+mod losses;
+
+use alloc::collections::BTreeSet;
 use alloc::format;
-use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::open;
+use self::losses::{Closing, confirm};
+use super::{files, open};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Then};
+use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::{BufferId, ColumnId, Shard, Version, ViewId, WindowId};
-use crate::model::buffer::Buffer;
+use crate::exec::kind::Kind;
+use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
 use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::Column;
-use crate::model::term::mode;
 use crate::replica::node::NodeError;
 use crate::replica::windows::{self, Placement, sides};
 use crate::sort::Sort;
 
-/// An unnamed window with fewer characters is closed without a warning, as in acme.
-const UNNAMED_COUNT_MAX: u64 = 100;
 /// The narrowest column that can be split, in cells.
 const COLUMN_WIDTH_MIN: u16 = 20;
-/// The version recorded with a warning about a running program, whose text keeps changing.
-const RUNNING: Version = Version::new(u64::MAX);
 
 pub(crate) fn new(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
@@ -125,8 +122,7 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
             if cx.runtime.warned.get(&id).copied() != warned {
                 cx.runtime.warned.remove(&id);
             }
-            let parts = parts_of(&cx.env, window);
-            confirm(cx, "Del", parts, move |cx| close(cx, window))
+            close_unless_lossy(cx, window)
         };
         // A Put that is still running may make the warning unnecessary.
         if buffer.is_unsaved() {
@@ -135,6 +131,29 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
             finish(cx)
         }
     })
+}
+
+fn close_unless_lossy(cx: &mut Context<'_>, window: WindowId) -> Result {
+    let closing = Closing {
+        command: "Del",
+        view: ViewId::Body(window),
+        windows: parts_of(&cx.env, window),
+    };
+    confirm(cx, closing, move |cx| close(cx, window))
+}
+
+pub(crate) fn save_and_close(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let window = cx.env.window(view)?;
+    // The user has not agreed to discard anything.
+    let (id, _) = cx.env.buffer(view)?;
+    cx.runtime.warned.remove(&id);
+
+    cx.task().moves_focus = true;
+    files::save_first(cx, Kind::Save, move |cx| {
+        cx.with_lease(view, move |cx| close_unless_lossy(cx, window))
+    });
+    let shards = buffers_of(&cx.env, &[window]);
+    cx.with_lead(shards, move |cx| files::put_window(cx, view, "", false))
 }
 
 /// Ends a comparison. That discards no text, so it needs no warning.
@@ -158,7 +177,12 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (own, _) = cx.env.buffer(cx.env.body(call.view)?)?;
     let (windows, _) = other_files(cx, own);
-    confirm(cx, "Delothers", windows.clone(), move |cx| {
+    let closing = Closing {
+        command: "Delothers",
+        view: call.view,
+        windows: windows.clone(),
+    };
+    confirm(cx, closing, move |cx| {
         let (still_saved, kept_count) = other_files(cx, own);
         let checked: BTreeSet<_> = windows.into_iter().collect();
         for window in still_saved.into_iter().filter(|id| checked.contains(id)) {
@@ -192,96 +216,6 @@ pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     sides::close_with_dependents(cx.env.node_mut(), window)?;
     cx.emit(Effect::Closed);
     Ok(())
-}
-
-/// Continues unless closing the windows would lose something that the user was not warned about.
-fn confirm(
-    cx: &mut Context<'_>,
-    command: &'static str,
-    windows: Vec<WindowId>,
-    then: impl Then,
-) -> Result {
-    let paths: Vec<String> = windows
-        .iter()
-        .filter_map(|window| file_of(cx.env.buffer(ViewId::Body(*window)).ok()?.1))
-        .map(String::from)
-        .collect();
-    // The files of a remote session cannot be checked while offline.
-    if paths.is_empty() || cx.env.is_remote && cx.env.is_offline() {
-        warn_of_losses(cx, command, &windows, &[])?;
-        return then(cx);
-    }
-    cx.probe(paths.clone(), move |cx, found| {
-        let mut deleted = paths;
-        deleted.retain(|path| !found.contains(path));
-        warn_of_losses(cx, command, &windows, &deleted)?;
-        then(cx)
-    })
-}
-
-/// Returns the file that should hold a copy of an unmodified buffer's text.
-fn file_of(buffer: &Buffer) -> Option<&str> {
-    let has_copy = !buffer.is_unsaved() && !buffer.text().is_empty();
-    Some(&buffer.saved().filter(|_| has_copy)?.path)
-}
-
-/// Fails, once per version, if closing the windows would lose edits, the last copy of a deleted
-/// file or a running job.
-fn warn_of_losses(
-    cx: &mut Context<'_>,
-    command: &str,
-    windows: &[WindowId],
-    deleted: &[String],
-) -> Result {
-    let mut warnings = String::new();
-    let mut unsaved = BTreeMap::new();
-    for view in windows.iter().copied().map(ViewId::Body) {
-        let (id, buffer) = cx.env.buffer(view)?;
-        let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
-        let mut showing = cx.env.state().own_windows_of(id);
-        if is_trivial || showing.any(|window| !windows.contains(&window)) {
-            continue;
-        }
-        if buffer.is_unsaved() {
-            unsaved.insert(id, buffer.name());
-        }
-        let name = if buffer.name().is_empty() {
-            "an unnamed window"
-        } else {
-            buffer.name()
-        };
-        let has = |mode| cx.env.program(view).is_some_and(|(_, term)| term.has(mode));
-        if has(mode::ALTERNATE) && cx.runtime.warn_once(id, RUNNING) {
-            warnings +=
-                &format!("{name} is running a full-screen program; {command} again to kill it\n");
-        } else if has(mode::JOBS) && cx.runtime.warn_once(id, RUNNING) {
-            warnings += &format!("{name} is running a job; {command} again to kill it\n");
-        } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
-            warnings +=
-                &format!("{name} modified; Put to save it, or {command} again to discard it\n");
-        } else if cx.env.state().is_field(view)
-            && !buffer.text().is_empty()
-            && cx.runtime.warn_once(id, buffer.version())
-        {
-            warnings += &format!("{name} has unsent text; {command} again to discard it\n");
-        } else if file_of(buffer).is_some_and(|file| deleted.iter().any(|path| path == file))
-            && cx.runtime.warn_once(id, buffer.version())
-        {
-            warnings += &format!(
-                "{name} was deleted on disk; Put to restore it, or {command} again to discard it\n"
-            );
-        }
-    }
-    // The status line shows only the first line.
-    if !warnings.is_empty() && unsaved.len() > 1 {
-        let names = crate::text::name::list(&unsaved.into_values().collect::<Vec<_>>());
-        warnings = format!("{command} again to discard the changes in {names}\n{warnings}");
-    }
-    if warnings.is_empty() {
-        Ok(())
-    } else {
-        Err(Error::logged(warnings))
-    }
 }
 
 /// Returns the column that a command acts on, and its windows.
@@ -320,14 +254,23 @@ fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
         }
     }
     let checked = windows.clone();
-    confirm(cx, "Delcol", windows, move |cx| {
-        if self::column(&cx.env, view)? != (column, checked) {
-            return Err(Error::alert("the column has changed; run Delcol again"));
-        }
-        windows::close_column(cx.env.node_mut(), column)?;
-        cx.emit(Effect::Closed);
-        Ok(())
-    })
+    let command = "Delcol";
+    confirm(
+        cx,
+        Closing {
+            command,
+            view,
+            windows,
+        },
+        move |cx| {
+            if self::column(&cx.env, view)? != (column, checked) {
+                return Err(Error::alert("the column has changed; run Delcol again"));
+            }
+            windows::close_column(cx.env.node_mut(), column)?;
+            cx.emit(Effect::Closed);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {

@@ -136,9 +136,11 @@ fn from_extension(request: extension::Request) -> Request {
 E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
         E::KeepTheme(value) => {
             let key = "theme".into();
-            Request::Daemon(DaemonRequest::KeepSetting { key, value })
+            Request::Daemon(DaemonRequest::KeepSetting { key, value, root: None })
         }
-        E::KeepSetting { key, value } => Request::Daemon(DaemonRequest::KeepSetting { key, value }),
+        E::KeepSetting { key, value, root } => {
+            Request::Daemon(DaemonRequest::KeepSetting { key, value, root })
+        }
         E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {

@@ -181,9 +181,13 @@ pub enum Request {
     /// Internal: decides about one more host or folder for the tool of this name.
     #[doc(hidden)]
     SetAccess(String, Access, trust::Action),
-    /// Internal: writes a setting to the user's settings file.
+    /// Internal: writes a setting to the file of the project with this root, or else the user's.
     #[doc(hidden)]
-    KeepSetting { key: String, value: String },
+    KeepSetting {
+        key: String,
+        value: String,
+        root: Option<String>,
+    },
 }
 
 impl Request {

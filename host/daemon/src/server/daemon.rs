@@ -81,6 +81,7 @@ struct Daemon {
     unreadable: BTreeMap<PathBuf, String>,
     state_watch: StateWatch,
     settings_watch: FileWatch,
+    settings_writer: settings_file::Writer,
 }
 
 /// Serves until `shutdown` is done, or until it has been idle for long enough.
@@ -122,6 +123,7 @@ async fn serve(
     let mut daemon = Daemon {
         state_watch: StateWatch::new(config.paths.sessions()),
         settings_watch: FileWatch::new(config.paths.settings()),
+        settings_writer: settings_file::Writer::default(),
         config,
         listener,
         gate: Gate::new(clock),
@@ -288,9 +290,12 @@ impl Daemon {
             DaemonRequest::SettingsFile => {
                 answer_later(reply, settings_file::create(self.config.paths.settings()));
             }
-            DaemonRequest::KeepSetting { key, value } => {
-                let path = self.config.paths.settings();
-                answer_later(reply, settings_file::keep(path, key, value));
+            DaemonRequest::KeepSetting { key, value, root } => {
+                let file = match root {
+                    Some(root) => settings_file::File::OfProject(files::path_of(&root)),
+                    None => settings_file::File::OfUser(self.config.paths.settings()),
+                };
+                answer_later(reply, self.settings_writer.keep(file, key, value));
             }
             DaemonRequest::Statistics => answer_later(reply, self.statistics()),
             DaemonRequest::ListTools => {

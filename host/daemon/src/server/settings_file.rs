@@ -1,18 +1,30 @@
-//! Creates the user's `settings.toml`, and writes a chosen setting to it.
+//! Creates the user's `settings.toml`, and writes a chosen setting to it or to a project's.
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 
 use apex_config::{settings, settings_file};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_sys::private;
+use tokio::sync::oneshot;
 
 use crate::channels::reply::Response;
-use crate::lock::lock;
 use crate::storage::{disk, files};
 use crate::{project, tasks};
 
-static WRITING: Mutex<()> = Mutex::new(());
+#[derive(Debug)]
+pub(super) enum File {
+    OfUser(PathBuf),
+    /// That of the project with this root.
+    OfProject(PathBuf),
+}
+
+/// Writes settings in the order of their requests, so that the last of two quick choices wins.
+#[derive(Debug, Default)]
+pub(super) struct Writer {
+    /// Closes when the latest write has ended.
+    latest: Option<oneshot::Receiver<()>>,
+}
 
 /// Creates the file unless it exists, and answers with its path.
 pub(super) async fn create(path: PathBuf) -> Response {
@@ -24,28 +36,68 @@ pub(super) async fn create(path: PathBuf) -> Response {
     Ok(Answer::Lines(vec![name]))
 }
 
-/// Changes one line of the file, and leaves the user's other lines and comments as they are.
-pub(super) async fn keep(path: PathBuf, key: String, value: String) -> Response {
-    let failure = format!(
-        "{key} is set only for this session: cannot change {}",
-        path.display()
-    );
-    let write = move || {
-        if settings::SETTINGS.iter().all(|setting| setting.key != key) {
-            return Err("this daemon does not know the setting; restart it".into());
-        }
+impl Writer {
+    /// Changes one line of a file, and leaves its other lines and comments as they are.
+    pub(super) fn keep(
+        &mut self,
+        file: File,
+        key: String,
+        value: String,
+    ) -> impl Future<Output = Response> + use<> {
+        let (turn, ended) = oneshot::channel();
+        let earlier = self.latest.replace(ended);
+        let failure = match &file {
+            File::OfUser(path) => {
+                format!(
+                    "{key} is set only for this session: cannot change {}",
+                    path.display()
+                )
+            }
+            File::OfProject(root) => format!("cannot set {key} for {}", root.display()),
+        };
 
-        // Two quick choices must not both start from the old text.
-        let _turn = lock(&WRITING);
-        create_missing(&path)?;
-        let old = project::read_config(&path).map_err(|error| error.to_string())?;
-        let new = settings_file::with_value(&old.unwrap_or_default(), &key, &value)
-            .ok_or("it is not on a line of its own; edit it with Settings")?;
-        let written = disk::write(&path, [new.into_bytes()].into_iter());
-        written.map(drop).map_err(|error| error.to_string())
+        async move {
+            if let Some(earlier) = earlier {
+                drop(earlier.await);
+            }
+            let result = run(failure, move || write(&file, &key, &value)).await;
+            drop(turn);
+            result.map(|()| Answer::Done)
+        }
+    }
+}
+
+fn write(file: &File, key: &str, value: &str) -> Result<(), String> {
+    if let Some(cause) = settings::reserved(key).or_else(|| settings::warning(key)) {
+        return Err(cause);
+    }
+    let path = match file {
+        File::OfUser(path) => create_missing(path).map(|()| path.clone())?,
+        File::OfProject(root) => prepare_for_project(root, key)?,
     };
-    run(failure, write).await?;
-    Ok(Answer::Done)
+
+    let old = project::read_config(&path).map_err(|error| error.to_string())?;
+    let new = settings_file::with_value(&old.unwrap_or_default(), key, value)
+        .ok_or("it is not on a line of its own; edit the file instead")?;
+    let written = disk::write(&path, [new.into_bytes()].into_iter());
+    written.map(drop).map_err(|error| error.to_string())
+}
+
+/// Returns the path of a project's file, once its directory exists.
+fn prepare_for_project(root: &Path, key: &str) -> Result<PathBuf, String> {
+    if let Some(cause) = settings::refusal_for_project(key, true) {
+        return Err(cause);
+    }
+    let root = root.canonicalize().map_err(|error| error.to_string())?;
+    let path = root.join(settings_file::PROJECT_PATH);
+
+    // The project's author could point a link at any of the user's files.
+    let directory = path.parent().unwrap_or(&root);
+    if directory.is_symlink() || path.is_symlink() {
+        return Err("its settings are behind a link; edit the file instead".into());
+    }
+    fs::create_dir_all(directory).map_err(|error| error.to_string())?;
+    Ok(path)
 }
 
 fn create_missing(path: &Path) -> Result<(), String> {

@@ -1,5 +1,6 @@
 //! `Commit`, `Git amend` and `Git reword`.
 
+use apex_sdk::ask::Question;
 use apex_sdk::proposals::Change;
 use apex_sdk::{BufferInfo, session};
 
@@ -11,7 +12,9 @@ use super::settings::Settings;
 use super::{copies, rewrite, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::refs::Commit;
-use crate::tasks;
+use crate::repository::Direction;
+use crate::status::{Section, Status};
+use crate::{staging, tasks};
 
 /// Commits the command's argument, or the message if the command is run in its window. Otherwise it
 /// opens that window.
@@ -76,9 +79,13 @@ pub fn check_no_message(ctx: Context<'_>) -> Outcome<()> {
 }
 
 async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
-    let status = ctx.at.status().await?;
+    let mut status = ctx.at.status().await?;
     work_tree::check_resolved(&status)?;
     original(status.operation.clone())?;
+    if status.operation.is_none() && offer_to_stage_all(ctx, &status).await? {
+        status = ctx.at.status().await?;
+    }
+
     let settings = Settings::read(ctx.at).await?;
     let start = Start::read(ctx.at, &settings, &status).await?;
     let source = start.source;
@@ -95,6 +102,30 @@ async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
         message::prepare(ctx, window, &settings, &text, source.as_slice()).await?;
     }
     Err(Stop::Message(None))
+}
+
+/// Asks whether to stage every change, if the user has staged none. Returns whether it has.
+async fn offer_to_stage_all(ctx: Context<'_>, status: &Status) -> Outcome<bool> {
+    let [changed, new] = [Section::Changed, Section::Untracked].map(|it| status.section(it));
+    let all = [changed, new].concat();
+    let has_staged = !status.section(Section::Staged).is_empty();
+    if has_staged || all.is_empty() || !ctx.call.is_interactive() {
+        return Ok(false);
+    }
+
+    let mut steps = vec![("Stage everything", &all[..])];
+    if !changed.is_empty() && !new.is_empty() {
+        steps.push(("Stage everything but the new files", changed));
+    }
+    let labels = Vec::from_iter(steps.iter().map(|(label, _)| *label).chain(["Cancel"]));
+    let names = Vec::from_iter(all.iter().map(|item| item.path.to_string())).join("\n");
+    let question = Question::ask("Nothing is staged for the commit", &names, &labels)?;
+    let (_, items) = steps.get(question.answer().await).ok_or(Stop::Cancelled)?;
+
+    let paths = Vec::from_iter(items.iter().map(|item| &item.path));
+    work_tree::save(ctx, Some(&paths)).await?;
+    staging::move_items(ctx.at, Direction::Stage, items).await?;
+    Ok(true)
 }
 
 async fn open_old(ctx: Context<'_>, window: &MessageWindow, commit: &Commit) -> Outcome<()> {

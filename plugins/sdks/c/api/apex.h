@@ -2693,6 +2693,8 @@ extern void desk_done(desk_call_id_t call, desk_result_void_error_t *outcome);
 // - `eol`: "crlf" if new lines end in CRLF.
 // - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
 // - `project.root`: the project root.
+// - `project.current`: the root of the project in the UI's top row, which need not contain the
+//   file. A search that the user starts should cover this one. Requires `dir.read`. Since 1.5.
 // - `project.file`: the file's absolute path with symbolic links resolved.
 // - `editorconfig.KEY`: an EditorConfig property. Keys and standard values are lower case.
 // - `project.error`: why `.editorconfig` could not be read. No properties are set then.

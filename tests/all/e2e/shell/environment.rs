@@ -169,7 +169,7 @@ fn ssh_ignores_login_options_and_the_agent_survives_a_reconnect() {
         &mut ui,
         "Term while read n; do ssh-add -l; echo try $n $?; done",
     );
-    ui.wait_for("Look Send");
+    ui.wait_for_terminal();
     ui.keys("a\r");
     ui.wait_for("try a 1");
 

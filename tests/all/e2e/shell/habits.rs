@@ -98,7 +98,7 @@ fn wait_starts_a_ui_when_the_leading_one_has_died() {
     let home = Home::new();
     write(&home, "message", "to be edited\n");
     let dead = terminal(&home, "exec apex other");
-    dead.wait_for("other Del");
+    dead.wait_tag("other");
     home.wait_window_id("other");
     dead.kill();
     let patience = Patience::new();
@@ -117,7 +117,7 @@ fn wait_starts_a_ui_when_the_leading_one_has_died() {
 fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
     let home = Home::new();
     let other = terminal(&home, "exec apex unrelated");
-    other.wait_for("unrelated Del");
+    other.wait_tag("unrelated");
     for (list, keys) in [
         ("first", ABORT),
         ("second", &EXIT.repeat(2)),
@@ -171,7 +171,7 @@ fn wait_without_a_terminal_ends_with_the_last_ui() {
     let home = Home::new();
     for (keys, code) in [(PUT, 0), ("", 1)] {
         let mut ui = terminal(&home, "exec apex other");
-        ui.wait_for("other Del");
+        ui.wait_tag("other");
         let waiting = terminal(&home, "exec apex --wait message </dev/null");
         waiting.wait_for("waiting until you close");
         ui.wait_for("aborts");

@@ -95,7 +95,7 @@ fn next_error_and_look_agree_on_the_file_or_on_why_there_is_none() {
     let home = project();
     let root = text(&home.files()).to_owned();
     let mut ui = terminal_of(&home, "exec apex start", (200, 40));
-    ui.wait_for("start Del");
+    ui.wait_tag("start");
     for (number, (start, output, expected)) in BUILDS.iter().enumerate() {
         let (output, expected) = (expand(output, &root), expected.replace("ROOT", &root));
         write(

@@ -19,7 +19,7 @@ fn a_window_without_a_name_works_where_the_ui_was_started() {
     ui.keys("\x1bnnotes\x1bOSsub/notes\x1bOS\x13");
     wait_cursor(&home, "work/sub/notes:1:6");
     command(&mut ui, "Keys");
-    ui.wait_for("Keys  Del");
+    ui.wait_tag("Keys");
     command(&mut ui, "New new");
     wait_cursor(&home, "work/new:1:1");
     ui.keys("\x11");

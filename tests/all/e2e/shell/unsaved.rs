@@ -38,9 +38,9 @@ fn exit_counts_private_files_and_those_that_it_has_warned_about() {
     let home = three_modified_files();
     in_window(&home, "p/a", &["exec", "Private"]);
     let mut ui = terminal_of(&home, "exec apex p/b", (300, 24));
-    ui.wait_for("b Del");
+    ui.wait_tag("b");
     command(&mut ui, "Del");
-    ui.wait_for("Del again to discard it");
+    ui.wait_for("Discard and close");
     command(&mut ui, "Exit");
     ui.wait_for("3 files are unsaved; unsaved private text is lost if the daemon stops: ");
     ui.wait_for("stay in the session: 2 files (");

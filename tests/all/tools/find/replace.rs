@@ -75,7 +75,7 @@ fn replacing_by_keyboard_leaves_the_labels_alone() {
         let mut editor = Editor::open(home, "find", &paths[0]);
         editor.home.ok(&["set", "keys", preset]);
         editor.command("GrepEdit cart");
-        editor.ui.wait_for("Del Apply");
+        editor.ui.wait_for("results  Apply");
         editor.ui.keys(keys);
         editor.ui.wait_for("cart.py:1: order = 1");
         editor.command("Apply");

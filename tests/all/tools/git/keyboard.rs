@@ -198,7 +198,7 @@ fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
 fn the_first_screen_lists_the_changed_files_and_prints_nothing() {
     let mut editor = open_trusted("a.txt", "old\n", "new\n");
     editor.command("New .");
-    editor.ui.wait_for("Del Snarf Get");
+    editor.ui.wait_tag("/");
     let file = editor.home.window_id("a.txt");
     editor.home.ok(&["window", "-w", &file, "del"]);
     let (x, y) = editor.ui.wait_for("Changed files");

@@ -257,6 +257,51 @@ fn names_are_neither_options_nor_tags_and_no_text_is_overwritten() {
 }
 
 #[test]
+fn a_command_that_follows_the_result_of_another_waits_until_that_is_recorded() {
+    let editor = start(&["for name in 1 2 3 4 5; do git branch b$name; done"]);
+    let window = editor.home.window_id("/a");
+
+    let mut commands = Vec::new();
+    for name in ["b1", "b2", "b3", "b4", "b5"] {
+        let line = format!("Git delete-branch {name}");
+        let mut command = editor
+            .home
+            .command(&["window", "-w", &window, "exec", &line]);
+        commands.push(command.spawn().unwrap());
+        wait_output(&editor, &format!("git branch --list {name}"), "");
+    }
+    for mut command in commands {
+        assert!(command.wait().unwrap().success());
+    }
+}
+
+#[test]
+fn the_status_row_keeps_the_projects_branch_while_a_library_is_in_front() {
+    let mut editor = start(&["git init -q -b theirs ../library; echo DEFINITION >../library/b"]);
+    editor.command("New ../library/b");
+    editor.ui.wait_for("DEFINITION");
+    sh(&editor.home, "git checkout -qb mine");
+    // This makes the tool read the branches again.
+    editor.home.ok(&["trust", "../library"]);
+    editor.ui.wait_for("[mine");
+    assert!(!editor.ui.text().contains("theirs"));
+}
+
+#[test]
+fn a_commit_with_nothing_staged_offers_to_stage_everything() {
+    for (step, staged) in [(1, "a\nnew"), (2, "a")] {
+        let mut editor = start(&["echo changed >a; echo >new"]);
+        menu(&mut editor, "c");
+        editor.ui.wait_for("Nothing is staged");
+        editor.ui.choose(step);
+        wait_output(&editor, "git diff --cached --name-only", staged);
+        editor.ui.keys("mine");
+        editor.ui.wait_for("mine");
+        assert_eq!(editor.window(&["read"]).text(), "changed\n");
+    }
+}
+
+#[test]
 fn git_does_not_run_after_a_failed_save() {
     let mut editor = start(&[]);
     run(&editor, "0", "Edit 0a/typed /");

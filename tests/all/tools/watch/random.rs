@@ -58,7 +58,7 @@ fn run(seed: u64) {
         if fault == 2 {
             ui.kill();
             ui = Pty::apex(&home, &[]);
-            ui.wait_for("Del Snarf");
+            ui.wait_for_window();
         }
         ui.signal(Signal::CONT);
         for path in &paths {

@@ -12,6 +12,8 @@
 mod row;
 
 use apex_config::actions::Place::{self, ContextMenu, Help, Launcher, Palette, TabMenu, Toolbar};
+use apex_core::editing::conversion::{self, reindent};
+use apex_core::editing::indent::Indent;
 use apex_core::editing::motion::{Target, go};
 use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
@@ -34,7 +36,7 @@ use crate::app::intent::{Intent, built_in, on_selection};
 use crate::app::overlay::popup::KeyList;
 use crate::app::router::{Function, Router};
 use crate::app::screen::hints;
-use crate::app::table::ArgumentPrompt;
+use crate::app::table::{Answers, ArgumentPrompt};
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
 use crate::app::workspace::Workspace;
@@ -114,6 +116,12 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Save all", "write all").menu("F A", "Save"),
         command("reload", "", "read the file again", "Get")
             .label("Reload from disk", "revert file").menu("F r", "Disk").when("file"),
+        command("merge-with-disk", "", "combine unsaved edits with the changed file", "Merge")
+            .label("Merge with disk", "").menu("F M", "Disk").when("file"),
+        command("overwrite", "", "save even if the file has changed on disk", "Put!")
+            .label("Save and overwrite", "force save").menu("F O", "Save").when("file"),
+        command("preview", "", "show a Markdown file as it reads, or stop", "Preview")
+            .label("Preview Markdown", "open preview to the side").menu("F p", "Open").when("file"),
         command("compare", "", "compare the file with the one on disk", "Compare")
             .label("Compare with disk", "diff, compare files, compare with saved")
             .menu("F d", "Disk").when("file"),
@@ -249,9 +257,23 @@ const TABLE: &[(&str, &[Row])] = &[
             |cx| Ok(typing::open_above(cx))),
         change("join-lines", "Alt-H J", "join the lines", |cx| Ok(lines::join(cx)))
             .label("Join lines", "").menu("E j", "Change"),
+        change("trim-lines", "", "remove the blanks at the end of every line",
+            |cx| Ok(conversion::trim(cx)))
+            .label("Trim trailing whitespace", "strip trailing spaces"),
         change("sort-lines", "Alt-H Shift-S", "sort the lines, or the file",
             |cx| Ok(lines::sort(cx)))
             .label("Sort lines", "").menu("E s", "Change"),
+    ]),
+    ("Indentation", &[
+        change("convert-to-tabs", "", "indent the whole file with tabs",
+            |cx| Ok(reindent(cx, Indent::Tab)))
+            .label("Convert to tabs", "convert indentation, retab").menu("E t", "Indentation"),
+        change("convert-to-2-spaces", "", "indent the whole file with 2 spaces",
+            |cx| Ok(reindent(cx, Indent::Spaces(2))))
+            .label("Convert to 2 spaces", "convert indentation").menu("E 2", "Indentation"),
+        change("convert-to-4-spaces", "", "indent the whole file with 4 spaces",
+            |cx| Ok(reindent(cx, Indent::Spaces(4))))
+            .label("Convert to 4 spaces", "convert indentation").menu("E 4", "Indentation"),
     ]),
     ("Selections", &[
         text("select-all", "Ctrl-A, Alt-A", "select all", Edit::SelectAll).in_acme("Alt-A")
@@ -261,7 +283,6 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Select line", "").menu("E l", "Select"),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
             cursors::add_next_occurrence)
-           
             .label("Add next occurrence",
                 "multi cursor, multiple cursors, add selection to next find match")
             .menu("E n", "Select"),
@@ -351,7 +372,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Previous file", "previous tab, previous buffer, previous editor")
             .menu("F [", "Open"),
         command("new-window", "Alt-N", "open an empty window", "New")
-            .label("New file", "new buffer, scratch, untitled").menu("F n", "Open"),
+            .label("New untitled file", "new file, new buffer, scratch").menu("F n", "Open"),
         command("close-window", "Alt-D", "close the window", "Del")
             .spare("Ctrl-F4")
             .label("Close", "close file, close tab, close editor, close buffer")
@@ -361,7 +382,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .menu("F C | C", "Close").listed(TAB),
         call("abort-wait", "Alt-H X", "make the program that waits for the file fail",
             |_, ws| awaited::abort_focused(ws))
-            .label("Abort waiting program", "").menu("F x", ""),
+            .label("Abort waiting program", "").menu("F x", "Close"),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E")
             .spare("Ctrl-J, Ctrl-Shift-U")
@@ -377,20 +398,18 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| panes::split(ws, Axis::Down))
             .label("Split down", "horizontal split, hsplit, split screen").menu("w s", "Split"),
         call("next-pane", "", "go to the next pane", |_, ws| { windows::focus_next(ws); Ok(()) })
-            .label("Next pane", "focus next group, other window").menu("w w", "Go to")
-            .when("split"),
+            .label("Next pane", "focus next group, other window").menu("w w", "Go to"),
         call("previous-pane", "", "return to the last used pane",
             |_, ws| windows::focus_previous(ws))
             .label("Last used pane", "").menu("w p", "Go to").when("split"),
         ask("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws))
-            .label("Close pane", "unsplit, close panel, close group").menu("w c | w q", "Split")
-            .when("split"),
+            .label("Close pane", "unsplit, close panel, close group").menu("w c | w q", "Split"),
         call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws))
             .label("Only this pane", "unsplit all").menu("w o", "Split").when("split"),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F")
             .spare("Alt-Shift-F")
-            .label("Zoom", "maximize, full screen, zen mode").menu("w z", "Size").when("split"),
+            .label("Enlarge pane", "zoom, maximize, full screen, zen mode").menu("w z", "Size"),
         call("wider", "Alt->", "make the pane wider",
             |_, ws| panes::resize_focused(ws, Axis::Right, true))
             .label("Wider", "resize pane").menu("w >", "Size").when("split"),
@@ -488,7 +507,6 @@ const TABLE: &[(&str, &[Row])] = &[
             .listed(&[Launcher]).icon("history"),
         ask("file-history", "Alt-H H", "list the file's earlier versions",
             |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History")))))
-           
             .label("File's versions", "local history, restore earlier version, undo tree")
             .menu("H h", "History").when("file"),
         ask("project-history", "Alt-H Shift-H", "list changed and deleted files",
@@ -510,9 +528,16 @@ const TABLE: &[(&str, &[Row])] = &[
         submenu("settings-menu", "open the menu for settings", "Settings", ",", "More")
             .listed(&[Launcher]).icon("settings-gear"),
         command("choose-theme", "", "choose a colour theme", "Theme")
-           
             .label("Change theme", "color theme, colour scheme, colorscheme, dark mode, light mode")
             .menu(", c", "View"),
+        call("list-settings", "", "find and change one of your settings",
+            |ui, ws| { ui.overlays.dialogs.show_settings(ws); Ok(()) })
+            .label("Change a setting", "user settings, search settings").menu(", ,", "View"),
+        call("list-project-settings", "", "find and change a setting for this project",
+            |ui, ws| ui.overlays.dialogs.show_project_settings(ws))
+            .label("Change a project setting", "workspace settings").menu(", p", "View"),
+        command("trust-project", "", "let tools run the project's code", "Trust")
+            .label("Trust this project", "workspace trust").menu(", T", "Tools"),
         command("open-settings", "", "open settings.toml", "Settings")
             .spare("Ctrl-,")
             .label("Edit settings", "preferences, configuration, options, config")
@@ -552,7 +577,6 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Toggle vim keys", "vim mode, modal editing").menu(", v", "View"),
         ask("open-keys", "", "open keys.toml to change key bindings",
             |ui, ws| settings::open_keys(ws, &ui.startup.opening))
-           
             .label("Change keys",
                 "keyboard shortcuts, key bindings, keybindings, keymap, bind a key, remap")
             .menu(", k", "Files"),
@@ -575,6 +599,10 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`")
             .label("Show/hide terminal", "terminal, toggle terminal, shell, leave terminal")
             .menu("t", "Show").listed(&[Palette, Help, Launcher]).icon("terminal"),
+        ask("new-terminal", "", "start one more terminal in the panel",
+            |_, ws| Ok(Some(terminal::project::open(ws))))
+            .label("New terminal in panel", "new terminal, another terminal, second shell")
+            .menu("w T", "Split"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
             .label("Search output", "copy mode, scrollback").menu("V", "Terminal").when("terminal"),
@@ -670,7 +698,7 @@ fn complete(ui: &mut Router, ws: &mut Workspace) -> Result {
 
 fn ask_to_compare(ui: &mut Router, ws: &mut Workspace) -> Result {
     file_path(ws)?;
-    let prompt = ArgumentPrompt::for_path("Compare with", "Compare");
+    let prompt = ArgumentPrompt::for_command("Compare with", "Compare", Answers::Path);
     ui.overlays.dialogs.ask_for_argument(ws, prompt);
     Ok(())
 }

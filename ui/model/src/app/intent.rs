@@ -16,6 +16,8 @@ pub(crate) enum Intent {
     Run(Invocation),
     /// Runs a command that the user has just consented to.
     Approved(Invocation),
+    /// Runs a step that the user has chosen in a question, which may discard what that warned of.
+    Confirmed(Invocation),
     /// Runs the only command, or else asks which one.
     Choose(Vec<Invocation>),
     /// Performs what the user has chosen in the palette.

@@ -12,7 +12,7 @@ mod steps;
 
 use std::collections::BTreeMap;
 
-use apex_core::exec::{Engine, Invocation, Kind, kind_of};
+use apex_core::exec::{Engine, Invocation, Kind, is_confirmed_by_repeating, kind_of};
 use apex_core::ids::ViewId;
 use apex_core::sort::Gather;
 use apex_core::text::name::last_word;
@@ -615,7 +615,20 @@ impl Router {
             Intent::Run(Invocation::Look { view, at }) if self.help.has_link(view, at.q0) => {
                 self.help.follow(ws, &self.bindings, view, at.q0)?;
             }
-            Intent::Run(invocation) => self.run(ws, invocation)?,
+            Intent::Run(invocation) => {
+                // A key or a click that is repeated must not pass for an answer.
+                if let Invocation::Command { text, .. } = &invocation
+                    && is_confirmed_by_repeating(text)
+                    && !ws.session.is_acme()
+                {
+                    self.commands.engine.forget_warnings();
+                }
+                self.run(ws, invocation)?;
+            }
+            Intent::Confirmed(invocation) => {
+                self.gate.acknowledge(ws, &self.bindings);
+                self.run(ws, invocation)?;
+            }
             Intent::Approved(invocation) => {
                 self.gate.acknowledge(ws, &self.bindings);
                 ws.clear_message();
@@ -635,7 +648,8 @@ impl Router {
                 }
                 self.macros
                     .record(ws, Step::Input(Input::command(line.clone())), None);
-                self.route(ws, Some(Intent::command(ws.command_view(), line)))?;
+                let view = ws.command_view();
+                self.run(ws, Invocation::Command { view, text: line })?;
             }
             Intent::Ex(line) => self.keys().submit_ex(ws, line)?,
             Intent::Searched(is_accepted) => self.keys().after_search(ws, is_accepted)?,

@@ -1,14 +1,15 @@
 //! Changes and saves settings, and opens the user's key bindings.
 
 use apex_config::settings;
+use apex_config::settings_file::PROJECT_PATH;
 use apex_core::model::preset;
 use apex_core::model::records::Setting;
 use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::{self, Request};
 
 use super::intent::Intent;
 use crate::app::events::{Effect, Opening};
-use crate::app::failure::{Result, fail};
+use crate::app::failure::{Result, fail, miss};
 use crate::app::workspace::Workspace;
 
 const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effect at once.
@@ -57,9 +58,36 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
 /// Like [`set`], for a choice that was made on the screen. It is also saved for the user.
 pub(crate) fn keep(ws: &mut Workspace, key: &str, value: &str) -> Result {
     set(ws, key, value)?;
-    if !value.is_empty() && save(ws, key, value) {
+    if !value.is_empty() && can_save(ws, key) {
+        save(ws, None, key, value);
         ws.info(format!("{key} = {value} is saved in your settings"));
     }
+    Ok(())
+}
+
+/// Saves a choice in the file of the project with a root. It applies once the daemon has read that.
+pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value: &str) -> Result {
+    if value.is_empty() {
+        return miss(format!(
+            "nothing was changed; to unset {key}, edit {PROJECT_PATH}"
+        ));
+    }
+    if let Some(warning) = settings::value_warning(key, value) {
+        return fail(warning);
+    }
+    ws.require_full_ui()?;
+    ws.require_connection()?;
+    if !ws
+        .session
+        .client
+        .daemon_features()
+        .has(Feature::KeepSetting)
+    {
+        return fail(extension::unsupported().message);
+    }
+
+    save(ws, Some(root), key, value);
+    ws.info(format!("{key} = {value} is saved in {PROJECT_PATH}"));
     Ok(())
 }
 
@@ -70,7 +98,10 @@ pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
     let [standard, vim] = settings::KEYMAPS;
     let value = if is_on { vim } else { standard };
 
-    let is_saved = can_save(ws, settings::KEYS) && keep(ws, settings::KEYS, value).is_ok();
+    let is_saved = can_save(ws, settings::KEYS) && set(ws, settings::KEYS, value).is_ok();
+    if is_saved {
+        save(ws, None, settings::KEYS, value);
+    }
     ws.own_vim_keys = Some(is_on);
     ws.info(match (is_on, is_saved) {
         (true, true) => "vim keys are on, and saved in your settings; Space opens a menu",
@@ -80,18 +111,14 @@ pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
     });
 }
 
-/// Returns whether the daemon has been asked to write a setting to the user's file.
-fn save(ws: &mut Workspace, key: &str, value: &str) -> bool {
-    if !can_save(ws, key) {
-        return false;
-    }
-
+/// Asks the daemon to write a setting. If it cannot, its error replaces the caller's message.
+fn save(ws: &mut Workspace, root: Option<&str>, key: &str, value: &str) {
     let request = ws.session.ask(Request::KeepSetting {
         key: key.into(),
         value: value.into(),
+        root: root.map(String::from),
     });
     ws.session.checked.insert(request);
-    true
 }
 
 fn can_save(ws: &Workspace, key: &str) -> bool {

@@ -17,7 +17,7 @@ use apex_core::editing::roles::{self, Site};
 use apex_core::model::state::State;
 use apex_core::model::tool::ToolRole;
 
-pub(crate) use self::arguments::{Answers, ArgumentPrompt};
+pub(crate) use self::arguments::{Answers, ArgumentPrompt, Purpose, setting_key};
 pub(crate) use self::conditions::section;
 use self::of_tools::Declared;
 pub(crate) use self::row::{Row, capitalized};
@@ -201,14 +201,16 @@ impl Table {
         self.below(path).next().is_some() || self.at(path).is_some_and(is_own)
     }
 
-    /// Returns the rows that a part of the menu shows, given which of them apply.
+    /// Returns the rows that a part of the menu shows, given which of them apply. A row that has
+    /// several keys there is returned for each.
     pub(crate) fn menu<'a>(
         &'a self,
         path: &'a [char],
         applies: &'a dyn Fn(&Row) -> bool,
     ) -> impl Iterator<Item = (char, &'a Row)> {
-        self.rows.iter().filter_map(move |row| {
-            let own = row.path()?;
+        let shown = self.rows.iter().filter(|row| row.path().is_some());
+        let ways = shown.flat_map(|row| row.listing.menu.iter().map(move |own| (own, row)));
+        ways.filter_map(move |(own, row)| {
             let &[key] = own.strip_prefix(path)? else {
                 return None;
             };

@@ -779,7 +779,10 @@ impl World {
             .and_then(|place| place.split_once(','))
         {
             Some((x, y)) => (x.parse().unwrap(), y.parse().unwrap()),
-            None => self.find(ui, place),
+            None => {
+                self.point_at_tag_with(ui, place);
+                self.find(ui, place)
+            }
         };
         self.input(
             ui,
@@ -791,6 +794,33 @@ impl World {
                 is_shifted: false,
             }),
         );
+    }
+
+    /// Moves the pointer over the tags until one shows a text, unless the screen has it already.
+    fn point_at_tag_with(&mut self, ui: usize, text: &str) {
+        let windows = self.uis[ui].app.ws.geometry.visible.windows();
+        for tag in Vec::from_iter(windows.map(|window| window.tag)) {
+            if !self.uis[ui].app.grid().to_text().contains(text) {
+                let (x, y) = (tag.x, tag.y);
+                self.event(
+                    ui,
+                    Event::Mouse(
+                        MouseReport {
+                            x,
+                            y,
+                            ..MouseReport::default()
+                        },
+                        None,
+                    ),
+                );
+            }
+        }
+    }
+
+    /// Takes a step of the open question, counted from 1, once it can be answered.
+    fn choose(&mut self, step: usize) {
+        self.pass(400);
+        self.keys(&format!("{}Enter", "Down ".repeat(step)));
     }
 
     fn find(&self, ui: usize, text: &str) -> (u16, u16) {

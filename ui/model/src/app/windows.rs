@@ -7,6 +7,7 @@ pub(super) mod panel;
 pub(super) mod panes;
 pub(super) mod placeholders;
 pub(super) mod placement;
+mod places;
 pub(super) mod recent_files;
 pub(super) mod scroll;
 pub(super) mod sides;
@@ -238,5 +239,16 @@ pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
         panes::swap_towards(ws, direction)
     } else {
         columns::move_focused(ws, direction)
+    }
+}
+
+/// Notes where the pointer rests, because a tag shows its commands under it.
+pub(crate) fn point_at(ws: &mut Workspace, x: u16, y: u16) {
+    let visible = &ws.geometry.visible;
+    let pointed = visible.windows().find(|window| window.tag.contains(x, y));
+    let tag = pointed.map(|window| ViewId::Tag(window.id));
+
+    if std::mem::replace(&mut ws.pointed_tag, tag) != tag {
+        ws.arrange();
     }
 }

@@ -123,6 +123,8 @@ pub(super) struct Workspace {
     pub(super) scrolled_back: BTreeSet<ViewId>,
     /// The first visible column of each view that is scrolled sideways. It is not shared.
     pub(super) lefts: BTreeMap<ViewId, u64>,
+    /// The tag under the pointer.
+    pub(super) pointed_tag: Option<ViewId>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
@@ -182,6 +184,7 @@ impl Workspace {
             last_window: None,
             selected: None,
             pending: Pending::default(),
+            pointed_tag: None,
             copying: None,
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
@@ -738,6 +741,8 @@ impl Workspace {
         options.has_controls = self.geometry.is_browser && options.has_trim;
         options.project = self.own_project().cloned();
         options.compared = self.comparisons.views();
+        let focused_tag = self.focus.filter(|view| matches!(view, ViewId::Tag(_)));
+        options.attended = [focused_tag, self.pointed_tag];
         if options.compared.is_some() {
             options.layout = Layout::Panes;
         }

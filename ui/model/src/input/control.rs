@@ -41,8 +41,6 @@ pub(crate) enum Control {
     Tab(WindowId),
     /// It closes a window, after a question if that would discard changes.
     Close(WindowId),
-    /// It closes a window only if that discards nothing.
-    CloseSaved(WindowId),
     /// The item with this index in an overlay's list, if it still has this label.
     Item(usize, String),
     /// The text field with this index, in the overlay that has the keyboard.

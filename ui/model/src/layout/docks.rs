@@ -31,22 +31,28 @@ pub(crate) struct Docks {
     pub(crate) panels: Vec<Docked>,
     /// The widths that the user has given the left and the right side, or 0.
     widths: [u16; 2],
+    /// The height that the user has given the strip at the bottom. Without one it fits its text.
+    pub(crate) bottom_rows: Option<u16>,
 }
 
 impl Docks {
-    /// Reads stored widths.
+    /// Reads stored sizes.
     pub(crate) fn decode(text: &str) -> Self {
-        let mut widths = text.split(' ').map(|word| word.parse().unwrap_or(0));
+        let mut sizes = text.split(' ').map(|word| word.parse().ok());
         Self {
             panels: Vec::new(),
-            widths: std::array::from_fn(|_| widths.next().unwrap_or(0)),
+            widths: std::array::from_fn(|_| sizes.next().flatten().unwrap_or(0)),
+            bottom_rows: sizes.next().flatten(),
         }
     }
 
-    /// Returns the widths to store, if the user has set any.
+    /// Returns the sizes to store, if the user has set any.
     pub(crate) fn encode(&self) -> Option<String> {
         let [left, right] = self.widths;
-        (self.widths != [0; 2]).then(|| format!("{left} {right}"))
+        match self.bottom_rows {
+            Some(rows) => Some(format!("{left} {right} {rows}")),
+            None => (self.widths != [0; 2]).then(|| format!("{left} {right}")),
+        }
     }
 
     pub(crate) fn side_of(&self, window: WindowId) -> Option<Side> {
@@ -174,5 +180,9 @@ mod tests {
         assert_eq!((centre.x, centre.right()), (40, 95));
         assert_eq!(docks.encode().as_deref(), Some("40 0"));
         assert_eq!(Docks::decode("x").encode(), None);
+
+        let with_height = Docks::decode("0 0 17");
+        assert_eq!(with_height.bottom_rows, Some(17));
+        assert_eq!(with_height.encode().as_deref(), Some("0 0 17"));
     }
 }

@@ -22,8 +22,6 @@ pub(crate) struct Arrangement {
     /// `None` if the session has only output windows.
     pub(crate) tree: Option<Tree>,
     pub(crate) panel: Option<WindowId>,
-    /// The height that the user has given the panel. Without one it fits its text.
-    pub(crate) panel_rows: Option<u16>,
     pub(crate) docks: Docks,
     /// The window that hides all others.
     pub(crate) zoomed: Option<WindowId>,
@@ -87,7 +85,7 @@ impl Arrangement {
             None if self.pair.is_none() => 0,
             _ if strip.is_empty() => area.height,
             _ => {
-                let rows = self.panel_rows.unwrap_or_else(|| {
+                let rows = self.docks.bottom_rows.unwrap_or_else(|| {
                     let width = centre.width / u16::try_from(strip.len()).unwrap_or(1);
                     let output = self.panel.map_or(0, |panel| needed(panel, width, limit));
                     output.max(self.docks.height()).max(rows_min).min(limit)

@@ -69,6 +69,8 @@ pub(crate) struct Options {
     pub(crate) expanded: Option<ViewId>,
     /// The tag that shows all its commands, because the cursor is at one that is left out.
     pub(crate) unabridged: Option<ViewId>,
+    /// The view with the cursor and the tag under the pointer. Other tags show no commands.
+    pub(crate) attended: [Option<ViewId>; 2],
     /// The root that paths are relative to, in place of the session's.
     pub(crate) project: Option<Rc<str>>,
     pub(crate) compared: Option<ComparedViews>,
@@ -107,6 +109,7 @@ impl Options {
             has_controls: false,
             expanded: None,
             unabridged: None,
+            attended: [None; 2],
             project: None,
             compared: None,
             has_status_row: has_trim && Layout::of(state) == Layout::Panes,
@@ -131,17 +134,29 @@ impl Options {
     }
 
     /// Returns the cells of a title. It covers the commands of a tag that would not fit beside it.
-    fn title_width(state: &State, title: &Title, width: u16) -> u16 {
+    fn title_width(&self, state: &State, title: &Title, width: u16) -> u16 {
         let own: usize = title.tabs.iter().map(|tab| tab.text.width()).sum();
         let tag = text_of(state, ViewId::Tag(title.window)).map(|(_, tag)| tag_text(tag));
         let tag = tag.unwrap_or_default();
-        let omitted = tags::omitted(state, title.window, &tag).map(Span::len);
+        let omitted = self.omitted(state, title.window, &tag).map(Span::len);
         let omitted = usize::try_from(omitted.iter().sum::<u64>()).unwrap_or(0);
         let commands = tag[tag_name(&tag).len()..].width().saturating_sub(omitted);
         if title.covers_tag || own + commands >= width.into() {
             width
         } else {
             u16::try_from(own).unwrap_or(width)
+        }
+    }
+
+    /// Returns the parts of a window's tag that are not painted.
+    fn omitted(&self, state: &State, window: WindowId, tag: &str) -> [Span; 2] {
+        let view = Some(ViewId::Tag(window));
+        if self.unabridged == view {
+            Default::default()
+        } else if self.attended.contains(&view) {
+            tags::omitted(state, window, tag)
+        } else {
+            tags::all_commands(tag)
         }
     }
 
@@ -180,7 +195,7 @@ impl Options {
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
     pub(crate) fn gutter(&self, state: &State, view: ViewId, width: u16) -> u16 {
         if let Some(title) = self.title(view) {
-            return Self::title_width(state, title, width);
+            return self.title_width(state, title, width);
         }
         let numbered = |it: &Buffer| {
             u16::try_from(it.text().line_count().ilog10() + 1)
@@ -222,9 +237,7 @@ impl Options {
                 let is_file = file(state, ViewId::Body(window)).is_some();
                 let root = self.project.as_deref().or_else(|| project(state));
                 let tag = tag_text(buffer);
-                if self.unabridged != Some(view) {
-                    omitted = tags::omitted(state, window, &tag);
-                }
+                omitted = self.omitted(state, window, &tag);
                 match self.title(view) {
                     Some(_) => (
                         u16::try_from(tag_name(&tag).chars().count()).unwrap_or(0),

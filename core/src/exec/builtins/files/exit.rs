@@ -4,11 +4,11 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use crate::exec::call::Call;
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Then};
 use crate::exec::effect::UiCommand;
 use crate::exec::error::{Error, Result};
 use crate::exec::kind::Kind;
-use crate::ids::{BufferId, Version};
+use crate::ids::{BufferId, Version, ViewId};
 use crate::replica::{buffers, sharing};
 use crate::sort::Gather;
 
@@ -28,6 +28,27 @@ pub(crate) fn exit(cx: &mut Context<'_>, call: &Call) -> Result {
             cx.in_ui(view, UiCommand::Exit)
         }
     })
+}
+
+/// Makes the current task a save of all files, and exits once that has succeeded.
+pub(super) fn exit_after_saving(cx: &mut Context<'_>, view: ViewId) {
+    let earlier = saved_versions(cx);
+    save_first(cx, Kind::SaveAll, move |cx| {
+        excuse_other_typists(cx, &earlier);
+        cx.in_ui(view, UiCommand::Exit)
+    });
+}
+
+/// Makes the current task a save, and continues once that has succeeded.
+pub(crate) fn save_first(cx: &mut Context<'_>, kind: Kind, then: impl Then) {
+    cx.task().kind = kind;
+    cx.join(move |cx| {
+        note_save(cx);
+        cx.task().kind = Kind::Focus;
+
+        let is_saved = cx.task().report.error.is_none() && cx.runtime.deferred_saves.is_empty();
+        if is_saved { then(cx) } else { Ok(()) }
+    });
 }
 
 fn saved_versions(cx: &Context<'_>) -> BTreeSet<(BufferId, Version)> {

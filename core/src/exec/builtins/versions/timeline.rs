@@ -14,7 +14,7 @@ use super::rows::{OPERATION, TIMELINE, aligned};
 use crate::exec::builtins::lists::{self, List};
 use crate::exec::builtins::{comparisons, tools};
 use crate::exec::context::Context;
-use crate::exec::effect::Effect;
+use crate::exec::effect::{Effect, Step};
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::comparison::{Description, Mode};
@@ -214,16 +214,19 @@ fn can_ask(cx: &mut Context<'_>) -> bool {
 fn ask_about(cx: &mut Context<'_>, changes: &UnclearChanges) {
     let root = format!("{}/", changes.root.trim_end_matches('/'));
     let operation = format!("{} {}", changes.operation, quote(&root));
+    let view = cx.env.focus.unwrap_or(ViewId::Top);
     cx.emit(Effect::Choose {
         title: UnclearChanges::QUESTION.into(),
         detail: changes.list(),
-        choices: vec![
-            (
-                "Take back all".into(),
+        steps: vec![
+            Step::built_in(
+                "Take back all",
+                view,
                 format!("History -confirm {operation}"),
             ),
-            (
-                "Choose single files".into(),
+            Step::built_in(
+                "Choose single files",
+                view,
                 format!("History -operation {operation}"),
             ),
         ],

@@ -9,7 +9,7 @@ use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
 use apex_core::editing::roles::Site;
 use apex_core::editing::{BufferSettings, claims};
-use apex_core::ids::BufferId;
+use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::tool::ToolRole;
@@ -89,6 +89,7 @@ impl Host for Guest {
             }
         }
         settings.extend(role_settings(self, buffer));
+        settings.extend(current_project(self).map(|root| ("project.current".into(), root)));
         for setting in apex_config::settings::for_tools() {
             let default = || setting.default_in(preset::is_acme(&self.state));
             let value = effective.get(setting.key).unwrap_or_else(default);
@@ -170,6 +171,19 @@ fn own_formatter<'a>(
         .map(path_of);
     let lineage: Vec<&str> = languages.lineage(name).collect();
     formatter::of_project(&file, top.as_deref().or(file.parent())?, &lineage)
+}
+
+/// Returns the project in the top row of the UI that has led last, for a tool that reads projects.
+fn current_project(guest: &Guest) -> Option<String> {
+    let state = &guest.state;
+    guest.check_any(Cap::ReadDir).ok()?;
+    let top = state.buffer(state.buffer_of(ViewId::Top)?)?;
+
+    // The acme preset has no such row.
+    let root = records::USER_PROJECT
+        .get(top)
+        .filter(|_| !preset::is_acme(state))?;
+    Some(root.trim_end_matches('/').into())
 }
 
 /// Returns the settings that tell a tool whether a buffer is another tool's job.

@@ -9,9 +9,11 @@ use crate::input::key::{Code, Key};
 use crate::view::floating::keys::{Hint, KeyHints};
 
 /// The order of the headings at the top. Others follow in the order of their rows.
-const HEADINGS: [&str; 5] = ["Terminal", "Find", "Code", "Show", "More"];
+const HEADINGS: [&str; 6] = ["Terminal", "Find", "Code", "Show", SHORTCUTS, "More"];
 /// The heading of the keys that come from keymaps, such as the user's own.
 const OTHER_KEYS: &str = "Other keys";
+/// The heading of the rows that have their first keys in another part of the menu.
+const SHORTCUTS: &str = "Shortcuts";
 
 #[derive(Debug)]
 pub(super) enum Step {
@@ -46,9 +48,19 @@ pub(super) fn popup(
     mut own: Vec<Hint<Key>>,
 ) -> KeyHints<Key> {
     let applies = |row: &Row| row.applies(ws);
-    let mut hints = Vec::new();
+    let mut hints: Vec<Hint<Key>> = Vec::new();
+    let mut previous: Option<&Row> = None;
     for (last, row) in table.menu(path, &applies) {
         let key = Key::new(Code::Char(last)).canonical();
+        let is_taken = own.iter().any(|hint| hint.key == Some(key));
+        let is_second_key = previous
+            .replace(row)
+            .is_some_and(|it| std::ptr::eq(it, row));
+        if let Some(hint) = hints.last_mut().filter(|_| is_second_key && !is_taken) {
+            hint.name = format!("{} {}", hint.name, key_name(key));
+            continue;
+        }
+
         let is_submenu = table.is_submenu(&[path, &[last]].concat());
         let taken = own.iter().position(|hint| hint.key == Some(key));
         let label = match taken.map(|index| own.remove(index).label) {
@@ -56,8 +68,16 @@ pub(super) fn popup(
             _ if is_submenu => format!("{}…", row.label()),
             _ => row.label().into(),
         };
+        let is_home = row
+            .path()
+            .is_some_and(|first| first[..first.len() - 1] == *path);
+        let heading = if is_home {
+            &row.listing.group
+        } else {
+            SHORTCUTS
+        };
         hints.push(Hint {
-            heading: row.listing.group.clone(),
+            heading: heading.into(),
             ..Hint::new(key_name(key), label, Some(key))
         });
     }

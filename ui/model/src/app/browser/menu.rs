@@ -2,10 +2,9 @@
 
 use apex_config::actions::Place as Listed;
 use apex_core::exec::Kind;
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::ViewId;
 use apex_core::model::panel;
 
-use super::transfer;
 use crate::app::bindings::Bindings;
 use crate::app::events::Effect;
 use crate::app::failure::Result;
@@ -27,8 +26,6 @@ pub(crate) enum Subject {
     Contents,
     /// The window itself, in the row of files.
     Window,
-    /// Closing it while it has unsaved changes.
-    Unsaved,
 }
 
 /// The input that opened the menu. It decides where the menu appears.
@@ -80,10 +77,6 @@ fn place_of(ws: &Workspace, view: ViewId) -> Option<Place> {
 fn entries(ws: &Workspace, bindings: &Bindings, view: ViewId, subject: Subject) -> Groups {
     let can_edit = !ws.session.is_viewer();
     let place = match subject {
-        Subject::Unsaved => {
-            let can_save = can_edit && transfer::file_of(ws, view).is_some();
-            return closing_entries(view.window().filter(|_| can_save));
-        }
         Subject::Window => Listed::TabMenu,
         Subject::Contents => Listed::ContextMenu,
     };
@@ -131,17 +124,4 @@ fn own_entries(ws: &Workspace, bindings: &Bindings) -> Groups {
         }
     }
     groups.into_iter().map(|(_, entries)| entries).collect()
-}
-
-/// `savable` is the window, if it has a file to save.
-fn closing_entries(savable: Option<WindowId>) -> Groups {
-    let entry = |label: &str, inputs: &[Input]| (label.to_owned(), String::new(), inputs.into());
-    // Without a connection, `Put` only notes the save for later.
-    let close = savable.map(|window| Control::CloseSaved(window).click());
-    let save = close.map(|close| entry("Save and close", &[Input::command("Put"), close]));
-    let discard = entry("Discard changes and close", &[Input::command("Delete")]);
-    vec![
-        vec![entry("Keep open", &[])],
-        save.into_iter().chain([discard]).collect(),
-    ]
 }

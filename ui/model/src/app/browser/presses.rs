@@ -48,19 +48,13 @@ pub(crate) fn handle(
                 return Ok(rows::run(ws, list, gesture == Gesture::Toggle));
             }
         }
-        (Control::Close(window) | Control::CloseSaved(window), _)
-        | (Control::Tab(window), Gesture::Close) => {
+        (Control::Close(window), _) | (Control::Tab(window), Gesture::Close) => {
             let view = body(ws, *window)?;
-            // With `Del`, a second click would discard the changes.
-            if !ws.buffer(view).is_some_and(Buffer::is_unsaved) || ws.state().is_side(*window) {
-                return Ok(Some(Intent::command(view, "Del")));
+            // The question about unsaved changes should have them behind it.
+            if ws.buffer(view).is_some_and(Buffer::is_unsaved) {
+                file_row::show(ws, *window);
             }
-            if matches!(control, Control::CloseSaved(_)) {
-                ws.info("the file stays open, because it is not saved yet");
-                return Ok(None);
-            }
-            ws.set_focus(view);
-            open_menu(ws, Subject::Unsaved)?;
+            return Ok(Some(Intent::command(view, "Del")));
         }
         (Control::Tab(window), _) => {
             body(ws, *window)?;

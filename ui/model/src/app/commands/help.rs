@@ -7,11 +7,10 @@
 mod api;
 mod keys;
 mod manual;
-mod markdown;
 mod topics;
 
 use apex_core::ids::{BufferId, SERVER, Version, ViewId, WindowId};
-use apex_core::model::decoration::{Item, Kind, Layer, LayerId};
+use apex_core::model::decoration::LayerId;
 use apex_core::model::records::HELP_TOPIC;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::windows::{Placement, close_window, scratch_window};
@@ -19,7 +18,6 @@ use apex_core::replica::{buffers, rewriting};
 use apex_core::text::Span;
 
 pub use self::keys::{menu_of, menu_reference};
-use self::markdown::{Document, Style};
 use self::topics::{Destination, OVERVIEW};
 use super::key_help;
 use crate::app::bindings::Bindings;
@@ -31,6 +29,7 @@ use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{HELP_WINDOW, is_help};
 use crate::input::keymap::Binding;
 use crate::input::{Button, Edit, Erase, Input, Mouse, MouseKind};
+use crate::layout::markdown::Document;
 
 /// The height of the main keys.
 const ROWS_MIN: u16 = 22;
@@ -355,15 +354,12 @@ impl Shown {
     }
 
     fn decorate(&self, ws: &mut Workspace) {
-        let styles = self.document.iter().flat_map(|document| &document.styles);
-        let items = styles.map(|&(at, style)| Item {
-            at,
-            kind: Kind::Style,
-            style: style as usize,
-            text: String::new(),
-        });
-        let names = Style::NAMES.map(String::from).into();
-        let layer = Layer::new(self.inputs.version, names, items.collect());
+        let plain = Document::default();
+        let layer = self
+            .document
+            .as_ref()
+            .unwrap_or(&plain)
+            .layer(self.inputs.version);
         ws.decorations.set(self.layer_id(), Some(layer));
     }
 

@@ -142,7 +142,7 @@ impl Macros {
     }
 
     pub(crate) fn play(&mut self, ws: &mut Workspace, queue: &mut Queue) -> Result {
-        let missing = "no macro has been recorded; use record-macro";
+        let missing = "no macro has been recorded; choose Record macro first";
         self.start(ws, queue, self.recorded.clone(), missing)
     }
 

@@ -264,6 +264,8 @@ pub(crate) fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
         Invocation::Command { text, .. } => text.split_whitespace().next().map(kind_of),
         Invocation::ProjectShell { .. } => Some(Kind::Terminal),
         Invocation::SaveAs { .. } => Some(Kind::Save),
+        Invocation::SaveAndClose { .. } => Some(Kind::Focus),
+        Invocation::SaveAndExit { .. } => Some(Kind::SaveAll),
         Invocation::Execute { view, at, .. } => ws.buffer(*view).map(|buffer| {
             let text = buffer.text();
             kind_of(&text.slice(word_at(text, at.q0.min(text.len()))))

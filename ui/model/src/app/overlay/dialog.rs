@@ -10,13 +10,13 @@ mod palette;
 mod picker;
 mod preview;
 mod query;
+mod setting_list;
 mod sources;
 mod stem;
 mod terms;
 mod unlisted;
 mod waiting;
 
-use apex_config::settings::Setting;
 use apex_core::exec::{self, Invocation, Kind, UiCommand, kind_of};
 use apex_core::ids::{AttachmentId, Millis, RequestId, ViewId};
 use apex_core::model::entry::BufferKind;
@@ -27,6 +27,7 @@ use apex_core::replica::windows::tags;
 
 use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};
+use self::setting_list::Listed;
 use self::sources::{Entries, Target};
 use super::canvas::Canvas;
 use super::field::stray::{self, Stray};
@@ -40,7 +41,7 @@ use crate::app::intent::Intent;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
 use crate::app::settings;
-use crate::app::table::ArgumentPrompt;
+use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
@@ -65,12 +66,8 @@ enum Owner {
     Files,
     /// The themes, whose labels are their names.
     Themes,
-    /// A command that needs arguments.
-    Arguments(String),
-    /// A row of the table that declares its argument.
-    Row(Box<ArgumentPrompt>),
-    /// The setting with this key, which needs a value.
-    Setting(&'static str),
+    /// A command that needs an argument, or a setting that needs a value.
+    Argument(Box<ArgumentPrompt>),
     /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
     Expected {
         command: ToolCommand,
@@ -269,13 +266,8 @@ impl Dialogs {
             && !ws.pending.tasks().any(may_name)
             && ws.session.client.can_lead();
         if is_needed {
-            let title = format!("Save as (in {})", ws.directory(*view));
-            self.show(
-                ws,
-                &title,
-                Shape::Line,
-                Owner::Arguments(text.trim().into()),
-            );
+            let prompt = ArgumentPrompt::for_command("Save as", text.trim(), Answers::Path);
+            self.ask_for_argument(ws, prompt);
         }
         is_needed
     }
@@ -299,7 +291,48 @@ impl Dialogs {
 
     pub(crate) fn ask_for_argument(&mut self, ws: &mut Workspace, prompt: ArgumentPrompt) {
         let picker = argument::picker(ws, &prompt);
-        self.replace(ws, picker, Owner::Row(Box::new(prompt)));
+        self.replace(ws, picker, Owner::Argument(Box::new(prompt)));
+    }
+
+    /// Takes the names that Tab has found for a path.
+    pub(super) fn complete_path(&mut self, typed: &str, candidates: &[String]) {
+        if let Some(dialog) = self.open.as_mut().filter(|dialog| dialog.asks_for_path()) {
+            argument::complete_path(&mut dialog.picker, typed, candidates);
+        }
+    }
+
+    fn ask_for_line(&mut self, ws: &mut Workspace, title: &str, command: &str) {
+        let prompt = ArgumentPrompt::for_command(title, command, Answers::Arguments);
+        self.ask_for_argument(ws, prompt);
+    }
+
+    pub(crate) fn show_settings(&mut self, ws: &mut Workspace) {
+        let entries = palette::setting_entries(ws);
+        self.show_setting_list(ws, "Your settings", entries);
+    }
+
+    pub(crate) fn show_project_settings(&mut self, ws: &mut Workspace) -> Result {
+        let Some(root) = ws.home.as_ref().and_then(|home| home.project.clone()) else {
+            return miss("this folder is not a project; switch to one first");
+        };
+        let entries = palette::asking_entries(setting_list::of_project(ws, &root));
+        self.show_setting_list(ws, "This project's settings", entries);
+        Ok(())
+    }
+
+    fn show_setting_list(&mut self, ws: &mut Workspace, title: &str, entries: Vec<palette::Entry>) {
+        // Unlike the palette, this list always shows the choices before it changes anything.
+        let entry = |(mut item, terms, target): palette::Entry| {
+            item.label = terms.phrases;
+            match target {
+                Target::Setting(setting) => {
+                    (item, Target::Ask(Listed::of(ws, setting).prompt.into()))
+                }
+                target => (item, target),
+            }
+        };
+        let entries = entries.into_iter().map(entry).collect();
+        self.show(ws, title, Shape::List, Owner::Lost).fill(entries);
     }
 
     /// Prepares for the dialog that a command may open. Returns the command if it can run now.
@@ -352,11 +385,7 @@ impl Dialogs {
             {
                 None
             }
-            Owner::Sessions(..)
-            | Owner::Themes
-            | Owner::Arguments(_)
-            | Owner::Row(_)
-            | Owner::Setting(_) => None,
+            Owner::Sessions(..) | Owner::Themes | Owner::Argument(_) => None,
             Owner::SaveAs(_) => Some(queue::Step::Gap),
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
@@ -534,14 +563,10 @@ impl Dialogs {
                 return self.choose(ws, &targets, &choice);
             }
             Owner::SaveAs(view) => return save_as(ws, view, choice.query.trim()),
-            Owner::Row(prompt) => return argument::conclude(ws, &prompt, &picker).map(Some),
-            Owner::Setting(key) => settings::keep(ws, key, choice.query.trim())?,
+            Owner::Argument(prompt) => return argument::conclude(ws, &prompt, &picker),
             Owner::Themes => {
                 let line = picker.list.selected_label().map(|it| format!("Theme {it}"));
                 return Ok(line.map(Input::command).map(Intent::Input));
-            }
-            Owner::Arguments(name) => {
-                return Ok(Some(Intent::Submit(format!("{name} {}", choice.query))));
             }
             Owner::Tool { tool, id } => {
                 let event = if picker.is_prompt {
@@ -570,28 +595,24 @@ impl Dialogs {
         choice: &Choice,
     ) -> Result<Option<Intent>> {
         match choice.index.and_then(|index| targets.get(index as usize)) {
-            Some(Target::Ask(prompt)) if choice.is_alternate && prompt.tool.is_empty() => {
-                let owner = Owner::Arguments(prompt.line.clone());
-                self.show(ws, &prompt.line, Shape::Line, owner);
-            }
-            Some(Target::Ask(prompt)) => self.ask_for_argument(ws, (**prompt).clone()),
+            Some(Target::Ask(prompt)) => match &prompt.purpose {
+                Purpose::Command(name) if choice.is_alternate && prompt.tool.is_empty() => {
+                    self.ask_for_line(ws, name, name);
+                }
+                _ => self.ask_for_argument(ws, (**prompt).clone()),
+            },
             Some(Target::Input {
                 input: Input::Command(name),
                 arguments,
             }) if choice.is_alternate || arguments.starts_with(|c| c != '[') => {
                 let title = format!("{name} {arguments}");
-                self.show(
-                    ws,
-                    title.trim_end(),
-                    Shape::Line,
-                    Owner::Arguments(name.to_string()),
-                );
+                self.ask_for_line(ws, title.trim_end(), name);
             }
             Some(Target::Input { input, .. }) => return Ok(Some(Intent::Input(input.clone()))),
             Some(Target::Setting(setting)) => {
-                match setting.next_choice(palette::value_of(ws, setting)) {
+                match setting.next_choice(setting_list::value_of(ws, setting)) {
                     Some(next) if !choice.is_alternate => settings::keep(ws, setting.key, next)?,
-                    _ => self.ask_for_setting(ws, setting),
+                    _ => self.ask_for_argument(ws, Listed::of(ws, setting).prompt),
                 }
             }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => {
@@ -610,14 +631,6 @@ impl Dialogs {
             None => {}
         }
         Ok(None)
-    }
-
-    fn ask_for_setting(&mut self, ws: &mut Workspace, setting: &Setting) {
-        let key = setting.key;
-        let title = format!("{key} (leave empty to follow settings.toml)");
-        let options = options(&title, ws.session.setting(key).unwrap_or(setting.example()));
-        let picker = Picker::new(options, Shape::Line, ws.now);
-        self.replace(ws, picker, Owner::Setting(key));
     }
 
     pub(crate) fn on_reply(&mut self, ws: &mut Workspace, request: RequestId, answer: &Reply) {
@@ -664,12 +677,15 @@ impl Dialogs {
         update: Update,
         has_type_ahead: bool,
     ) {
-        let (id, options, is_prompt) = match update {
+        let (id, mut options, is_prompt) = match update {
             Update::Picker(id, options) => (id, options, false),
             Update::Prompt { id, title, text } => (id, options(&title, &text), true),
             other => return self.change(ws, tool, other, has_type_ahead),
         };
         let name = tools::name(ws, tool);
+        if let Some(root) = other_root(ws, &options.directory) {
+            options.title += &format!(" (in {root})");
+        }
 
         self.open
             .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
@@ -774,6 +790,12 @@ impl Overlay for Dialogs {
     }
 
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if bound == Some(&Input::Edit(Edit::Tab))
+            && let Some(dialog) = self.open.as_ref().filter(|dialog| dialog.asks_for_path())
+        {
+            return Response::Keep(Some(argument::completion(&dialog.picker)));
+        }
+
         if self.take_input(cx, raw, bound) {
             Response::Keep(None)
         } else {
@@ -810,6 +832,14 @@ impl Dialog {
         let mut target = target::Target::after(line.trim_end(), is_private);
         target.secrecy = target.secrecy.max(self.secrecy);
         target
+    }
+
+    fn asks_for_path(&self) -> bool {
+        match &self.owner {
+            Owner::SaveAs(_) => true,
+            Owner::Argument(prompt) => matches!(prompt.answers, Answers::Path),
+            _ => false,
+        }
     }
 
     fn fill(&mut self, entries: Entries) {
@@ -900,6 +930,15 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
         Kind::Sessions => Some(UiCommand::Sessions(String::new())),
         _ => None,
     }
+}
+
+/// Names the directory that a tool's picker covers, if that is not the project in the top row.
+fn other_root(ws: &Workspace, directory: &str) -> Option<String> {
+    let root = windows::home::as_directory(directory);
+    let project = ws
+        .project()
+        .filter(|_| ws.geometry.options.has_status_row)?;
+    (&*root != "/" && &*root != project).then(|| ws.relative(&root))
 }
 
 fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Option<Intent>> {

@@ -93,7 +93,11 @@ impl Protected {
             cx.gate.hold(ws, input);
             return Ok(Outcome::Used(self.take_held(ws, cx)));
         }
-        if self.choice.is_open() {
+        if self.choice.is_open()
+            && !self
+                .choice
+                .give_way(ws, cx.keymap.resolve(input.clone()).as_ref())
+        {
             ws.clear_message();
             return self.choice.take(ws, &input).map(Outcome::Used);
         }
@@ -103,6 +107,7 @@ impl Protected {
             self.has_earlier_keys = !cx.gate.is_empty();
             return Ok(Outcome::Used(intent));
         }
+        self.trust.deselect_unless_enter(&input);
         let may_be_two =
             cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);
         if !may_be_two && self.trust.is_stray(&input) && is_ignored(ws, cx, &input) {
@@ -179,7 +184,12 @@ impl Overlay for Protected {
         Presence::Passive.when(self.trust.is_shown())
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if self.choice.is_open() && raw.is_key("Esc") {
+            self.choice.cancel(cx.ws);
+            return Response::Keep(None);
+        }
+        self.choice.give_way(cx.ws, bound);
         if self.presence() == Presence::Focused {
             return Response::Fail("keys that were typed ahead cannot answer a question".into());
         }
@@ -196,6 +206,6 @@ impl Overlay for Protected {
     }
 
     fn deadline(&self, now: Millis) -> Option<Millis> {
-        self.trust.deadline(now)
+        self.choice.deadline(now).or(self.trust.deadline(now))
     }
 }

@@ -111,8 +111,10 @@ impl Overlays {
         raw: &Input,
         mut bound: Option<Input>,
     ) -> Result<Outcome<Option<Input>>> {
-        if let Response::Fail(failure) = self.protected.handle(cx, raw, bound.as_ref()) {
-            return Err(failure);
+        match self.protected.handle(cx, raw, bound.as_ref()) {
+            Response::Fail(failure) => return Err(failure),
+            Response::Keep(intent) => return Ok(Outcome::Used(intent)),
+            _ => {}
         }
         let fixed: [&mut dyn Overlay; _] = [
             &mut self.start,
@@ -143,6 +145,9 @@ impl Overlays {
     }
 
     pub(crate) fn suggest(&mut self, typed: &str, candidates: &[String], width: u16) {
+        if self.pushed.is_empty() {
+            return self.dialogs.complete_path(typed, candidates);
+        }
         let top = self.pushed.last_mut();
         let opened = top.and_then(|top| top.suggest(typed, candidates, width));
         self.pushed.extend(opened);

@@ -11,7 +11,7 @@ use crate::app::input::pending::Turn;
 use crate::app::screen::hints::Hints;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
-use crate::app::{editor, terminal};
+use crate::app::{editor, terminal, windows};
 use crate::browser::BrowserEvent;
 use crate::input::control::{Control, Press};
 use crate::input::{Edit, Input, MouseReport};
@@ -156,6 +156,7 @@ impl Router {
     pub(crate) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
         if ws.session.is_attached() && !self.overlays.has_keyboard() {
             terminal::mouse::hover(ws, report);
+            windows::point_at(ws, report.x, report.y);
         }
     }
 

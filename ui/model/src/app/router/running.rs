@@ -14,6 +14,7 @@ use crate::app::input::queue::Paste;
 use crate::app::intent::Intent;
 use crate::app::overlay::dialog;
 use crate::app::overlay::protected::trust::Question;
+use crate::app::sync::exit;
 use crate::app::target::Target;
 use crate::app::tools::{self, ToolCommand, questions};
 use crate::app::windows::panes;
@@ -269,16 +270,11 @@ impl Router {
                         .trust
                         .ask(Question::before_forgetting(path));
                 }
-                exec::Effect::Choose { .. }
-                    if self.macros.is_playing() || self.gate.has_presses() =>
-                {
-                    ws.error(&"the choices were not shown, because you had typed on; try again");
-                }
                 exec::Effect::Choose {
                     title,
                     detail,
-                    choices,
-                } => self.overlays.protected.choice.offer(title, detail, choices),
+                    steps,
+                } => self.offer(ws, &title, &detail, steps),
                 exec::Effect::SudoEnded(buffer, error) => {
                     self.overlays.protected.secret.on_sudo_ended(buffer, error);
                 }
@@ -303,6 +299,19 @@ impl Router {
         }
     }
 
+    /// Asks for the next step, unless a macro or a binding would have to answer.
+    fn offer(&mut self, ws: &mut Workspace, title: &str, detail: &str, steps: Vec<exec::Step>) {
+        if self.macros.is_playing() || self.running.is_in_binding {
+            return ws.error(&format!(
+                "{title} (a macro or a binding cannot answer this)"
+            ));
+        }
+        self.overlays
+            .protected
+            .choice
+            .offer(ws, title, detail, steps);
+    }
+
     fn route_ui_command(&mut self, ws: &mut Workspace, view: ViewId, command: UiCommand) -> Result {
         match command {
             UiCommand::Cut => self.route(ws, Some(Intent::Edit(view, Edit::Cut)))?,
@@ -320,8 +329,13 @@ impl Router {
             }
             UiCommand::Theme(name) => self.themes.choose(ws, &name)?,
             UiCommand::Exit => {
-                self.exit_guard
-                    .exit(ws, &mut self.commands.engine, &self.recovery)?;
+                let result = self
+                    .exit_guard
+                    .exit(ws, &mut self.commands.engine, &self.recovery);
+                if let Some((title, detail)) = self.exit_guard.take_question() {
+                    self.offer(ws, &title, &detail, exit::steps(ws, view));
+                }
+                result?;
             }
             UiCommand::Keys => key_help::show(ws, &self.bindings)?,
             UiCommand::Help(topic) => self.help.show(ws, &self.bindings, &topic)?,

@@ -132,7 +132,7 @@ pub(crate) fn of_part(ws: &Workspace, part: Part) -> Hotspot {
 fn of_tool(ws: &Workspace, tool: AttachmentId) -> Hotspot {
     match segments::nearest(ws, tool) {
         Some(segment) if !segment.command.is_empty() => Hotspot::Tool {
-            view: ws.command_view(),
+            view: segments::subject(ws),
             tool: tools::name(ws, tool).into(),
             line: segment.command.clone(),
         },

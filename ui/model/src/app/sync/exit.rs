@@ -1,7 +1,7 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
-use apex_core::exec::{Engine, Kind};
-use apex_core::ids::BufferId;
+use apex_core::exec::{Engine, Invocation, Kind, Step};
+use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::{Buffer, is_recovered_name};
 use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_core::replica::anchor::Revision;
@@ -29,6 +29,8 @@ pub(crate) struct ExitGuard {
     warned_len: usize,
     /// Whether the front end is closing, so that nobody can be asked.
     is_forced: bool,
+    /// The warnings with which `Exit` has just failed, until they are shown as a question.
+    unasked: Option<Vec<String>>,
 }
 
 impl ExitGuard {
@@ -58,7 +60,15 @@ impl ExitGuard {
             .into_iter()
             .chain(warnings)
             .collect();
-        format!("Exit again to quit; {}", all.join("; "))
+        let message = format!("{}; {}", repeat_to_quit(ws), all.join("; "));
+        self.unasked = Some(all).filter(|_| !ws.session.is_acme());
+        message
+    }
+
+    /// Returns the title and the detail of the question about a failed `Exit`.
+    pub(crate) fn take_question(&mut self) -> Option<(String, String)> {
+        let warnings = self.unasked.take()?;
+        Some(("Quit with unsaved changes?".into(), warnings.join("\n")))
     }
 
     /// Exits, unless there are unsaved changes that the user has not been warned about.
@@ -68,6 +78,7 @@ impl ExitGuard {
         engine: &mut Engine,
         recovery: &Recovery,
     ) -> Result {
+        self.unasked = None;
         if !ws.awaited.is_empty() && losses(ws, engine, recovery).is_empty() {
             return exit_waiting(ws, engine);
         }
@@ -139,6 +150,23 @@ impl ExitGuard {
     }
 }
 
+/// Returns the answers to the question about a failed `Exit`.
+pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
+    let is_savable = |buffer: &Buffer| buffer.is_modified() && !buffer.name().is_empty();
+    let can_save = ws.session.is_live() && ws.state().buffers().any(|(_, it)| is_savable(it));
+
+    let save = Step::new("Save all and quit", Invocation::SaveAndExit { view });
+    let quit = Step::command("Quit without saving", view, "Exit");
+    can_save.then_some(save).into_iter().chain([quit]).collect()
+}
+
+fn repeat_to_quit(ws: &Workspace) -> &'static str {
+    match ws.session.is_acme() {
+        true => "Exit again to quit",
+        false => "Quit again to leave",
+    }
+}
+
 fn name_elsewhere(ws: &Workspace, buffer: BufferId) -> Option<String> {
     home::name_elsewhere(ws, ws.state().windows_of(buffer).next()?)
 }
@@ -152,7 +180,10 @@ fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) -> Result {
         }
     }
     if is_new {
-        return fail("unsaved changes; save them first, or Exit again to abort");
+        return fail(match ws.session.is_acme() {
+            true => "unsaved changes; save them first, or Exit again to abort",
+            false => "unsaved changes; save them first, or Quit again to abort",
+        });
     }
     ws.leave("");
     Ok(())

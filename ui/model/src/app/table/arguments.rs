@@ -1,6 +1,6 @@
 //! The arguments that rows ask for, with their present values.
 
-use apex_config::actions::Argument;
+use apex_config::actions::{Argument, Row as Listing};
 use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::Languages;
@@ -17,17 +17,27 @@ use crate::input::Input;
 #[derive(Clone, Debug)]
 pub(crate) struct ArgumentPrompt {
     pub(crate) title: String,
-    /// The command line without the argument.
-    pub(crate) line: String,
-    /// The tool whose command it is, or empty.
+    pub(crate) purpose: Purpose,
+    /// The tool that asks, or empty.
     pub(crate) tool: String,
     pub(crate) answers: Answers,
     pub(crate) present: Option<String>,
 }
 
+/// Where the answer goes.
+#[derive(Clone, Debug)]
+pub(crate) enum Purpose {
+    /// It completes this command line.
+    Command(String),
+    /// It is the value of a setting, for the project with a root or else for the user.
+    Setting { key: String, root: Option<String> },
+}
+
 #[derive(Clone, Debug)]
 pub(crate) enum Answers {
     Text,
+    /// The rest of a command line, which may be empty.
+    Arguments,
     Path,
     OneOf(Vec<String>),
     /// The usual ones. The user can type another.
@@ -38,7 +48,10 @@ impl ArgumentPrompt {
     /// Returns none for a row that runs as it is.
     pub(crate) fn of(ws: &Workspace, row: &Row) -> Option<Self> {
         let (answers, present) = match (&row.listing.argument, &row.input) {
-            (Some(argument), _) => of_tool(ws, row, argument),
+            (Some(argument), _) => {
+                let key = setting_key(&row.tool, &row.listing);
+                (argument.into(), ws.session.setting(&key).map(String::from))
+            }
             // With the acme preset, a command without its argument prints the value.
             (None, Input::Command(name)) if row.tool.is_empty() && !ws.session.is_acme() => {
                 of_built_in(ws, name)?
@@ -48,34 +61,38 @@ impl ArgumentPrompt {
 
         Some(Self {
             title: row.label().into(),
-            line: row.name().into(),
+            purpose: Purpose::Command(row.name().into()),
             tool: row.tool.clone(),
             answers,
             present,
         })
     }
 
-    /// Returns the question for a built-in command that an action completes with a path.
-    pub(crate) fn for_path(title: &str, command: &str) -> Self {
+    /// Returns the question for the rest of a built-in command's line.
+    pub(crate) fn for_command(title: &str, command: &str, answers: Answers) -> Self {
         Self {
             title: title.into(),
-            line: command.into(),
+            purpose: Purpose::Command(command.into()),
             tool: String::new(),
-            answers: Answers::Path,
+            answers,
             present: None,
         }
     }
 }
 
-fn of_tool(ws: &Workspace, row: &Row, argument: &Argument) -> (Answers, Option<String>) {
-    let answers = match argument {
-        Argument::Text => Answers::Text,
-        Argument::Path => Answers::Path,
-        Argument::Choice(choices) => Answers::OneOf(choices.clone()),
-    };
+impl From<&Argument> for Answers {
+    fn from(argument: &Argument) -> Self {
+        match argument {
+            Argument::Text => Self::Text,
+            Argument::Path => Self::Path,
+            Argument::Choice(choices) => Self::OneOf(choices.clone()),
+        }
+    }
+}
 
-    let key = format!("tool.{}.{}", row.tool, row.listing.setting);
-    (answers, ws.session.setting(&key).map(String::from))
+/// Returns the whole key of the setting that a tool's row names.
+pub(crate) fn setting_key(tool: &str, listing: &Listing) -> String {
+    format!("tool.{tool}.{}", listing.setting)
 }
 
 fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> {
@@ -115,6 +132,8 @@ fn of_built_in(ws: &Workspace, name: &str) -> Option<(Answers, Option<String>)> 
             let present = settings.and_then(|settings| settings.language().map(String::from));
             (Answers::Suggested(listed(&names)), present)
         }
+        "FormatOnSave" => (Answers::OneOf(completions()), None),
+        "Grant" | "Deny" | "Kill" => (Answers::Suggested(completions()), None),
         "History" | "Incl" => (Answers::Path, None),
         "Help" => (Answers::Text, None),
         _ => return None,

@@ -101,7 +101,7 @@ fn of_command(command: &exec::Command) -> Row {
     let listing = Listing {
         run: command.name.into(),
         label: command.label.into(),
-        words: command.aliases.join(", "),
+        words: words_for(command),
         places: vec![Place::Palette],
         ..Listing::default()
     };
@@ -110,6 +110,16 @@ fn of_command(command: &exec::Command) -> Row {
         help: command.help.into(),
         ..Row::new(listing, Input::command(command.name))
     }
+}
+
+/// Returns a command's other names, and the values that it sets, such as `crlf`.
+fn words_for(command: &exec::Command) -> String {
+    let values: &[_] = match command.name {
+        "Eol" => &["crlf", "lf", "end of line sequence"],
+        "Encoding" => &["utf-8", "bom", "charset"],
+        _ => &[],
+    };
+    [command.aliases, values].concat().join(", ")
 }
 
 fn when(conditions: &str) -> When {

@@ -77,7 +77,8 @@ fn holds(
         Condition::Row(word) => section(ws, view, row).is_some_and(|text| text.starts_with(word)),
         Condition::Status(part) => ws.segments.keys().any(|id| {
             tools::name(ws, *id) == tool
-                && segments::nearest(ws, *id).is_some_and(|status| status.text.contains(part))
+                && segments::for_view(ws, *id, view)
+                    .is_some_and(|status| status.text.contains(part))
         }),
         Condition::Layer(name) => ws.decorations.ids().any(|layer| {
             Some(layer.buffer) == state.buffer_of(view)

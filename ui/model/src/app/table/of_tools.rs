@@ -44,7 +44,7 @@ impl Declared {
 
             let is_standard = roles::is_standard(meta, tool);
             let is_excluded = site.excludes(tool);
-            for (_, listing) in rows {
+            for (_, listing) in rows.iter().filter(|(_, listing)| !listing.is_setting()) {
                 let holder = ToolRole::of_command(&listing.run).and_then(|role| site.holder(role));
                 let is_superseded =
                     holder.is_some_and(|it| it != tool && has_row(it, &listing.run));

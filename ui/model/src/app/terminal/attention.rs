@@ -37,7 +37,10 @@ fn running(ws: &Workspace, id: TermId) -> Option<&str> {
 /// Returns the mark of a window whose terminal has rung or finished a command since the user last
 /// looked at it.
 pub(crate) fn mark(ws: &Workspace, window: WindowId) -> Option<&'static str> {
-    alert(ws, window).map(|alert| describe(alert).0)
+    let alert = alert(ws, window)?;
+    let (_, term) = ws.terminal(ViewId::Body(window))?;
+    let has_failed = term.exit.is_some_and(|code| code != 0);
+    Some(if has_failed { "✗" } else { describe(alert).0 })
 }
 
 fn alert(ws: &Workspace, window: WindowId) -> Option<Alert> {
@@ -80,7 +83,7 @@ fn alerts(ws: &Workspace) -> impl Iterator<Item = (WindowId, Alert)> {
 
 /// Returns one window of each marked terminal, with its mark.
 pub(crate) fn marks(ws: &Workspace) -> impl Iterator<Item = (WindowId, &'static str)> {
-    alerts(ws).map(|(window, alert)| (window, describe(alert).0))
+    alerts(ws).filter_map(|(window, _)| Some((window, mark(ws, window)?)))
 }
 
 /// Names the marked terminals if the screen has no file row.

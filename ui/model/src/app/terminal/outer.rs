@@ -28,7 +28,8 @@ impl Outer {
             return effects;
         }
         let title = title(ws);
-        let tracks_motion = mouse::wants_motion(ws);
+        // With the standard preset, a tag shows its commands under the pointer.
+        let tracks_motion = !ws.session.is_acme() || mouse::wants_motion(ws);
         if title != self.title {
             effects.push(Effect::Title(title.clone()));
         }

@@ -1,7 +1,7 @@
-//! The terminal that each project has in the panel.
+//! The terminals that each project has in the panel.
 
 use apex_core::exec::Invocation;
-use apex_core::ids::ViewId;
+use apex_core::ids::{ViewId, WindowId};
 
 use crate::app::failure::Result;
 use crate::app::intent::Intent;
@@ -14,7 +14,8 @@ pub(crate) fn has_focus(ws: &Workspace) -> bool {
         .is_some_and(|window| terminal_project(ws.state(), window).is_some())
 }
 
-/// Hides the terminal if it has the focus. Otherwise gives it the focus and a running shell.
+/// Hides the terminal if it has the focus. Otherwise gives the last used one the focus and a
+/// running shell.
 pub(crate) fn toggle(ws: &mut Workspace) -> Result<Option<Intent>> {
     if has_focus(ws) {
         if ws.has_panes() {
@@ -24,16 +25,11 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result<Option<Intent>> {
         }
         return Ok(None);
     }
-    let root = ws
-        .project()
-        .map_or_else(|| ws.start_directory(), Into::into);
-    let state = ws.state();
-    let found = state
-        .windows()
-        .find(|(id, _)| terminal_project(state, *id) == Some(&root));
-    let Some((window, _)) = found else {
-        let view = ws.command_view();
-        return Ok(Some(Intent::Run(Invocation::ProjectShell { view, root })));
+    let (state, root) = (ws.state(), root(ws));
+    let is_own = |window: WindowId| terminal_project(state, window) == Some(&root);
+    let first = || state.windows().map(|(id, _)| id).find(|id| is_own(*id));
+    let Some(window) = ws.recent.find(is_own).or_else(first) else {
+        return Ok(Some(open(ws)));
     };
     let view = ViewId::Body(window);
     ws.set_focus(view);
@@ -42,4 +38,15 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result<Option<Intent>> {
         .terminal(view)
         .is_some_and(|(_, term)| !term.is_running());
     Ok(has_exited.then_some(Intent::Run(Invocation::RestartShell { view })))
+}
+
+/// Starts one more shell in the panel.
+pub(crate) fn open(ws: &Workspace) -> Intent {
+    let (view, root) = (ws.command_view(), root(ws));
+    Intent::Run(Invocation::ProjectShell { view, root })
+}
+
+fn root(ws: &Workspace) -> String {
+    ws.project()
+        .map_or_else(|| ws.start_directory(), Into::into)
 }

@@ -90,7 +90,7 @@ fn every_item_of_the_menu_does_what_its_key_does() {
         for item in groups.into_iter().flat_map(|group| group.buttons) {
             let (mut clicked, mut typed) = (opened(&path), opened(&path));
             clicked.click_on(&item.label);
-            let letter = item.key.parse().unwrap_or(' ');
+            let letter = item.key.split(' ').next().unwrap().parse().unwrap_or(' ');
             typed.input(0, Key::new(Code::Char(letter)).into());
             assert_eq!(clicked.parts(0), typed.parts(0), "{}", item.label);
         }
@@ -227,6 +227,7 @@ fn save_and_close_closes_only_a_file_that_was_saved() {
     let save_and_close = |world: &mut World| {
         let tab = world.control("b.rs");
         world.gesture(&tab, Gesture::Close);
+        world.pass(400);
         world.click_on("Save and close");
     };
     world.cut(0);

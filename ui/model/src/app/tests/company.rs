@@ -194,8 +194,8 @@ fn each_ui_has_its_own_project() {
     for (ui, directory) in [(0, "/t/"), (1, "/u/sub/"), (0, "/t/")] {
         take_turn(&mut world, ui, "key Right");
         assert_eq!(world.authority.node().state().user_directory(), directory);
-        assert!(screen(&world, 0)[1].starts_with("□ f Del"));
-        assert!(screen(&world, 1)[1].starts_with("□ /t/f Del"));
+        assert!(screen(&world, 0)[1].starts_with("□ f"));
+        assert!(screen(&world, 1)[1].starts_with("□ /t/f"));
         assert!(screen(&world, 1)[0].starts_with(" u "));
     }
 }
@@ -221,6 +221,7 @@ fn a_tag_that_wraps_does_not_scroll_another_ui_back_to_its_cursor() {
     let (width, height) = (28, 24);
     world.event(0, Event::Resize(Size { width, height }));
     take_turn(&mut world, 0, "wheel 30 line 9");
+    world.point_at_tag_with(0, "Snarf");
     let area = |world: &World| world.uis[0].app.ws.geometry.text_area(view);
     let before = (place(&world, 0, view), area(&world));
     take_turn(&mut world, 1, "type x");

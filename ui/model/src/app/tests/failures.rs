@@ -17,17 +17,10 @@ fn closing_the_last_copy_of_a_deleted_file_warns_once() {
     for (is_remote, command) in [(false, "Del"), (true, "Del"), (false, "Delcol")] {
         let mut world = with_file(is_remote);
         world.disk.remove("/t/f");
-        let focus = world.uis[0].app.ws.focus.unwrap();
         world.input(0, Input::command(command));
-        assert_eq!(
-            world.status(0),
-            format!(
-                "/t/f was deleted on disk; Put to restore it, or {command} again to discard it"
-            )
-        );
+        assert_eq!(world.status(0), "/t/f was deleted on disk");
         assert_eq!(world.text_of("/t/f").as_deref(), Some("only copy"));
-        world.uis[0].app.ws.set_focus(focus);
-        world.input(0, Input::command(command));
+        world.choose(if command == "Del" { 2 } else { 1 });
         assert_eq!(world.text_of("/t/f"), None);
     }
 }

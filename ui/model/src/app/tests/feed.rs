@@ -207,7 +207,7 @@ fn a_hidden_file_arrives_last_with_the_edits_made_meanwhile() {
     );
     world.free_link();
     world.cut(REMOTE);
-    world.act(REMOTE, "key Ctrl-PageUp\ntype -");
+    world.act(REMOTE, "key Esc\nkey Ctrl-PageUp\ntype -");
     world.connect(REMOTE);
     world.check_long("zero\none\ntw-o\n");
 }

@@ -44,7 +44,7 @@ fn saving_names_an_unnamed_buffer_unless_it_fails() {
         world.act(0, &format!("{typing}\n{save}/t/taken\\n"));
         assert_eq!(world.disk["/t/taken"], "other");
         assert_eq!(world.text_of("/t/taken"), None);
-        world.act(0, &format!("{save}/t/new\\n"));
+        world.act(0, &format!("key Esc\n{save}/t/new\\n"));
         assert_eq!(world.disk["/t/new"], "x\n");
         assert!(!world.tag(window).contains("Put"));
         world.act(0, "key F8\ntype Undo\\n\nkey Ctrl-S");
@@ -540,7 +540,7 @@ fn wait_shows_its_next_file_and_fails_if_that_is_left_unsaved() {
     assert_eq!(world.text_of("/here/new").unwrap(), "!");
     assert!(world.status(1).contains("Ctrl-K F x aborts"));
     world.act(1, "key Ctrl-Q");
-    assert!(world.status(1).contains("Exit again to abort"));
+    assert!(world.status(1).contains("Quit again to abort"));
     world.act(1, "key Ctrl-Q");
     assert!(world.uis[1].left.is_some());
     assert!(world.uis[1].app.complaint().unwrap().contains("aborted"));

@@ -260,7 +260,7 @@ fn what_was_typed_behind_a_put_is_warned_about() {
     assert_eq!(world.uis[0].left, None);
     assert_eq!(
         world.status(0),
-        "Exit again to quit; unsaved changes stay in the session: /t/f"
+        "Quit again to leave; unsaved changes stay in the session: /t/f"
     );
 }
 

@@ -38,7 +38,7 @@ fn embeds(world: &World) -> Vec<Embed> {
 fn a_terminal_shows_a_picture_as_text_and_has_no_preview() {
     let mut world = project(80, 25, &["a.svg"]);
     run(&mut world, "Preview");
-    assert!(world.status(0).contains("Preview needs a browser"));
+    assert!(world.status(0).contains("a picture needs a browser"));
     assert_eq!(visible(&world, 0), "*a.svg 80x23");
     assert!(screen(&world, 0).concat().contains("A.SVG"));
     assert_eq!(sent(&mut world), [""; 0]);
@@ -158,4 +158,31 @@ fn preview_explains_its_limits() {
         sent(&mut world),
         ["This file is too large: a preview is limited to 1 MiB."]
     );
+}
+
+#[test]
+fn a_terminal_renders_markdown_and_follows_its_source() {
+    let mut world = project(80, 25, &[]);
+    let source = "# Title\n\nSome *words* and [a link](x).\n\n> - quoted\n";
+    world.disk.insert("/t/a.md".into(), source.into());
+    run(&mut world, "New /t/a.md");
+    world.keys("Ctrl-K Shift-F p");
+    let preview = |world: &World| world.text_of("/t/a.md+Preview").unwrap();
+    assert_eq!(
+        preview(&world),
+        "Title\n═════\n\nSome words and a link.\n\n  • quoted\n"
+    );
+
+    world.act(0, "key End\ntype s");
+    assert!(preview(&world).starts_with("Titles\n══════\n"));
+    world.act(0, "b1 ═\ntype x");
+    assert_eq!(
+        world.status(0),
+        "this is a preview; edit its source instead"
+    );
+
+    world.act(0, "b1 # Title");
+    run(&mut world, "Private");
+    world.act(0, "type secret");
+    assert!(world.screen_has("secret") && !preview(&world).contains("secret"));
 }

@@ -1,7 +1,10 @@
 //! The table of what a user can do, and its views: the menu, the palette and `keys.toml`.
 
 mod arguments;
+mod effects;
 mod habits;
+mod obstacles;
+mod remembering;
 mod screen;
 
 use apex_config::actions::Place;
@@ -152,7 +155,28 @@ fn every_action_and_command_has_a_row_and_no_keys_lead_to_two() {
     }
     let mut paths = Vec::from_iter(rows.iter().flat_map(|row| &row.listing.menu));
     paths.sort();
-    assert!(paths.windows(2).all(|pair| pair[0] != pair[1]));
+    assert_eq!(paths.windows(2).find(|pair| pair[0] == pair[1]), None);
+}
+
+#[test]
+fn the_menu_lists_every_key_that_works_in_it() {
+    let world = equipped(100);
+    let app = &world.uis[0].app;
+    let table = app.router.bindings.table(&app.ws);
+    for row in table.rows() {
+        for (key, parent) in row.listing.menu.iter().filter_map(|path| path.split_last()) {
+            let mut shown = table.menu(parent, &|_| true);
+            // This one works only on a question, which names it.
+            let is_named =
+                row.name() == "answer-yes" || row.listing.group.is_empty() && !row.is_offered;
+            let is_empty_submenu = row.name().ends_with("-menu");
+            assert!(
+                is_named || is_empty_submenu || shown.any(|it| it.0 == *key),
+                "{}",
+                row.name()
+            );
+        }
+    }
 }
 
 #[test]
@@ -234,7 +258,7 @@ fn the_users_sequences_join_the_menu_and_any_name_can_be_bound() {
     world.keys("Ctrl-K");
     for shown in [
         "f Duplicate lines",
-        "Ctrl-T File tree",
+        "Ctrl-T  File tree",
         "Git…",
         "Rename symbol",
     ] {
@@ -392,6 +416,7 @@ fn save_as_asks_for_a_name_and_does_not_force_the_write() {
         world.keys("Ctrl-K Shift-F a");
         world.act(0, &format!("type {name}\nkey Enter"));
         assert_eq!(world.disk[&format!("/t/{name}")], expected);
+        world.keys("Esc");
     }
 }
 

@@ -169,9 +169,14 @@ fn only_the_daemons_warnings_stay_in_the_top_row() {
 fn a_long_error_is_shown_once_and_in_full() {
     let mut world = World::new(80, 24);
     world.open(&format!("/t/{}", "n".repeat(66)), "|");
-    world.act(0, "type x\nkey F8\ntype Get\\n");
+    world.act(0, "type x\nkey Ctrl-S");
+    world
+        .disk
+        .values_mut()
+        .for_each(|text| *text = "other".into());
+    world.act(0, "type x\nkey Ctrl-S");
     let screen = world.uis[0].app.grid().to_text();
-    let advice = "again to discard your edits";
+    let advice = "overwrite or reload it";
     assert!(screen.lines().last().unwrap().contains(advice), "{screen}");
     assert_eq!(world.uis[0].app.ws.geometry.panes.shown.panel, None);
     world.keys("Left");

@@ -62,7 +62,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     world.act(0, "type x\nkey Alt-Shift-L");
     let expected = [
         " t  t/  a.rs  b.rs•",
-        "□ a.rs Del Snarf | Look",
+        "□ a.rs",
         "│   1 A.RS",
         "│   2",
         "│",
@@ -70,7 +70,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     ];
     assert_eq!(screen(&world, 0), expected);
     world.act(0, "b1 b.rs•");
-    assert!(screen(&world, 0)[1].starts_with("■ src/b.rs Del"));
+    assert!(screen(&world, 0)[1].starts_with("■ src/b.rs"));
     world.act(0, "press2 a.rs");
     assert_eq!(screen(&world, 0)[0], " t  t/  b.rs•");
     world.check_hashes();
@@ -187,14 +187,11 @@ fn the_panel_grows_with_its_text_up_to_a_limit_and_esc_dismisses_it() {
 #[test]
 fn a_short_error_is_a_message_and_still_reaches_the_error_window() {
     let mut world = project(80, 25, &["a"]);
-    world.act(0, "type x\nkey Alt-D");
-    let warning = "a modified; Put to save it, or Del again to discard it";
+    run(&mut world, "Edit /y/");
+    let warning = "Edit: no match for the pattern";
     assert_eq!(world.status(0), warning);
     assert!(world.uis[0].app.status().is_alarm);
-    assert_eq!(
-        world.text_of("/t/+Errors").unwrap(),
-        format!("/t/{warning}\n")
-    );
+    assert_eq!(world.text_of("/t/+Errors").unwrap(), format!("{warning}\n"));
     world.act(0, "key End");
     print(&mut world, "/t/+Errors", "sh: frob: not found\nexit 127\n");
     assert_eq!(world.status(0), "sh: frob: not found; exit 127");
@@ -416,7 +413,7 @@ fn output_is_named_in_the_panel_and_not_among_the_files() {
     print(&mut world, "/t/+Build", "done\n");
     print(&mut world, "/t/+Grep", "found\n");
     assert_eq!(screen(&world, 0)[0], " t  t/  a");
-    assert_eq!(screen(&world, 0)[21], "□ Build  Grep  Del");
+    assert_eq!(screen(&world, 0)[21], "□ Build  Grep");
     world.act(0, "key Esc");
     assert_eq!(screen(&world, 0)[0], " t  t/  a");
 }
@@ -426,6 +423,8 @@ fn the_tag_of_output_shows_only_del_until_it_is_edited() {
     let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Büild", "done\n");
     let window = world.uis[0].app.ws.geometry.panes.shown.panel.unwrap();
+    assert_eq!(screen(&world, 0)[21], "□ Büild");
+    world.point_at_tag_with(0, "Büild  Del");
     assert_eq!(screen(&world, 0)[21], "□ Büild  Del");
     assert_eq!(world.tag(window), "/t/+Büild Del Snarf | Look ");
     world.act(0, "b1 done\nkey Alt-T");
@@ -448,6 +447,8 @@ fn a_put_that_a_tool_repeats_is_shown_once() {
         world.tag(window),
         "/t/a Del Snarf Undo Put gone Put | Look "
     );
+    assert_eq!(screen(&world, 0)[1], "■ a gone");
+    world.point_at_tag_with(0, "Put");
     assert!(screen(&world, 0)[1].starts_with("■ a Del Snarf Undo gone Put | Look"));
     world.act(0, "b2 Put");
     assert_eq!(world.disk["/t/a"], "xA\n");
@@ -460,11 +461,11 @@ fn tags_are_repainted_when_the_project_becomes_known() {
         let text = world.uis[0].app.frame().to_text();
         text.lines().nth(1).unwrap().to_owned()
     };
-    assert!(tag(&mut world).starts_with("□ src/a Del"));
+    assert!(tag(&mut world).starts_with("□ src/a"));
     let record = &apex_core::model::records::USER_PROJECT;
     world.uis[0]
         .app
         .ws
         .store_in_top_row(record, Some("/t/src/"));
-    assert!(tag(&mut world).starts_with("□ a Del"));
+    assert!(tag(&mut world).starts_with("□ a"));
 }

@@ -517,7 +517,7 @@ fn cancelling_and_exit_end_a_wait_and_only_a_possible_password_is_dropped() {
     for (command, is_kept) in [("New g", true), ("New pass.1/key", false), ("Term", false)] {
         for (way_out, cause) in [
             ("Shift-F2", "cancelled"),
-            ("Ctrl-Q Ctrl-Q Shift-F2", "Exit again"),
+            ("Ctrl-Q Ctrl-Q Esc Shift-F2", "Quit again"),
         ] {
             let mut world = after_unheard(command);
             world.press(0, "words");

@@ -29,6 +29,8 @@ fn output_that_names_a_private_buffer_is_private_wherever_its_command_ran() {
     let outside = ["Edit X/md/ =", "Edit X/./ f", "Delcol"].map(|it| (1, it));
     for (index, command) in inside.into_iter().chain(outside) {
         let (mut world, views) = session();
+        // The standard preset asks instead of printing.
+        world.use_acme_preset();
         world.uis[0].app.ws.set_focus(views[index]);
         world.act(0, &format!("key F8\ntype {command}\\n"));
         let output = world.text_of("/t/+Private+Errors").expect(command);

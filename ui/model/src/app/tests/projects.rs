@@ -104,7 +104,7 @@ fn windows_from_outside_stay_with_the_project_that_opened_them() {
     start(&mut world, "/u", &[]);
     assert_eq!(visible(&world, 2), "*/t/a 80x23");
     assert!(screen(&world, 2)[0].starts_with(" u  a  c  x  (unnamed)"));
-    assert_eq!(screen(&world, 0)[0], " t  t/  a  b");
+    assert_eq!(screen(&world, 0)[0], " t  a  b");
 }
 
 #[test]

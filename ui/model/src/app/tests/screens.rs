@@ -18,16 +18,17 @@ fn check_screen(width: u16, height: u16) {
         "type unnamed \u{1} \u{10FEFF} e\u{301}\nkey Alt-Left\nkey Alt-Down\ntype X",
     );
     let shown = world.uis[0].app.grid().to_text();
-    let path = format!(
-        "{}/src/app/tests/{width}x{height}.txt",
-        env!("CARGO_MANIFEST_DIR")
-    );
+    check_file(&format!("{width}x{height}.txt"), &shown);
+    assert_eq!(shown.lines().count(), usize::from(height));
+}
+
+/// Compares a text with a file beside the tests.
+pub(super) fn check_file(name: &str, shown: &str) {
+    let path = format!("{}/src/app/tests/{name}", env!("CARGO_MANIFEST_DIR"));
     if std::env::var_os("APEX_BLESS").is_some() {
-        std::fs::write(&path, &shown).unwrap();
+        std::fs::write(&path, shown).unwrap();
     }
-    let expect = std::fs::read_to_string(&path).unwrap();
-    assert_eq!(shown, expect, "{shown}");
-    assert_eq!(expect.lines().count(), usize::from(height));
+    assert_eq!(shown, std::fs::read_to_string(&path).unwrap(), "{shown}");
 }
 
 #[test]

@@ -236,6 +236,8 @@ fn the_outer_title_follows_the_focus_and_has_no_control_characters() {
 #[test]
 fn motion_is_tracked_and_sent_only_while_a_program_wants_it() {
     let mut rig = Rig::new("top");
+    // The standard preset always tracks it, for the tags.
+    rig.world.use_acme_preset();
     let buttons = mode::MOUSE | mode::DRAG | mode::MOUSE_DECIMAL;
     rig.apply(TermOp::Modes(buttons));
     assert!(!rig.world.uis[0].tracks_motion);
@@ -253,7 +255,7 @@ fn motion_is_tracked_and_sent_only_while_a_program_wants_it() {
     assert_eq!(rig.input(rig.term), "^[<43;2;1M");
     assert_eq!(rig.world.effects(Event::Mouse(motion, None)), "Request");
 
-    rig.world.act(0, "key Alt-Shift-C");
+    rig.world.input(0, Input::action("copy-mode"));
     assert!(!rig.world.uis[0].tracks_motion);
     rig.world.act(0, "type q");
     assert!(rig.world.uis[0].tracks_motion);
@@ -377,6 +379,7 @@ fn a_smaller_window_keeps_the_cursor_in_view() {
         ..Frame::default()
     };
     frame.modes = mode::MOUSE | mode::MOUSE_DECIMAL;
+    rig.world.point_at_tag_with(0, "Snarf");
     for (row, column, first, cursor) in [
         (2, 3, "00-abcdefghijklmnopq", (5, 5)),
         (9, 3, "05-abcdefghijklmnopq", (5, 7)),

@@ -239,7 +239,10 @@ fn a_tools_own_question_appears_once_in_a_pause() {
     assert!(rig.shows("/t  git wants to run git, which can run the project's code"));
     assert_eq!(rig.act("type c\nwait 60000"), "abc|");
     assert!(!rig.shows(TITLE) && rig.world.text_of("+Trust").is_none());
-    assert_eq!(rig.world.status(0), "project not trusted (Ctrl-K : Trust)");
+    assert_eq!(
+        rig.world.status(0),
+        "project not trusted (menu: Settings, Trust this project)"
+    );
     rig.act(&format!("{YES}\nwait 600\n{YES}"));
     assert!(rig.shows(TITLE), "its key brings it back");
     assert_eq!(rig.decision(), None);

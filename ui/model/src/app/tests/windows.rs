@@ -62,6 +62,7 @@ fn a_zerox_keeps_a_selection_of_its_own() {
 #[test]
 fn del_warns_once_of_a_modified_file() {
     let mut world = World::in_columns(80, 24);
+    world.use_acme_preset();
     world.open("/t/f", "|");
     world.act(0, "type x\nkey Alt-D");
     assert_eq!(names(&world), [vec!["/t/", "/t/f", "/t/+Errors"]]);

@@ -16,6 +16,7 @@ use apex_core::replica::windows::{self, Placement};
 use apex_core::text::name::one_line;
 
 use crate::app::failure::Result;
+use crate::app::windows::home;
 use crate::app::windows::uncover_rows;
 use crate::app::workspace::Workspace;
 
@@ -60,8 +61,22 @@ pub(crate) fn reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<Strin
 /// `Trust` acts on the project of the current window, so other projects are not mentioned.
 fn trust_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
     let mut questions = TRUST_QUESTION.members(ws.state().meta());
-    let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(ws, question.root));
-    is_due.then(|| format!("project not trusted ({}Trust)", key()))
+    let is_due = !ws.session.is_acme()
+        && questions.any(|(_, it)| is_here(ws, it.root) && !is_library(ws, it.root));
+    let has_menu = ws.geometry.options.has_status_row;
+    is_due.then(|| match has_menu {
+        true => "project not trusted (menu: Settings, Trust this project)".into(),
+        false => format!("project not trusted ({}Trust)", key()),
+    })
+}
+
+/// Returns whether a root is apart from the project in the top row, as a library's is.
+pub(crate) fn is_library(ws: &Workspace, root: &str) -> bool {
+    let root = home::as_directory(root);
+    let project = ws
+        .own_project()
+        .filter(|_| ws.geometry.options.has_status_row);
+    project.is_some_and(|project| !root.starts_with(&**project) && !project.starts_with(&*root))
 }
 
 /// Returns whether the current window is in a project.

@@ -1,11 +1,12 @@
 //! The texts that tools show in the status.
 
 use apex_core::editing::roles::{self, Site};
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::tool::ToolRole;
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::questions::is_library;
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
 
@@ -35,12 +36,30 @@ pub(crate) fn as_status(ws: &Workspace) -> String {
     text.trim_end().into()
 }
 
+/// Returns the view that the status describes. In a library, that is the project's last used one.
+pub(crate) fn subject(ws: &Workspace) -> ViewId {
+    let is_in_project = |view: ViewId| !is_library(ws, &ws.directory(view));
+    let view = ws.command_view();
+    if is_in_project(view) {
+        return view;
+    }
+
+    let is_own =
+        |window| ws.state().window(window).is_some() && is_in_project(ViewId::Body(window));
+    ws.recent.find(is_own).map_or(view, ViewId::Body)
+}
+
+/// Returns a tool's text for the status.
 pub(crate) fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegment> {
+    for_view(ws, tool, subject(ws))
+}
+
+pub(crate) fn for_view(ws: &Workspace, tool: AttachmentId, view: ViewId) -> Option<&StatusSegment> {
     let segments = ws
         .segments
         .get(&tool)
         .filter(|_| ws.session.is_attached())?;
-    let here = ws.directory(ws.command_view()) + "/";
+    let here = ws.directory(view) + "/";
     let around = segments.iter().filter(|it| here.starts_with(&it.directory));
     let nearest = around.max_by_key(|it| it.directory.len())?;
 
@@ -49,6 +68,6 @@ pub(crate) fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegme
     let name = meta.attachments.get(&tool).map_or("", |it| &it.name);
     let role = ToolRole::VersionControl;
     let is_replaced = roles::provides(meta, name, role)
-        && Site::of_view(ws.state(), ws.command_view()).holder(role) != Some(name);
+        && Site::of_view(ws.state(), view).holder(role) != Some(name);
     (!is_replaced).then_some(nearest)
 }

@@ -3,10 +3,11 @@
 //! 1. A picture is an ordinary buffer, whose text holds the file's bytes. It therefore reaches the
 //!    page like any other buffer, and a viewer gets it only if it is not private.
 //! 2. A preview is a scratch window named after its source, so it is moved, closed and restored
-//!    like any other. A terminal shows its text, which is a short explanation.
+//!    like any other. A terminal shows its text, into which it renders the Markdown.
 
 mod formats;
 mod linked;
+mod rendered;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -19,8 +20,9 @@ use apex_core::replica::node::NodeError;
 use apex_core::replica::rewriting;
 use apex_core::replica::windows::{self, Placement};
 
-use self::formats::{PICTURE_LEN_MAX, is_previewable, picture_type};
+use self::formats::{PICTURE_LEN_MAX, is_markdown, is_previewable, picture_type};
 use self::linked::LinkedPictures;
+use self::rendered::RenderedPreviews;
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::failure::{Result, fail};
 use crate::app::intent::Intent;
@@ -34,7 +36,7 @@ use crate::view::grid::{Content, Grid};
 
 const MARKDOWN_LEN_MAX: u64 = 1 << 20;
 
-const PLACEHOLDER: &str = "A browser shows the preview here while the file is open.\n";
+const PLACEHOLDER: &str = "The preview appears here while the file is open.\n";
 
 /// The place on the screen where a front end shows a window's [`Media`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,6 +61,7 @@ pub(crate) struct MediaWindows {
     /// The source of each visible window's media, as last sent.
     sent: BTreeMap<WindowId, Revision>,
     linked: LinkedPictures,
+    rendered: RenderedPreviews,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -72,9 +75,6 @@ struct Revision {
 impl MediaWindows {
     /// Runs `Preview`, which opens a file's preview beside it, or closes the visible one.
     pub(crate) fn toggle_preview(&mut self, ws: &mut Workspace, view: ViewId) -> Result {
-        if !self.is_supported {
-            return fail("Preview needs a browser; run `apex web start` to open one");
-        }
         let shown = ws
             .window_for(view)
             .and_then(|it| Some((it, ws.text(ViewId::Body(it))?)));
@@ -84,6 +84,9 @@ impl MediaWindows {
             return fail("Preview works only in Markdown files and pictures");
         };
         let name = buffer.name().trim_end_matches(PREVIEW_SUFFIX).to_owned() + PREVIEW_SUFFIX;
+        if !self.is_supported && !is_markdown_preview(&name) {
+            return fail("a picture needs a browser; run `apex web start` to open one");
+        }
         ws.require_lead()?;
         self.as_text.insert(id);
         let is_preview = |it: &WindowId| {
@@ -106,9 +109,15 @@ impl MediaWindows {
         else {
             return true;
         };
-        let (ViewId::Body(window), true) = (*view, self.is_supported) else {
+        let ViewId::Body(window) = *view else {
             return true;
         };
+        // A rendered preview can be selected and copied.
+        let is_reading = !matches!(intent, Intent::Edit(_, edit) if edit.changes_text());
+        if !self.is_supported && (is_reading || self.markdown_source(ws, window).is_none()) {
+            return true;
+        }
+
         let own = ws.state().buffer_of(*view);
         match self.source(ws, window).map(|(id, _)| id) {
             None => {
@@ -161,6 +170,12 @@ impl MediaWindows {
             .collect()
     }
 
+    /// Returns the Markdown file that a window is the preview of.
+    fn markdown_source(&self, ws: &Workspace, window: WindowId) -> Option<BufferId> {
+        let name = ws.buffer(ViewId::Body(window))?.name();
+        is_markdown_preview(name).then(|| Some(self.source(ws, window)?.0))?
+    }
+
     /// Returns the buffer that a window shows as media, if it does.
     fn source<'a>(&self, ws: &'a Workspace, window: WindowId) -> Option<(BufferId, &'a Buffer)> {
         let state = ws.state();
@@ -184,9 +199,16 @@ impl MediaWindows {
 impl Part for MediaWindows {
     /// Sends the media that have appeared, changed or disappeared.
     fn settle(&mut self, ws: &mut Workspace) {
-        if !self.is_supported || !ws.session.is_attached() {
+        if !ws.session.is_attached() {
             return;
         }
+        if !self.is_supported {
+            let windows = ws.geometry.visible_windows();
+            let previews = windows.filter_map(|it| Some((it, self.markdown_source(ws, it)?)));
+            let previews = previews.collect();
+            return self.rendered.update(ws, previews);
+        }
+
         let mut old = std::mem::take(&mut self.sent);
         let mut changes = Vec::new();
         for window in ws.geometry.visible_windows() {
@@ -227,6 +249,10 @@ impl Revision {
             version: (!is_loading_picture(buffer)).then(|| buffer.version()),
         }
     }
+}
+
+fn is_markdown_preview(name: &str) -> bool {
+    name.strip_suffix(PREVIEW_SUFFIX).is_some_and(is_markdown)
 }
 
 fn open_preview(ws: &mut Workspace, source: WindowId, name: &str) -> Result<(), NodeError> {

@@ -70,7 +70,7 @@ pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
             tree.remove(window);
             ws.focus_active_pane();
         }
-        _ => ws.info("this is the only pane; Del closes its window"),
+        _ => ws.info("this is the only pane; Close closes its file"),
     }
     Ok(None)
 }
@@ -231,7 +231,7 @@ fn move_border(
         .filter(|_| !has_moved && axis == Axis::Down && own_side.is_none())
         .and_then(to)
     {
-        shown.panel_rows = Some(whole.bottom().saturating_sub(top));
+        shown.docks.bottom_rows = Some(whole.bottom().saturating_sub(top));
         has_moved = true;
     }
     for side in [Side::Left, Side::Right] {

@@ -1,12 +1,17 @@
 //! The files that the user has worked on in this session, including those that are closed.
 
+use std::collections::BTreeMap;
+
 use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::model::place::Place;
 use apex_core::model::records::RECENT_FILES;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::replica::private::is_private_name;
 use apex_core::sort::Sort;
 
+use super::places;
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
@@ -17,6 +22,15 @@ pub(crate) struct RecentFiles {
     /// The latest first. `None` until the session's list has been read.
     paths: Option<Vec<String>>,
     window: Option<WindowId>,
+    /// The open windows that the user has been in.
+    visited: BTreeMap<WindowId, Visited>,
+}
+
+#[derive(Debug)]
+struct Visited {
+    path: String,
+    /// `None` until the file has loaded.
+    place: Option<Place>,
 }
 
 impl RecentFiles {
@@ -36,26 +50,86 @@ impl RecentFiles {
         };
         paths.into_iter().map(item).collect()
     }
-}
 
-impl Part for RecentFiles {
-    /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
-    fn settle(&mut self, ws: &mut Workspace) {
+    /// Gives the files that were renamed their new names, and stores the places of closed ones.
+    fn follow_windows(&mut self, ws: &mut Workspace) {
         let paths = self.paths.get_or_insert_with(|| stored(ws).collect());
-        if std::mem::replace(&mut self.window, ws.last_window) == ws.last_window {
-            return;
-        }
-        let Some(path) = ws.last_window.and_then(|window| public_path(ws, window)) else {
+        let is_leaving = ws.exit.is_some() && ws.session.is_live();
+
+        self.visited.retain(|window, visited| {
+            let name = ws.buffer(ViewId::Body(*window)).map(Buffer::name);
+            let is_open = name.is_some();
+            if name.is_some_and(|name| name != visited.path) {
+                let Some(path) = public_path(ws, *window) else {
+                    return false;
+                };
+                let old = std::mem::replace(&mut visited.path, path);
+                rename(ws, paths, &old, &visited.path);
+            }
+
+            if let Some(place) = visited.place.as_ref().filter(|_| !is_open || is_leaving) {
+                places::store(ws, &visited.path, place, paths);
+            }
+            is_open
+        });
+    }
+
+    /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
+    fn note_file(&mut self, ws: &mut Workspace, window: WindowId) {
+        let Some((path, paths)) = public_path(ws, window).zip(self.paths.as_mut()) else {
             return;
         };
         let is_new = !paths.contains(&path);
         paths.retain(|other| *other != path);
-        paths.insert(0, path);
+        paths.insert(0, path.clone());
         paths.truncate(COUNT_MAX);
         if is_new {
-            ws.store_in_top_row(&RECENT_FILES, Some(&paths.join("\n")));
+            store(ws, paths);
         }
+
+        let visited = Visited { path, place: None };
+        self.visited.entry(window).or_insert(visited);
     }
+
+    fn note_place(&mut self, ws: &mut Workspace, window: WindowId) -> Option<()> {
+        let visited = self.visited.get_mut(&window)?;
+        if visited.place.is_none() && !ws.session.is_acme() {
+            places::read(ws, window)?;
+            places::restore_folds(ws, window, &visited.path);
+        }
+        visited.place = Some(places::read(ws, window)?);
+        Some(())
+    }
+}
+
+impl Part for RecentFiles {
+    fn settle(&mut self, ws: &mut Workspace) {
+        self.follow_windows(ws);
+
+        let has_moved = std::mem::replace(&mut self.window, ws.last_window) != ws.last_window;
+        let Some(window) = ws.last_window else {
+            return;
+        };
+        // A new file joins the list when it gets a name.
+        if has_moved || !self.visited.contains_key(&window) {
+            self.note_file(ws, window);
+        }
+        self.note_place(ws, window);
+    }
+}
+
+fn rename(ws: &mut Workspace, paths: &mut Vec<String>, old: &str, new: &str) {
+    if let Some(index) = paths.iter().position(|path| path == old) {
+        paths[index] = new.into();
+
+        let mut is_first = true;
+        paths.retain(|path| path != new || std::mem::take(&mut is_first));
+        store(ws, paths);
+    }
+}
+
+fn store(ws: &mut Workspace, paths: &[String]) {
+    ws.store_in_top_row(&RECENT_FILES, Some(&paths.join("\n")));
 }
 
 /// Returns the recent files in a directory, relative to it: the open ones in the order of their

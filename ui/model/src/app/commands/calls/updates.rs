@@ -2,6 +2,7 @@
 
 use apex_core::exec::Invocation;
 use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::channel::ToolQuestion;
 use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 
 use super::Calls;
@@ -82,6 +83,31 @@ impl Calls<'_> {
             if dialogs.is_open() && !dialogs.is_waiting() {
                 self.running.move_on(true);
             }
+        }
+    }
+
+    /// Takes a tool's open questions. One that answers the user's command takes the keyboard.
+    pub(crate) fn on_questions(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        all: Vec<ToolQuestion>,
+    ) {
+        let keys = &mut self.keys;
+        let dialogs = &keys.overlays.dialogs;
+        // A dialog that is still expected only holds the keys for the answer.
+        let is_free = !keys.overlays.has_keyboard() || dialogs.is_waiting();
+        let is_invited =
+            is_free && !keys.macros.is_playing() && dialogs.is_invited(tools::name(ws, tool), None);
+
+        if keys
+            .overlays
+            .protected
+            .choice
+            .set((tool, all), is_invited, ws.now)
+        {
+            keys.overlays.dialogs.cancel(ws);
+            self.running.move_on(true);
         }
     }
 

@@ -156,9 +156,9 @@ fn block(lines: &mut std::str::Lines<'_>) -> Vec<Item> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::markdown::Document;
     use super::super::topics::{Destination, split};
     use super::*;
+    use crate::layout::markdown::Document;
 
     #[test]
     fn every_comment_of_an_interface_is_on_a_page() {

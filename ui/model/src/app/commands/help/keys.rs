@@ -8,7 +8,6 @@ use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::sort::Sort;
 
-use super::markdown::{anchor, code, escape};
 use crate::app::bindings::tool_keymaps::ToolKeymap;
 use crate::app::bindings::{Bindings, keys_for, menu, tool_layer};
 use crate::app::table::{self, Table};
@@ -17,6 +16,7 @@ use crate::app::workspace::geometry::catalog::is_help;
 use crate::input::keymap::{Binding, Keymap, Layer, Scope};
 use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};
+use crate::layout::markdown::{anchor, code, escape};
 
 /// From this width on, the two lists of main keys are side by side.
 const SIDE_BY_SIDE_WIDTH: usize = 76;

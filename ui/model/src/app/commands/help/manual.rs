@@ -3,7 +3,7 @@
 use pulldown_cmark::{Event, Tag};
 
 use super::api;
-use super::markdown::{self, anchor};
+use crate::layout::markdown::{self, anchor};
 use crate::pages;
 
 /// Other names of pages and sections, which include the pages of earlier releases.

@@ -7,11 +7,11 @@ use apex_config::spelling::nearest;
 use super::api;
 use super::keys;
 use super::manual::{self, excerpts};
-use super::markdown::{code, escape};
 use crate::app::bindings::Bindings;
 use crate::app::table::Row;
 use crate::app::workspace::Workspace;
 use crate::input::key::Sequence;
+use crate::layout::markdown::{code, escape};
 
 /// The topic of the main keys.
 pub(super) const OVERVIEW: &str = "overview";

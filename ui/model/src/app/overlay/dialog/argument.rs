@@ -1,4 +1,5 @@
-//! Asks for the argument of a row, and completes its command line with the answer.
+//! Asks for the argument of a row, and completes its command line or its setting with the
+//! answer.
 
 use apex_core::exec::path::resolve;
 use apex_core::protocol::v2::extension::overlay;
@@ -6,11 +7,14 @@ use apex_core::text::name;
 
 use super::list::item;
 use super::picker::{Picker, Unlisted};
+use crate::app::editor::complete::common_prefix;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
-use crate::app::table::{Answers, ArgumentPrompt};
+use crate::app::settings;
+use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::tools;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 use crate::input::Input;
 use crate::view::floating::dialog::Shape;
 
@@ -25,7 +29,7 @@ pub(super) fn picker(ws: &Workspace, prompt: &ArgumentPrompt) -> Picker {
     }
 
     let mut picker = match &prompt.answers {
-        Answers::Text | Answers::Path => {
+        Answers::Text | Answers::Arguments | Answers::Path => {
             options.query = prompt.present.clone().unwrap_or_default();
             Picker::new(options, Shape::Line, ws.now)
         }
@@ -59,10 +63,46 @@ fn add_choices(picker: &mut Picker, choices: &[String], prompt: &ArgumentPrompt)
     picker.list.step();
 }
 
-pub(super) fn conclude(ws: &Workspace, prompt: &ArgumentPrompt, picker: &Picker) -> Result<Intent> {
+/// Returns the request to complete a path, as the command line would after `New`.
+pub(super) fn completion(picker: &Picker) -> Intent {
+    Intent::Complete(match picker.field.before_cursor() {
+        "" => "New ".into(),
+        typed => format!("New {}", name::quote(typed)),
+    })
+}
+
+/// Extends the path as far as the candidates agree, and lists them if they do not.
+pub(super) fn complete_path(picker: &mut Picker, typed: &str, candidates: &[String]) {
+    if picker.field.before_cursor() != typed {
+        return;
+    }
+    let paths = Vec::from_iter(candidates.iter().map(String::as_str));
+    picker.field.replace(0..typed.len(), common_prefix(&paths));
+    picker.options.query = picker.field.text().into();
+
+    let names = paths.iter().map(|path| last_component(path));
+    picker.status = Vec::from_iter(names.filter(|_| paths.len() > 1)).join(" ");
+}
+
+pub(super) fn conclude(
+    ws: &mut Workspace,
+    prompt: &ArgumentPrompt,
+    picker: &Picker,
+) -> Result<Option<Intent>> {
     let typed = picker.options.query.trim();
     let answer = picker.list.selected_label().unwrap_or(typed);
-    if answer.is_empty() {
+    match &prompt.purpose {
+        Purpose::Command(line) => complete(ws, prompt, line, answer).map(Some),
+        Purpose::Setting { key, root: None } => settings::keep(ws, key, answer).map(|()| None),
+        Purpose::Setting {
+            key,
+            root: Some(root),
+        } => settings::keep_for_project(ws, root, key, answer).map(|()| None),
+    }
+}
+
+fn complete(ws: &Workspace, prompt: &ArgumentPrompt, line: &str, answer: &str) -> Result<Intent> {
+    if answer.is_empty() && !matches!(prompt.answers, Answers::Arguments) {
         return miss("nothing was done, because the answer was empty");
     }
 
@@ -76,7 +116,7 @@ pub(super) fn conclude(ws: &Workspace, prompt: &ArgumentPrompt, picker: &Picker)
         }
     }
 
-    let line = format!("{} {argument}", prompt.line);
+    let line = format!("{line} {argument}");
     if is_built_in {
         return Ok(Intent::Submit(line));
     }

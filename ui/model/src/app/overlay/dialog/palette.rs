@@ -1,7 +1,7 @@
 //! The palette, as a view of the table, with the settings and the catalogue's tools after it.
 
 use apex_config::actions::Place;
-use apex_config::settings::{self, SETTINGS, Setting};
+use apex_config::settings::{self, SETTINGS};
 use apex_core::ids::RequestId;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::catalogue::{
@@ -11,6 +11,7 @@ use apex_core::protocol::v2::extension::overlay::Item;
 use apex_core::protocol::v2::extension::{Request, payload};
 
 use super::list::{List, item};
+use super::setting_list::{self, Listed};
 use super::sources::Target;
 use super::terms::{Standing, Terms};
 use crate::app::bindings::Bindings;
@@ -43,8 +44,7 @@ impl Palette {
         let rows = bindings.table(ws).listed_in(Place::Palette);
         let rows = rows.filter(|row| row.is_offered && !row.name().is_empty());
         let rows = rows.map(|row| self.entry(ws, bindings, &active, row));
-        let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
-        rows.chain(settings).collect()
+        rows.chain(setting_entries(ws)).collect()
     }
 
     pub(super) fn remember(&mut self, label: &str) {
@@ -107,29 +107,36 @@ impl Palette {
     }
 }
 
-/// Returns the value of a setting that is in effect.
-pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
-    let default = setting.default_in(ws.session.is_acme());
-    ws.session.setting(setting.key).unwrap_or(default)
+/// Returns apex's settings, and then those of tools.
+pub(super) fn setting_entries(ws: &Workspace) -> Vec<Entry> {
+    let own = SETTINGS.iter().map(|setting| {
+        let target = match setting.key {
+            settings::THEME => command("Theme".into()),
+            settings::PER_PROJECT => command("Settings".into()),
+            _ => Target::Setting(setting),
+        };
+        setting_entry(&Listed::of(ws, setting), target)
+    });
+    own.chain(asking_entries(setting_list::of_tools(ws)))
+        .collect()
 }
 
-fn setting_entry(ws: &Workspace, setting: &'static Setting) -> Entry {
-    let label = format!("Settings: {}", setting.key);
-    let help = setting.help.replace('`', "\"");
-    let detail = format!("= {:9} {help}", value_of(ws, setting));
-    let target = match setting.key {
-        settings::THEME => command("Theme".into()),
-        settings::PER_PROJECT => command("Settings".into()),
-        _ => Target::Setting(setting),
-    };
+/// Returns rows that ask for the values of these settings.
+pub(super) fn asking_entries(all: Vec<Listed>) -> Vec<Entry> {
+    let entry = |listed: Listed| setting_entry(&listed, Target::Ask(listed.prompt.clone().into()));
+    all.into_iter().map(entry).collect()
+}
+
+fn setting_entry(listed: &Listed, target: Target) -> Entry {
+    let label = format!("Settings: {}", listed.key);
     let terms = Terms {
         names: Vec::new(),
         label: label.clone(),
-        phrases: setting.key.into(),
-        help,
+        phrases: listed.key.clone(),
+        help: listed.help.clone(),
         standing: Standing::Setting,
     };
-    (item(label, detail), terms, target)
+    (item(label, listed.detail()), terms, target)
 }
 
 /// Choosing it shows the tool in the list of tools, which asks before anything is installed.

@@ -1,15 +1,19 @@
-//! The questions that tools ask at any time, and the choices of built-in commands.
+//! The questions that tools ask at any time, and the next steps that commands offer.
 //!
-//! 1. A tool's question is only announced until the user opens it.
-//! 2. No choice is selected at first, and no key that types selects one. A click selects, and only
-//!    a second one answers, so the rest of a double click that opened the box is harmless.
-//! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
+//! 1. A tool's question is only announced until the user opens it, unless it answers the user's
+//!    command and can be cancelled.
+//! 2. No choice is selected at first, and no key that types selects one.
+//! 3. A box that a command has opened can be answered only once it has been visible, so keys and
+//!    clicks that were on their way do nothing. In a box that the user has opened, a click selects
+//!    and only a second one answers, so the rest of a double click is harmless.
+//! 4. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
-use apex_core::ids::{AttachmentId, SERVER};
+use apex_core::exec::{Invocation, Kind, Step};
+use apex_core::ids::{AttachmentId, Millis, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
 use crate::app::failure::{Result, miss};
-use crate::app::intent::{Intent, built_in};
+use crate::app::intent::Intent;
 use crate::app::overlay::canvas::{Canvas, add_dialog, answers};
 use crate::app::screen::sheet::Sheet;
 use crate::app::tools::{self, channel};
@@ -17,42 +21,69 @@ use crate::app::workspace::Workspace;
 use crate::browser::parts::{self, Dialog};
 use crate::input::control::{Control, Gesture};
 use crate::input::key::Code;
-use crate::input::{Button, Input, MouseKind};
+use crate::input::{Action, Button, Input, MouseKind};
 use crate::layout::wrap::spelled;
 use crate::view::file_row::shortened;
 use crate::view::floating::choice::Page;
+
+/// How long a question is visible before it can be answered.
+pub(super) const REACTION_MS: u64 = 400;
+/// The last choice of a question that a command can open.
+const CANCEL: &str = "Cancel";
 
 #[derive(Debug, Default)]
 pub(crate) struct ChoicePrompt {
     /// Oldest first.
     waiting: Vec<(AttachmentId, ToolQuestion)>,
+    /// The questions that this UI has answered, while their tools may still list them.
+    sent: Vec<(AttachmentId, ToolQuestion)>,
     open: Option<Open>,
+    /// The tool whose command has been sent its answer, until the router has seen that.
+    pub(crate) answered: Option<AttachmentId>,
 }
 
 #[derive(Debug)]
 struct Open {
     asked: (AttachmentId, ToolQuestion),
-    /// The command line of each choice but the last, if apex itself asks.
-    commands: Option<Vec<String>>,
+    /// What each choice but the last runs, if apex itself asks.
+    steps: Option<Vec<Invocation>>,
+    /// When it can be answered, if a command has opened it.
+    answerable_at: Option<Millis>,
     /// The first visible line.
     top: usize,
     selected: Option<usize>,
 }
 
 impl ChoicePrompt {
-    /// Replaces a tool's questions.
-    pub(crate) fn set(&mut self, tool: AttachmentId, questions: Vec<ToolQuestion>) {
-        self.waiting
-            .retain(|asked| asked.0 != tool || questions.contains(&asked.1));
+    /// Replaces a tool's questions. With `is_invited`, the user's last input ran a command of that
+    /// tool. Returns whether a question has opened.
+    pub(crate) fn set(
+        &mut self,
+        (tool, questions): (AttachmentId, Vec<ToolQuestion>),
+        is_invited: bool,
+        now: Millis,
+    ) -> bool {
+        let is_current = |asked: &(_, _)| asked.0 != tool || questions.contains(&asked.1);
+        self.waiting.retain(is_current);
+        self.sent.retain(is_current);
+
+        let was_open = self.is_open();
         for asked in questions.into_iter().map(|question| (tool, question)) {
-            if !self.waiting.contains(&asked) {
-                self.waiting.push(asked);
+            if self.waiting.contains(&asked) || self.sent.contains(&asked) {
+                continue;
             }
+            let can_be_cancelled = asked.1.choices.last().is_some_and(|last| last == CANCEL);
+            if is_invited && can_be_cancelled && !self.is_open() {
+                self.open = Some(Open::by_command(asked.clone(), None, now));
+            }
+            self.waiting.push(asked);
         }
+        self.is_open() && !was_open
     }
 
     pub(crate) fn withdraw(&mut self, is_gone: impl Fn(AttachmentId) -> bool) {
         self.waiting.retain(|asked| !is_gone(asked.0));
+        self.sent.retain(|asked| !is_gone(asked.0));
     }
 
     pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
@@ -84,30 +115,46 @@ impl ChoicePrompt {
         self.waiting.rotate_left(1);
         self.open = Some(Open {
             asked,
-            commands: None,
+            steps: None,
+            answerable_at: None,
             top: 0,
             selected: None,
         });
         Ok(intent)
     }
 
-    pub(crate) fn offer(&mut self, title: String, detail: String, choices: Vec<(String, String)>) {
-        let (mut choices, commands): (Vec<_>, _) = choices.into_iter().unzip();
-        choices.push("Close".into());
-        self.open = Some(Open {
-            asked: (
-                SERVER,
-                ToolQuestion {
-                    id: 0,
-                    title,
-                    detail,
-                    choices,
-                },
-            ),
-            commands: Some(commands),
-            top: 0,
-            selected: None,
+    /// Asks one of apex's own questions.
+    pub(crate) fn offer(&mut self, ws: &Workspace, title: &str, detail: &str, steps: Vec<Step>) {
+        let labels = steps.iter().map(|step| step.label.clone());
+        let question = ToolQuestion {
+            id: 0,
+            title: ws.relative(title),
+            detail: ws.relative(detail),
+            choices: labels.chain([CANCEL.into()]).collect(),
+        };
+        let steps = steps.into_iter().map(|step| step.invocation).collect();
+        self.open = Some(Open::by_command((SERVER, question), Some(steps), ws.now));
+    }
+
+    /// Closes one of apex's own questions for a user who types a command instead, or who quits.
+    /// Returns whether the input, given after the key bindings, is such a one.
+    pub(super) fn give_way(&mut self, ws: &Workspace, bound: Option<&Input>) -> bool {
+        let leaves = bound.is_some_and(|input| {
+            let is_ex = ws.has_vim_keys() && *input == Input::typed(':');
+            is_ex || *input == Input::Action(Action::COMMAND_LINE) || input.kind() == Kind::Exit
         });
+        self.open
+            .take_if(|open| leaves && open.steps.is_some())
+            .is_some()
+    }
+
+    /// Closes the box. A tool's question stays announced, unless a command waits for it.
+    pub(super) fn cancel(&mut self, ws: &mut Workspace) {
+        let open = self.open.take().filter(|open| !self.has_ended(open));
+        if let Some(open) = open.filter(|open| open.steps.is_none() && open.is_of_command()) {
+            let last = open.asked.1.choices.len() - 1;
+            self.send(ws, open, last);
+        }
     }
 
     fn answer(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
@@ -115,37 +162,50 @@ impl ChoicePrompt {
             self.open = None;
             return miss("that question was answered elsewhere or withdrawn");
         }
-        ws.require_connection()?;
-        ws.require_full_ui()?;
+        // A step says for itself what it needs, and one must be able to quit while offline.
+        if self.open.as_ref().is_some_and(|open| open.steps.is_none()) {
+            ws.require_connection()?;
+            ws.require_full_ui()?;
+        }
+
         let open = self.open.take_if(|open| open.selected.is_some());
         let Some((choice, open)) = open.and_then(|open| Some((open.selected?, open))) else {
-            return miss("choose an answer with Down, or leave it for later with Esc");
+            return miss("choose an answer with Down, or close the question with Esc");
         };
-        if let Some(commands) = open.commands {
-            return Ok(commands
-                .get(choice)
-                .map(|line| Intent::Run(built_in(ws.command_view(), line))));
+        if let Some(steps) = open.steps {
+            return Ok(steps.into_iter().nth(choice).map(Intent::Confirmed));
         }
-        // If the link loses the answer, the question returns with the next subscription.
-        self.waiting.retain(|asked| *asked != open.asked);
-        let (tool, question) = open.asked;
-        channel::send(&mut ws.session, ToTool::Choice(tool, question.id, choice));
+        self.send(ws, open, choice);
         Ok(None)
     }
 
+    fn send(&mut self, ws: &mut Workspace, open: Open, choice: usize) {
+        // If the link loses the answer, the question returns with the next subscription.
+        self.waiting.retain(|asked| *asked != open.asked);
+        self.answered = open.is_of_command().then_some(open.asked.0);
+
+        let (tool, question) = &open.asked;
+        channel::send(&mut ws.session, ToTool::Choice(*tool, question.id, choice));
+        self.sent.push(open.asked);
+    }
+
     fn click(&mut self, ws: &mut Workspace, choice: usize) -> Result<Option<Intent>> {
-        let before = self
-            .open
-            .as_mut()
-            .and_then(|it| it.selected.replace(choice));
-        if before == Some(choice) {
+        let Some(open) = self.open.as_mut().filter(|open| open.is_answerable(ws.now)) else {
+            return Ok(None);
+        };
+        let was_selected = open.selected.replace(choice) == Some(choice);
+        if was_selected || open.is_of_command() {
             return self.answer(ws);
         }
         Ok(None)
     }
 
+    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
+        self.open.as_ref()?.answerable_at.filter(|at| now < *at)
+    }
+
     fn has_ended(&self, open: &Open) -> bool {
-        open.commands.is_none() && !self.waiting.contains(&open.asked)
+        open.steps.is_none() && !self.waiting.contains(&open.asked)
     }
 
     pub(super) fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result<Option<Intent>> {
@@ -156,8 +216,9 @@ impl ChoicePrompt {
         let height = page.height().cast_signed();
         match input {
             Input::Key(key) => match key.code {
-                Code::Esc => self.open = None,
+                Code::Esc => self.cancel(ws),
                 Code::Enter => return self.answer(ws),
+                Code::Down if !open.is_answerable(ws.now) => {}
                 Code::Down => open.step(&page, 1),
                 Code::Up => open.step(&page, -1),
                 Code::PageDown => open.scroll(&page, height),
@@ -187,6 +248,37 @@ impl ChoicePrompt {
 }
 
 impl Open {
+    fn by_command(
+        asked: (AttachmentId, ToolQuestion),
+        steps: Option<Vec<Invocation>>,
+        now: Millis,
+    ) -> Self {
+        Self {
+            asked,
+            steps,
+            answerable_at: Some(now.after(REACTION_MS)),
+            top: 0,
+            selected: None,
+        }
+    }
+
+    const fn is_of_command(&self) -> bool {
+        self.answerable_at.is_some()
+    }
+
+    fn is_answerable(&self, now: Millis) -> bool {
+        self.answerable_at.is_none_or(|at| at <= now)
+    }
+
+    /// Returns what Esc does.
+    const fn way_out(&self) -> &'static str {
+        if self.is_of_command() {
+            "cancel"
+        } else {
+            "later"
+        }
+    }
+
     fn scroll(&mut self, page: &Page, rows: isize) {
         self.top = self.top.saturating_add_signed(rows).min(page.last_top());
         self.selected = None;
@@ -216,30 +308,39 @@ impl ChoicePrompt {
     pub(super) fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let Some(open) = &self.open else { return };
         let page = Page::new(&open.asked.1, ws.geometry.size);
-        let keys = match open.selected {
-            _ if self.has_ended(open) => "Answered or withdrawn  Enter: close",
-            None if open.top < page.last_top() => "PageDown: read on  End: choices  Esc: later",
-            None => "Down: choose  Esc: later",
-            Some(_) => "Enter or click: answer  Esc: later",
+        let next = match open.selected {
+            _ if !open.is_answerable(ws.now) => "",
+            None if open.top < page.last_top() => "PageDown: read on  End: choices  ",
+            None => "Down: choose  ",
+            Some(_) => "Enter or click: answer  ",
         };
-        let title = match open.commands {
+        let keys = match self.has_ended(open) {
+            true => "Answered or withdrawn  Enter: close".into(),
+            false => format!("{next}Esc: {}", open.way_out()),
+        };
+        let title = match open.steps {
             Some(_) => "apex".into(),
             None => format!("{} asks", tools::name(ws, open.asked.0)),
         };
         match canvas {
-            Canvas::Cells(grid) => page.paint(grid, [&title, keys], open.top, open.selected),
-            Canvas::Page(sheet) => self.describe(sheet, open, &title, &page),
+            Canvas::Cells(grid) => page.paint(grid, [&title, &keys], open.top, open.selected),
+            Canvas::Page(sheet) => self.describe(sheet, open, &title, &page, ws.now),
         }
     }
 
-    fn describe(&self, sheet: &mut Sheet<'_>, open: &Open, title: &str, page: &Page) {
+    fn describe(&self, sheet: &mut Sheet<'_>, open: &Open, title: &str, page: &Page, now: Millis) {
         let question = &open.asked.1;
-        let choice = |(index, label): (usize, &String)| parts::Button {
-            is_current: open.selected == Some(index),
-            ..parts::Button::new(label, Control::Item(index, label.clone()))
+        let choice = |(index, label): (usize, &String)| match open.is_answerable(now) {
+            true => parts::Button {
+                is_current: open.selected == Some(index),
+                ..parts::Button::new(label, Control::Item(index, label.clone()))
+            },
+            false => parts::Button::plain(label),
         };
         let (note, keys): (_, &[_]) = match open.selected {
             _ if self.has_ended(open) => ("Answered or withdrawn", &[("Enter", "close")]),
+            // Its choices are all the buttons that it needs.
+            _ if open.is_of_command() => ("", &[]),
             None => ("", &[("Esc", "later")]),
             Some(_) => ("", &[("Enter", "answer"), ("Esc", "later")]),
         };

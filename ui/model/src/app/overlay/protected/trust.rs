@@ -6,7 +6,8 @@
 //! 1. A question that a tool raises never takes the keyboard: any other input closes it and has its
 //!    usual effect. One about the user's own command ignores stray keys as a field does, because a
 //!    `y` or an Enter would replace the selection.
-//! 2. The answers are not keys that type, and count only after the question has been visible.
+//! 2. The answers are not keys that type, and count only after the question has been visible. As in
+//!    any other question, Down and Enter say yes to one about the user's own command.
 //! 3. They are read where input enters the UI, which held keys and macros do not pass again.
 
 use std::collections::BTreeSet;
@@ -20,6 +21,7 @@ use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::text::name::{one_line, quote};
 
+use super::choice::REACTION_MS;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
 use crate::app::overlay::canvas::Canvas;
@@ -36,8 +38,6 @@ const NO: &str = "Alt-Shift-N";
 /// The menu's key. Its `Y` also says yes, for a terminal that does not send Alt.
 const MENU: &str = "Ctrl-K";
 const EITHER_YES: &str = "yes (or Ctrl-K Y)";
-/// How long the question is visible before it can be answered.
-const REACTION_MS: u64 = 400;
 /// The pause in input after which a question appears that no command is waiting for. It is longer
 /// than the delay before a key repeats.
 const PAUSE_MS: u64 = 1000;
@@ -280,6 +280,8 @@ enum Stage {
     /// It is visible, and can be answered from this time on.
     Appearing(Millis),
     Answerable,
+    /// The user has pressed Down, so Enter says yes.
+    Selected,
 }
 
 /// An answer that the daemon has yet to store.
@@ -330,7 +332,9 @@ impl TrustPrompt {
 
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
         // Another UI may be working in another project.
-        let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
+        let is_near = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
+        // Looking at a library is no reason to trust it. A command that needs that still asks.
+        let is_relevant = |root: &str| is_near(root) && !questions::is_library(ws, root);
         open_questions(ws).find(|question| {
             let is_new = question
                 .topic()
@@ -369,6 +373,7 @@ impl TrustPrompt {
             _ if is_busy || !is_welcome || !can_be_answered => Stage::Hidden,
             Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
             Stage::Appearing(until) if ws.now < until => self.stage,
+            Stage::Selected => self.stage,
             Stage::Appearing(_) | Stage::Answerable => {
                 self.asked.extend(question.topic());
                 Stage::Answerable
@@ -387,15 +392,39 @@ impl TrustPrompt {
     pub(super) fn is_stray(&self, input: &Input) -> bool {
         let is_own = match *input {
             Input::Key(key) => {
-                key.code == Code::Esc || answer_of(key).is_some() || input.is_key(MENU)
+                let is_step = self.is_step_to_yes(input);
+                is_step || key.code == Code::Esc || answer_of(key).is_some() || input.is_key(MENU)
             }
             _ => input.is_pointer(),
         };
         self.is_shown() && self.has_command() && !is_own
     }
 
+    fn is_step_to_yes(&self, input: &Input) -> bool {
+        match self.stage {
+            Stage::Answerable => self.has_command() && input.is_key("Down"),
+            Stage::Selected => input.is_key("Enter"),
+            Stage::Hidden | Stage::Appearing(_) => false,
+        }
+    }
+
+    /// Takes back a Down that Enter does not follow.
+    pub(super) fn deselect_unless_enter(&mut self, input: &Input) {
+        if self.stage == Stage::Selected && !input.is_key("Enter") {
+            self.stage = Stage::Answerable;
+        }
+    }
+
     /// Sees each input as it arrives from the front end. Returns whether it is used up.
     pub(crate) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        if self.is_step_to_yes(input) {
+            if std::mem::replace(&mut self.stage, Stage::Selected) == Stage::Selected {
+                self.stage = Stage::Answerable;
+                self.answer(ws, Action::Trust);
+            }
+            return true;
+        }
+
         let behind_menu = self.behind_menu.take().filter(|(_, is_new)| *is_new);
         self.behind_menu = behind_menu.map(|(question, _)| (question, false));
         if self.stage == Stage::Answerable && input.is_key(MENU) {
@@ -535,6 +564,7 @@ impl TrustPrompt {
             },
             answers: match self.stage {
                 Stage::Answerable => answers,
+                Stage::Selected => &[("Enter", "yes"), ("Esc", "cancel")],
                 Stage::Hidden | Stage::Appearing(_) => &[],
             },
             subject: &asked.subject,
@@ -558,7 +588,7 @@ impl TrustPrompt {
                 .pause_end
                 .filter(|end| self.question.is_some() && now < *end),
             Stage::Appearing(until) => Some(until),
-            Stage::Answerable => None,
+            Stage::Answerable | Stage::Selected => None,
         }
     }
 }

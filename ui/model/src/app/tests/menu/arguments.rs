@@ -16,7 +16,7 @@ impl World {
     fn saved_settings(&self) -> Vec<String> {
         let requests = self.uis[0].requests.iter();
         let saved = requests.filter_map(|(_, request)| match request {
-            extension::Request::KeepSetting { key, value } => Some(format!("{key}={value}")),
+            extension::Request::KeepSetting { key, value, .. } => Some(format!("{key}={value}")),
             _ => None,
         });
         saved.collect()
@@ -131,4 +131,54 @@ fn choices_on_the_screen_are_saved_except_with_the_acme_preset() {
     world.act(0, "key Alt-P\ntype toggle-wrap\\n");
     assert_eq!(world.uis[0].app.ws.session.setting("wrap"), Some("off"));
     assert!(world.saved_settings().is_empty());
+}
+
+#[test]
+fn the_lists_of_settings_ask_for_a_value_and_have_those_of_tools() {
+    let mut world = with_travel_tool();
+    home::set(&mut world.uis[0].app.ws, "/t", "/t");
+    for (keys, query, typed) in [
+        (", ,", "whitespace", "trail"),
+        (", ,", "tool.t.means", "train"),
+        (", p", "rulers", "80"),
+    ] {
+        world.keys(&format!("Ctrl-K {keys}"));
+        world.type_answer(query);
+        world.type_answer(typed);
+    }
+    let saved = ["whitespace=trailing", "tool.t.means=by train", "rulers=80"];
+    assert_eq!(world.saved_settings(), saved);
+
+    // The project's value must not reach other projects.
+    assert_eq!(world.uis[0].app.ws.session.setting("rulers"), None);
+}
+
+#[test]
+fn indentation_is_converted_by_levels_and_keeps_its_alignment() {
+    let spaces = "a\n    b\n        c\n     * d\n";
+    for (key, before, after) in [
+        ("t", spaces, "a\n\tb\n\t\tc\n\t * d\n"),
+        ("2", spaces, "a\n  b\n    c\n   * d\n"),
+        (
+            "4",
+            "a\r\n\tb\tb\r\n\t\t  c\r\n",
+            "a\r\n    b\tb\r\n          c\r\n",
+        ),
+        ("4", "\u{feff}  a\n    b\n", "\u{feff}    a\n        b\n"),
+    ] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", &format!("{before}|"));
+        world.keys(&format!("Ctrl-K Shift-E {key}"));
+        assert_eq!(world.text_of("/t/f").unwrap(), after);
+        world.keys("Ctrl-Z");
+        assert_eq!(world.text_of("/t/f").unwrap(), before);
+    }
+}
+
+#[test]
+fn trailing_whitespace_is_trimmed_whatever_ends_the_line() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", " a \t\r\n  \nb c |");
+    world.choose_entry("trim");
+    assert_eq!(world.text_of("/t/f").unwrap(), " a\r\n\nb c");
 }

@@ -46,7 +46,7 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
     type Open = fn(&mut World, &mut Tool);
     let kinds: [(&str, Open); 9] = [
         ("Tree", |_, _| {}),
-        ("a.rs Del", |world, _| world.keys("Esc")),
+        ("□ a.rs", |world, _| world.keys("Esc")),
         ("Test results", |world, tool| {
             tool.show(world, docking("/t/+TestResults", Side::Bottom), " one\n");
         }),
@@ -60,7 +60,7 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
         ("Keys here", |world, _| {
             world.input(0, Input::action("show-keys"));
         }),
-        ("Del Snarf", |world, _| world.show_terminal()),
+        ("-sh\n", |world, _| world.show_terminal()),
     ];
     let is_internal = |word: &&str| {
         let pairs = || word.chars().zip(word.chars().skip(1));
@@ -124,7 +124,7 @@ fn a_side_shows_one_panel_or_group_and_names_the_others() {
     assert_eq!(world.status(0), "there is new text in the tab Output");
     world.keys("Esc");
     print(&mut world, "/t/sub/+Errors");
-    assert!(world.screen_has("□ C  Output  Del\n") && !visible(&world, 0).contains("+C"));
+    assert!(world.screen_has("□ C  Output\n") && !visible(&world, 0).contains("+C"));
     world.keys("Esc");
     assert!(visible(&world, 0).contains("+C"));
 }

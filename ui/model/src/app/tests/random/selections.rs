@@ -9,7 +9,12 @@ use unicode_segmentation::UnicodeSegmentation;
 use super::*;
 
 /// Actions that by nature treat the selections as a whole.
-const COLLECTIVE: [&str; 9] = [
+const COLLECTIVE: [&str; 13] = [
+    // These change the whole buffer.
+    "trim-lines",
+    "convert-to-tabs",
+    "convert-to-2-spaces",
+    "convert-to-4-spaces",
     // Keeps only the primary selection.
     "escape",
     // With one line selected, sorts the whole buffer.

@@ -167,7 +167,7 @@ fn del_warns_of_unsent_text_and_then_deletes_both_windows() {
     let mut chat = Chat::new("standard");
     chat.rig.keys("a Alt-D");
     assert_eq!(chat.rig.world.text_of(FIELD).unwrap(), "a");
-    chat.rig.keys("Alt-D");
+    chat.rig.world.choose(1);
     assert_eq!(
         ["+chat", FIELD].map(|it| chat.rig.world.text_of(it)),
         [None, None]

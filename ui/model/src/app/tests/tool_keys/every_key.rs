@@ -106,26 +106,26 @@ fn check_of_tool(update: impl Fn(&Rig) -> Update, ways_out: &str) {
 
 #[test]
 fn in_the_search_bar() {
-    check_after("Ctrl-F t", "Esc Ctrl-Q");
+    check_after("Ctrl-F t", "Esc");
 }
 
 #[test]
 fn in_both_fields_of_replace() {
-    check_after("Ctrl-R t", "Ctrl-Alt-Enter Esc Ctrl-Q");
-    check_after("Ctrl-R t Tab u", "Ctrl-Alt-Enter Esc Ctrl-Q");
+    check_after("Ctrl-R t", "Ctrl-Alt-Enter Esc");
+    check_after("Ctrl-R t Tab u", "Ctrl-Alt-Enter Esc");
 }
 
 #[test]
 fn in_the_question_about_a_match() {
     check_after(
         "Ctrl-R t Tab u Enter",
-        "Enter Ctrl-Alt-Enter Esc A Shift-A L Shift-L Q Ctrl-Q Shift-Q Y Shift-Y",
+        "Enter Ctrl-Alt-Enter Esc A Shift-A L Shift-L Q Shift-Q Y Shift-Y",
     );
 }
 
 #[test]
 fn in_the_command_line() {
-    check_after("Ctrl-G 2", "Enter Shift-Enter Esc F8 Ctrl-Q Alt-X");
+    check_after("Ctrl-G 2", "Enter Shift-Enter Esc F8 Alt-X");
 }
 
 #[test]
@@ -153,20 +153,17 @@ fn in_the_search_line_of_vim() {
 
 #[test]
 fn in_a_picker() {
-    check_after("Alt-W a", "Enter Shift-Enter Esc Ctrl-Q");
+    check_after("Alt-W a", "Enter Shift-Enter Esc");
 }
 
 #[test]
 fn in_a_prompt() {
-    check_after("Ctrl-Shift-S", "Enter Shift-Enter Esc Ctrl-Q");
+    check_after("Ctrl-Shift-S", "Enter Shift-Enter Esc");
 }
 
 #[test]
 fn in_a_tools_picker() {
-    check_of_tool(
-        |_| Update::Picker(1, overlay::Picker::default()),
-        "Esc Ctrl-Q",
-    );
+    check_of_tool(|_| Update::Picker(1, overlay::Picker::default()), "Esc");
 }
 
 #[test]
@@ -176,7 +173,7 @@ fn in_a_tools_prompt() {
         title: "Name".into(),
         text: "old".into(),
     };
-    check_of_tool(prompt, "Enter Shift-Enter Esc Ctrl-Q");
+    check_of_tool(prompt, "Enter Shift-Enter Esc");
 }
 
 #[test]
@@ -213,7 +210,7 @@ fn in_a_tools_question() {
 
 #[test]
 fn in_the_question_before_running_text() {
-    check_after("F5", "Any-Esc Ctrl-L Ctrl-Q Ctrl-S");
+    check_after("F5", "Any-Esc Ctrl-L Ctrl-S");
 }
 
 #[test]

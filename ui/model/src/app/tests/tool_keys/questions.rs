@@ -60,3 +60,28 @@ fn the_keys_for_a_question_that_has_ended_go_nowhere() {
     assert_eq!(rig.keys("Down Enter a"), "a|");
     assert!(answers(&rig).is_empty());
 }
+
+#[test]
+fn a_question_that_answers_the_users_command_opens_and_is_cancelled_by_esc() {
+    for (keys, answer) in [("Esc", 1), ("Down Enter", 0)] {
+        let mut rig = Rig::new("|");
+        rig.keys("F12 y Enter");
+        let question = ToolQuestion {
+            id: 1,
+            title: "Delete it?".into(),
+            detail: String::new(),
+            choices: vec!["Delete".into(), "Cancel".into()],
+        };
+        rig.send(ToUi::Questions(rig.tool, vec![question.clone()]));
+        assert_eq!(rig.keys("Down Enter"), "|");
+        assert!(answers(&rig).is_empty());
+
+        rig.world.pass(400);
+        rig.keys(keys);
+        assert_eq!(answers(&rig), [answer]);
+
+        // The tool lists it once more, before it has seen the answer.
+        rig.send(ToUi::Questions(rig.tool, vec![question]));
+        assert!(!rig.world.screen_has("Delete it?"));
+    }
+}

@@ -17,7 +17,11 @@ const PICTURE_TYPES: [(&str, &str); 9] = [
 ];
 
 pub(super) fn is_previewable(name: &str) -> bool {
-    picture_type(name).is_some() || MARKDOWN_EXTENSIONS.iter().any(|it| has_extension(name, it))
+    picture_type(name).is_some() || is_markdown(name)
+}
+
+pub(super) fn is_markdown(name: &str) -> bool {
+    MARKDOWN_EXTENSIONS.iter().any(|it| has_extension(name, it))
 }
 
 pub(super) fn picture_type(name: &str) -> Option<&'static str> {

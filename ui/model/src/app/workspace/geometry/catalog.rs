@@ -189,6 +189,15 @@ impl Catalog {
         }
     }
 
+    /// Gives a window its tab, or takes it.
+    pub(super) fn set_listed(&mut self, state: &State, window: WindowId, is_listed: bool) {
+        if is_listed && self.unlisted.remove(&window) {
+            self.add_tab(state, window, None);
+        } else if !is_listed && self.unlisted.insert(window) {
+            self.remove_tab(window);
+        }
+    }
+
     /// Takes the tabs of all other windows that exist now, from the next update on.
     pub(super) fn list_only(&mut self, kept: &[WindowId]) {
         let mut unlisted = &self.documents | &self.outputs;

@@ -13,8 +13,14 @@ const OUTPUT: &str = "Output";
 /// Returns a window's title, unless its name is what the user knows it by. Panels with the same
 /// title are a group.
 pub(crate) fn title(state: &State, window: WindowId) -> Option<String> {
-    if terminal_project(state, window).is_some() {
-        return Some("Terminal".into());
+    if let Some(root) = terminal_project(state, window) {
+        let is_earlier = |id: WindowId| id < window && terminal_project(state, id) == Some(root);
+        return Some(
+            match state.windows().filter(|(id, _)| is_earlier(*id)).count() {
+                0 => "Terminal".into(),
+                count => format!("Terminal {}", count + 1),
+            },
+        );
     }
     if is_output_terminal(state, window) {
         return Some("Program".into());

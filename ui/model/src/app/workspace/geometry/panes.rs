@@ -124,6 +124,21 @@ impl Panes {
         self.shown.docks.panels = self.fronts.update(state, docks, output, raised);
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
+
+        if let Some(root) = root.filter(|_| !self.is_isolated) {
+            self.list_first_screen(state, root);
+        }
+    }
+
+    /// The listing of the root is the first screen, so it has a tab only while it is shown.
+    fn list_first_screen(&mut self, state: &State, root: &str) {
+        let Some(listing) = state.buffer_named(root) else {
+            return;
+        };
+        if let [window] = Vec::from_iter(state.windows_of(listing))[..] {
+            let is_shown = self.shown.in_pane(window);
+            self.catalog.set_listed(state, window, is_shown);
+        }
     }
 
     /// Changes the project. Returns whether it has panes to restore.

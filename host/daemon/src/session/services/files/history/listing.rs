@@ -24,7 +24,7 @@ const CONTEXT_LINES: u8 = 1;
 /// An undo group, and its steps in each buffer, newest first.
 struct Change {
     /// Its id, author and age.
-    title: String,
+    author_and_age: String,
     id: ChangeId,
     steps: Vec<(BufferId, Step)>,
 }
@@ -45,7 +45,7 @@ pub(in crate::session) fn rows(
             let line = step.after.line_of(step.undo[0].at.q0) + 1;
             rows.push(Row {
                 id: format!("{} {buffer}", change.id),
-                text: format!("{}  {name}:{line}", change.title),
+                text: format!("{}  {name}:{line}", change.author_and_age),
             });
         }
     }
@@ -73,7 +73,8 @@ pub(in crate::session) fn list(
             lines.truncate(LINE_COUNT_MAX);
             lines.push(format!("(only the first {LINE_COUNT_MAX} lines are shown)"));
         }
-        (!lines.is_empty()).then(|| format!("Revert {}\n{}\n", change.title, lines.join("\n")))
+        let title = format!("Revert {}  {}", change.id, change.author_and_age);
+        (!lines.is_empty()).then(|| format!("{title}\n{}\n", lines.join("\n")))
     };
     let changes = recent(state, authors, filter, now);
     let entries: Vec<String> = changes.into_iter().filter_map(entry).collect();
@@ -124,9 +125,8 @@ fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Ch
         let age = times
             .get(&group)
             .map_or_else(String::new, |(_, at)| age(*at, now));
-        let title = format!("{id}  {}{age}", authors.of(state, group));
         Some(Change {
-            title,
+            author_and_age: format!("{}{age}", authors.of(state, group)),
             id,
             steps: found.remove(&group)?,
         })

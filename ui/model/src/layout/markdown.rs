@@ -1,5 +1,7 @@
 //! Lays Markdown out as plain lines of a given width, with styles and links beside the text.
 
+use apex_core::ids::Version;
+use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::text::Span;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 use unicode_width::UnicodeWidthChar as _;
@@ -11,7 +13,7 @@ const CODE_INDENT: usize = 2;
 
 /// The kinds of text that a theme can tell apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Style {
+pub(crate) enum Style {
     Heading,
     Bold,
     Italic,
@@ -22,7 +24,7 @@ pub(super) enum Style {
 
 impl Style {
     /// The name of each variant in themes.
-    pub(super) const NAMES: [&str; 6] = [
+    pub(crate) const NAMES: [&str; 6] = [
         "markup.heading",
         "markup.bold",
         "markup.italic",
@@ -34,22 +36,22 @@ impl Style {
 
 /// Rendered Markdown. Positions count code points, and each list is sorted by them.
 #[derive(Debug, Default)]
-pub(super) struct Document {
-    pub(super) text: String,
-    pub(super) styles: Vec<(Span, Style)>,
+pub(crate) struct Document {
+    pub(crate) text: String,
+    pub(crate) styles: Vec<(Span, Style)>,
     /// The destination of each link.
-    pub(super) links: Vec<String>,
+    pub(crate) links: Vec<String>,
     /// The text of links, as indices into `links`. A wrapped link has several spans.
-    pub(super) link_spans: Vec<(Span, usize)>,
+    pub(crate) link_spans: Vec<(Span, usize)>,
     /// The start of each heading, with its [`anchor`].
-    pub(super) headings: Vec<(u64, String)>,
+    pub(crate) headings: Vec<(u64, String)>,
     /// The start of each paragraph, item and row. Their number does not depend on the width.
-    pub(super) blocks: Vec<u64>,
+    pub(crate) blocks: Vec<u64>,
 }
 
 impl Document {
     /// Renders `source`. A link whose destination fails `can_follow` becomes plain text.
-    pub(super) fn render(source: &str, width: usize, can_follow: fn(&str) -> bool) -> Self {
+    pub(crate) fn render(source: &str, width: usize, can_follow: fn(&str) -> bool) -> Self {
         let mut writer = Writer {
             width,
             ..Writer::default()
@@ -66,32 +68,50 @@ impl Document {
         writer.document
     }
 
+    /// Returns the styles, for a buffer that has this text at a version.
+    pub(crate) fn layer(&self, version: Version) -> Layer {
+        let items = self.styles.iter().map(|&(at, style)| Item {
+            at,
+            kind: Kind::Style,
+            style: style as usize,
+            text: String::new(),
+        });
+        Layer::new(
+            version,
+            Style::NAMES.map(String::from).into(),
+            items.collect(),
+        )
+    }
+
     /// Returns the index of the link at a position.
-    pub(super) fn link_at(&self, q: u64) -> Option<usize> {
+    pub(crate) fn link_at(&self, q: u64) -> Option<usize> {
         let mut spans = self.link_spans.iter();
         spans.find_map(|(at, link)| (at.q0..at.q1).contains(&q).then_some(*link))
     }
 
     /// Returns the first line of a link's text.
-    pub(super) fn span_of(&self, link: usize) -> Option<Span> {
+    pub(crate) fn span_of(&self, link: usize) -> Option<Span> {
         let mut spans = self.link_spans.iter();
         spans.find_map(|(at, other)| (*other == link).then_some(*at))
     }
 }
 
-pub(super) fn parser(source: &str) -> Parser<'_> {
-    Parser::new_ext(source, Options::ENABLE_TABLES)
+pub(crate) fn parser(source: &str) -> Parser<'_> {
+    Parser::new_ext(
+        source,
+        Options::ENABLE_TABLES | Options::ENABLE_YAML_STYLE_METADATA_BLOCKS,
+    )
 }
 
 /// Returns the name by which links refer to a heading.
-pub(super) fn anchor(heading: &str) -> String {
+pub(crate) fn anchor(heading: &str) -> String {
     let is_kept = |c: &char| c.is_alphanumeric() || " -_".contains(*c);
     let kept: String = heading.chars().filter(is_kept).collect();
     kept.trim().to_lowercase().replace(' ', "-")
 }
 
 /// Returns Markdown that shows a text as it is, on one line.
-pub(super) fn escape(text: &str) -> String {
+pub(crate) fn escape(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {
         escaped.extend(c.is_ascii_punctuation().then_some('\\'));
@@ -101,7 +121,7 @@ pub(super) fn escape(text: &str) -> String {
 }
 
 /// Like [`escape`], in the style of code. Unlike backticks, this works for any text.
-pub(super) fn code(text: &str) -> String {
+pub(crate) fn code(text: &str) -> String {
     format!("<kbd>{}</kbd>", escape(text))
 }
 
@@ -210,6 +230,11 @@ impl Writer {
             Event::Code(text) => self.push(&text, Some(Style::Code)),
             Event::SoftBreak => self.push(" ", None),
             Event::HardBreak => self.push("\n", None),
+            Event::Rule => {
+                self.start_block();
+                self.line(&rule(self.available(self.width.min(PROSE_WIDTH_MAX))));
+                self.needs_gap = true;
+            }
             Event::InlineHtml(html) => match &*html {
                 "<br>" => self.push("\n", None),
                 "<kbd>" => self.styles.push(Style::Code),
@@ -226,6 +251,11 @@ impl Writer {
             Tag::Strong => self.styles.push(Style::Bold),
             Tag::Emphasis => self.styles.push(Style::Italic),
             Tag::CodeBlock(_) => self.paragraph(),
+            Tag::BlockQuote(_) => {
+                self.paragraph();
+                self.styles.push(Style::Italic);
+                self.indents.push(CODE_INDENT);
+            }
             Tag::List(first) => {
                 self.paragraph();
                 self.lists.push(*first);
@@ -270,7 +300,11 @@ impl Writer {
             }
             TagEnd::Paragraph => self.paragraph(),
             TagEnd::Heading(level) => self.heading(level),
-            TagEnd::CodeBlock => self.code_block(),
+            TagEnd::BlockQuote(_) => {
+                self.end_style();
+                self.indents.pop();
+            }
+            TagEnd::CodeBlock | TagEnd::MetadataBlock(_) => self.code_block(),
             TagEnd::Table => self.table(),
             _ => return,
         }
