@@ -412,7 +412,7 @@ mod tests {
     fn invalid_rows_are_refused() {
         for (fields, cause) in [
             ("run = 'A'", "needs a label"),
-            ("label = 'A'", "either run or menu"),
+            ("label = 'A'", "either run, menu or setting"),
             ("run = 'A', label = 1", "label must be one line"),
             (r#"run = "A\nB", label = 'A'"#, "run must be one line"),
             ("label = 'A', menu = 'ab'", "menu must be"),

@@ -38,13 +38,13 @@ fn the_pickers_open_files_and_matches_through_every_disruption() {
 
 #[test]
 fn a_search_covers_the_project_in_the_top_row_while_a_library_is_in_front() {
-    let home = Home::new();
-    for root in ["", "library"] {
-        fs::create_dir_all(home.files().join(root).join(".git")).unwrap();
+    let (home, library) = (Home::new(), Home::new());
+    for root in [&home, &library] {
+        fs::create_dir_all(root.files().join(".git")).unwrap();
     }
     let path = home.file("cart.txt", b"needle MINE\n");
-    let source = home.file("library/source.txt", b"DEFINITION\n");
-    home.file("library/more.txt", b"needle THEIRS\n");
+    let source = library.file("source.txt", b"DEFINITION\n");
+    library.file("more.txt", b"needle THEIRS\n");
     let mut editor = Editor::open(home, "find", &path);
     editor.command(&format!("New {}", source.display()));
     editor.ui.wait_for("DEFINITION");

@@ -62,6 +62,9 @@ scenario("a double click closes one file, and discards nothing", async (user) =>
   for (const name of ["a1", "a2", "a3"]) user.write(name, `text of ${name}\n`);
   const tab = await user.open("a1", "a2", "a3");
   const close = (name: string) => tab.page.getByTitle(`Close ${name}`).dblclick();
+  // The first screen's tab goes once the project is known, which moves the others.
+  await tab.page.getByRole("tab", { name: "a1" }).waitFor();
+  await tab.page.getByRole("tab", { name: "files/" }).waitFor({ state: "detached" });
   await tab.page.getByRole("tab", { name: "a1" }).hover();
   await close("a1");
   await tab.page.getByRole("tab", { name: "a1" }).waitFor({ state: "detached" });
@@ -135,7 +138,7 @@ scenario("an upload over unsaved changes loses neither version", async (user) =>
   await drop(tab, "unsaved mine", user.write("../desk/notes", "theirs\n"));
   await button(tab.page, "Replace").click();
   await user.waitForFile("notes", "theirs\n");
-  await tab.waitFor("Merge");
+  await tab.waitFor("newer-on-disk");
   await tab.press("Control+s");
   await tab.waitFor("change 1 of 1");
   assert.match(await tab.text(), /- +1 theirs/);
