@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::ids::BufferId;
+use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
 use crate::model::entry::SaveCause;
 use crate::model::state::State;
@@ -15,6 +15,8 @@ pub(crate) struct Save {
     pub(super) path: Option<String>,
     /// The buffer's name before the save, if it takes that of the file.
     pub(super) former_name: Option<String>,
+    /// The buffer's version when it took that name, if it had no unsaved changes.
+    pub(super) clean_version: Option<Version>,
     pub(super) is_forced: bool,
     pub(super) cause: SaveCause,
     /// Whether it has had to wait for a connection.
@@ -35,6 +37,7 @@ impl Save {
             name: found.map_or("", Buffer::name).into(),
             path: None,
             former_name: None,
+            clean_version: None,
             is_forced: false,
             cause,
             is_deferred: false,

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use self::authors::Author;
 pub use self::authors::continues_group;
 pub use self::direction::Direction;
-pub(crate) use self::formats::{reformat, set_in_group};
+pub(crate) use self::formats::{mark_as_saved, reformat, set_in_group};
 use self::inverses::Inverse;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Shard, ViewId};

@@ -25,7 +25,7 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, SaveCause};
 use crate::protocol::v2::{ClientMessage, ErrorCode};
 use crate::replica::node::NodeError;
-use crate::replica::windows;
+use crate::replica::{undo, windows};
 use crate::text::name::{list, unquote};
 
 /// How often a save is repeated that has reached the daemon after its lease was taken away.
@@ -208,7 +208,11 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
     if save.former_name.as_deref() == Some(cx.env.name(buffer))
         && let Some(path) = save.path.take()
     {
+        let before = cx.env.state().buffer(buffer);
+        let was_modified = before.is_none_or(Buffer::is_modified);
         rename(cx, buffer, &path)?;
+        let renamed = cx.env.state().buffer(buffer);
+        save.clean_version = renamed.filter(|_| !was_modified).map(Buffer::version);
         save.name = path;
     }
     let found = cx.env.state().buffer(buffer);
@@ -256,13 +260,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             }
             Err(error) => error,
         };
-        // A later save must not go to a file that was refused.
-        if let Some(former) = &save.former_name
-            && cx.env.name(buffer) == save.name
-            && cx.env.leads(buffer)
-        {
-            rename(cx, buffer, former)?;
-        }
+        restore_name(cx, &save)?;
         report_beside(cx, buffer);
         if error.code == ErrorCode::ChangedOnDisk {
             error.advise_overwrite();
@@ -273,6 +271,25 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         let error = sudo::offer(cx, &save, error.into());
         refusal::report(cx, save, error)
     })
+}
+
+/// Takes back the name of a file that was refused, so that no later save goes to it.
+fn restore_name(cx: &mut Context<'_>, save: &Save) -> Result {
+    let Some(former) = &save.former_name else {
+        return Ok(());
+    };
+    if cx.env.name(save.buffer) != save.name || !cx.env.leads(save.buffer) {
+        return Ok(());
+    }
+
+    // A new name counts as a change, so the buffer would otherwise stay modified.
+    let buffer = cx.env.state().buffer(save.buffer);
+    let stays_clean = buffer.is_some_and(|it| save.clean_version == Some(it.version()));
+    rename(cx, save.buffer, former)?;
+    if stays_clean {
+        undo::mark_as_saved(cx.env.node_mut(), save.buffer)?;
+    }
+    Ok(())
 }
 
 /// Gives a window's buffer the name under which it is saved from now on.

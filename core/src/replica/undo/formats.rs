@@ -34,7 +34,7 @@ pub(crate) fn reformat(node: &mut Node, id: BufferId, change: Reformat) -> Resul
 }
 
 /// Records that the buffer's current content is the one in its file.
-pub(super) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
+pub(crate) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let after = node.existing(id)?;
     if let Some(saved) = after.saved().filter(|_| after.is_modified()).cloned() {
         let saved = Saved {

@@ -99,3 +99,18 @@ fn saving_under_a_name_that_exists_offers_to_overwrite_it() {
     assert_eq!(world.disk["/t/d.rs"], "xA.RS\n");
     assert_eq!(state(&world), (None, "A.RS\n"));
 }
+
+#[test]
+fn a_refused_name_leaves_the_file_as_modified_as_it_was() {
+    for (edit, is_modified) in [("x Ctrl-S", false), ("x Ctrl-S y", true)] {
+        let mut world = equipped(100);
+        world.disk.insert("/t/d.rs".into(), "other".into());
+        world.keys(&format!("{edit} Ctrl-K Shift-F a"));
+        world.act(0, "type d.rs\\n");
+        assert!(world.screen_has("d.rs already exists"));
+
+        world.keys("Esc Alt-D");
+        assert_eq!(world.text_of(FILE).is_some(), is_modified, "{edit}");
+        assert_eq!(world.disk["/t/d.rs"], "other");
+    }
+}
