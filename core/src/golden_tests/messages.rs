@@ -766,7 +766,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with output for UIs", read("with output for UIs")),
         ("with the timeline", read("with the timeline")),
         ("with access", read("with access")),
-        ("with kept settings", Features::ALL),
+        ("with kept settings", read("with kept settings")),
+        ("with offers", Features::ALL),
     ];
     check_lines(
         file,

@@ -126,10 +126,13 @@ pub enum Feature {
     /// Internal: the daemon writes any chosen setting to the settings file.
     #[doc(hidden)]
     KeepSetting,
+    /// Internal: a UI shows the next steps that a tool's command offers.
+    #[doc(hidden)]
+    Offers,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 41] = [
+const NAMES: [(Feature, &str); 42] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -171,6 +174,7 @@ const NAMES: [(Feature, &str); 41] = [
     (Feature::Access, "access"),
     (Feature::UnclearChanges, "unclear-changes"),
     (Feature::KeepSetting, "keep-setting"),
+    (Feature::Offers, "offers"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -6,6 +6,8 @@ use apex_sdk::{ask, tasks};
 
 mod program;
 
+mod question;
+
 mod hooks;
 
 mod transcript;

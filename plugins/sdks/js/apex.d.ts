@@ -247,6 +247,15 @@ declare module "apex" {
     prompt(title: string, text?: string): Promise<string | undefined>;
     /** Like `prompt`, but the answer is neither displayed nor stored. */
     askSecret(title: string): Promise<string | undefined>;
+    /**
+     * Offers the command's next steps, as before a deletion. Keys that were typed ahead cannot
+     * answer. The result is the chosen step, or undefined if the user cancels.
+     */
+    offer(
+      title: string,
+      steps: string[],
+      options?: { detail?: string },
+    ): Promise<string | undefined>;
     /** Lets the user choose an item. The result is undefined if the user cancels. */
     pick<T extends string | Item>(
       title: string,

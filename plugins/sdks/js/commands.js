@@ -13,7 +13,7 @@ import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
 import { guarded, report, throwingRecord, toRecord } from "./errors.js";
 import { giveKey, readKey } from "./input.js";
 import { advice, checkFields, codeOf, explainMissing } from "./names.js";
-import { askSecret, pick, prompt } from "./overlays.js";
+import { askSecret, offer, pick, prompt } from "./overlays.js";
 import { whenStarted } from "./requests.js";
 
 /** @import * as apex from "apex" */
@@ -73,6 +73,14 @@ class Call {
   /** @param {string} title */
   askSecret(title) {
     return askSecret(this.id, title);
+  }
+
+  /**
+   * @param {string} title
+   * @param {string[]} steps
+   */
+  offer(title, steps, { detail = "" } = {}) {
+    return offer(this.id, title, steps, detail);
   }
 
   /**

@@ -1,6 +1,7 @@
 // Prompts and pickers as promises, and completions as a function.
 import * as overlays from "apex:tool/overlays@1.5.0";
 import * as prompts from "apex:tool/prompts@1.5.0";
+import * as questions from "apex:tool/questions@1.5.0";
 
 import { Window, bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, toRecord } from "./errors.js";
@@ -40,6 +41,18 @@ export function prompt(call, title, text) {
  */
 export function askSecret(call, title) {
   return answerTo(prompts.askSecret(call, title));
+}
+
+/**
+ * @param {bigint} call
+ * @param {string} title
+ * @param {string[]} steps
+ * @param {string} detail
+ * @returns {Promise<string | undefined>}
+ */
+export function offer(call, title, steps, detail) {
+  const id = questions.offer(call, { title, detail, choices: steps });
+  return new Promise((resolve) => dialogs.set(id, { resolve, items: new Map([[0n, [...steps]]]) }));
 }
 
 /**

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use apex_sdk::ask::Question;
+use apex_sdk::questions::{self, Question};
 use apex_sdk::{
-    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Response, Result, directories, files,
-    overlays,
+    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Response, Result, desk, directories,
+    files, overlays,
 };
 
 use crate::paths;
@@ -31,8 +31,6 @@ pub enum Outcome {
 #[derive(Default)]
 pub struct Operations {
     prompts: BTreeMap<u64, (Call, Kind, String)>,
-    /// The paths that go to the trash if the user agrees, by question.
-    deletions: BTreeMap<u64, (Call, Question, String)>,
     requests: BTreeMap<u64, (Call, Outcome)>,
     renamings: BTreeMap<u64, (Call, Renaming)>,
 }
@@ -86,9 +84,20 @@ impl Operations {
 
     fn ask_to_delete(&mut self, call: Call, subject: &str, path: &str) -> Result<Progress> {
         let title = format!("Move {subject} to the trash?");
-        let question = Question::ask(&title, WAY_BACK, &["Move to the trash", "Cancel"])?;
-        self.deletions
-            .insert(question.id(), (call, question, path.into()));
+        let is_acme = desk::setting("preset").as_deref() == Some("acme");
+        let prompt = if is_acme {
+            overlays::prompt(call.call, &format!("{title} y/n"), "")?
+        } else {
+            let question = Question {
+                title,
+                detail: WAY_BACK.into(),
+                choices: vec!["Move to the trash".into()],
+            };
+            questions::offer(call.call, &question)?
+        };
+
+        self.prompts
+            .insert(prompt, (call, Kind::Delete, path.into()));
         Ok(Progress::Pending)
     }
 
@@ -97,17 +106,12 @@ impl Operations {
         match event {
             Event::Overlay(id, event) => {
                 let (call, kind, target) = self.prompts.remove(id)?;
-                let OverlayEvent::Submitted(answer) = event else {
-                    return Some((call, Ok(Outcome::Cancelled)));
+                let answer = match event {
+                    OverlayEvent::Submitted(answer) => answer.trim(),
+                    OverlayEvent::Picked(_) => "yes",
+                    _ => return Some((call, Ok(Outcome::Cancelled))),
                 };
-                self.proceed(call, kind, &target, answer.trim())
-            }
-            Event::Answered { question, choice } => {
-                let (call, _, path) = self.deletions.remove(question)?;
-                if *choice != 0 {
-                    return Some((call, Ok(Outcome::Cancelled)));
-                }
-                self.proceed(call, Kind::Delete, &path, "")
+                self.proceed(call, kind, &target, answer)
             }
             Event::Request(id, RequestEvent::Finished(result)) => {
                 if let Some((call, renaming)) = self.renamings.remove(id) {
@@ -157,6 +161,9 @@ impl Operations {
         let (parent, name) = paths::split(target);
         let typed = paths::expand_home(answer);
         let (id, outcome) = match kind {
+            Kind::Delete if !matches!(&*answer.to_lowercase(), "y" | "yes") => {
+                return Ok(Progress::Done);
+            }
             Kind::Delete => (directories::trash(target)?, Outcome::Deleted),
             _ if answer.is_empty() => return Ok(Progress::Done),
             Kind::Create => {

@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 
 use super::manifest::Manifest;
 use super::receipts::Receipts;
-use crate::permissions::capability::{Cap, Permission, TRUSTED_PROJECT};
+use crate::permissions::capability::{Permission, TRUSTED_PROJECT};
 use crate::permissions::grants::{Extent, is_same};
 use crate::permissions::programs::{command_line, inherited};
 
@@ -120,12 +120,6 @@ fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bo
 }
 
 fn is_covered(new: &Permission, earlier: &Manifest, is_partial: bool) -> bool {
-    // Notices and questions give access to nothing, so needing them stops no tool.
-    let was_requested = earlier.wants.iter().any(|old| old.cap == new.cap);
-    if new.cap == Cap::Notify && !new.is_optional && !was_requested {
-        return true;
-    }
-
     earlier.wants.iter().any(|old| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         // A commit runs the project's hooks.
@@ -163,6 +157,7 @@ fn history() -> impl Iterator<Item = Manifest> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::permissions::capability::Cap;
 
     #[test]
     fn the_history_has_the_permissions_of_every_bundled_tool() {
@@ -214,18 +209,6 @@ mod tests {
         assert_eq!(inherited, Some(Extent::All));
         let fewer_required = versions[0].wants_digest();
         assert_eq!(inherit(current, &fewer_required, Extent::All), None);
-    }
-
-    #[test]
-    fn an_answer_for_the_tree_holds_now_that_it_asks_questions() {
-        let mut versions: Vec<_> = history().filter(|it| it.id == "org.apex.tree").collect();
-        let (current, earlier) = (versions.pop().unwrap(), versions.pop().unwrap());
-        assert!(current.wants.iter().any(|want| want.cap == Cap::Notify));
-
-        for answer in [Extent::All, Extent::Needed, Extent::Least, Extent::None] {
-            let inherited = inherit(&current, &earlier.wants_digest(), answer);
-            assert_eq!(inherited, Some(answer));
-        }
     }
 
     #[test]

@@ -5,9 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::ids::{AttachmentId, RequestId};
 use apex_core::model::entry::Exec;
-use apex_core::protocol::features::Features;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Obstacle, Update};
+use apex_core::protocol::v2::extension::overlay::{
+    Choice, CompletionRequest, Event, Item, Obstacle, Picker, ToolQuestion, Update,
+};
 use apex_daemon::channels::tool_channel::Channel;
 
 use super::bindings::{Code, Result};
@@ -36,6 +38,8 @@ pub(super) struct Dialog {
     pub(super) generation: u64,
     pub(super) item_count: usize,
     pub(super) items_len: usize,
+    /// Whether it is a picker in place of an offer, whose first item is not one of the tool's.
+    starts_with_cancel: bool,
 }
 
 /// A completion request, under the id that the tool knows.
@@ -144,6 +148,44 @@ impl Overlays {
         Ok(id)
     }
 
+    /// Offers a command's next steps, and gives the question its id.
+    pub(super) fn offer(&mut self, call: u64, question: ToolQuestion) -> Result<u64> {
+        let &Command { ui, features, .. } = self.command(call)?;
+        if features.has(Feature::Offers) {
+            return self.open(call, None, |id| {
+                Update::Offer(ToolQuestion { id, ..question })
+            });
+        }
+
+        // An older UI has only pickers. Cancel comes first, because Enter may be typed ahead.
+        let picker = Picker {
+            title: question.title,
+            directory: "/".into(),
+            ..Picker::default()
+        };
+        let item = |label: String, detail: &str| Item {
+            label,
+            detail: detail.into(),
+            location: None,
+        };
+        let summary = question.detail.lines().next().unwrap_or_default();
+        let mut items = vec![item("Cancel".into(), "")];
+        items.extend(question.choices.into_iter().map(|step| item(step, summary)));
+
+        let id = self.open(call, None, |id| Update::Picker(id, picker))?;
+        self.dialogs
+            .entry(ui)
+            .and_modify(|dialog| dialog.starts_with_cancel = true);
+        let items = Update::Items {
+            id,
+            generation: 0,
+            items,
+            is_done: true,
+        };
+        self.push(Some(ui), items)?;
+        Ok(id)
+    }
+
     pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog)> {
         let found = self.dialogs.iter().find(|(_, dialog)| dialog.id == id);
         let (ui, dialog) =
@@ -187,7 +229,10 @@ impl Overlays {
     pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
         self.outbox_len = 0;
         for (ui, update) in self.outbox.drain(..) {
-            if let Update::Popup(id, _) | Update::Picker(id, _) | Update::Prompt { id, .. } = update
+            if let Update::Popup(id, _)
+            | Update::Picker(id, _)
+            | Update::Prompt { id, .. }
+            | Update::Offer(ToolQuestion { id, .. }) = update
                 && let Some(request) = self.openers.remove(&id)
             {
                 channel.send_to_ui(ui, &ToUi::Opens(tool, request));
@@ -217,7 +262,9 @@ impl Overlays {
             }
             Event::Picked(id, _) | Event::Submitted(id, _) | Event::Cancelled(id) => {
                 self.dialogs.get(&ui).filter(|dialog| dialog.id == *id)?;
-                self.dialogs.remove(&ui);
+                if self.dialogs.remove(&ui)?.starts_with_cancel {
+                    return Some(without_cancel(event));
+                }
             }
             Event::Complete(for_tool) => {
                 let (id, request) = (next_id(), *for_tool);
@@ -232,5 +279,66 @@ impl Overlays {
             _ => return None,
         }
         Some(event)
+    }
+}
+
+/// Turns the answer to a picker that starts with Cancel into one about the remaining items.
+fn without_cancel(event: Event) -> Event {
+    let Event::Picked(id, choice) = event else {
+        return event;
+    };
+    match choice.index.and_then(|index| index.checked_sub(1)) {
+        None => Event::Cancelled(id),
+        index => Event::Picked(id, Choice { index, ..choice }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_older_ui_gets_an_offer_as_a_picker_in_which_enter_cancels() {
+        let ui = AttachmentId::new(1);
+        let picked = |id, index| {
+            let index = Some(index);
+            Event::Picked(
+                id,
+                Choice {
+                    index,
+                    ..Choice::default()
+                },
+            )
+        };
+
+        for (row, step) in [(0, None), (2, Some(1))] {
+            let mut overlays = Overlays::default();
+            overlays.commands.push_front(Command {
+                call: 7,
+                ui,
+                features: Features::SECOND_RELEASE,
+                request: None,
+                name: None,
+            });
+            let question = ToolQuestion {
+                id: 0,
+                title: "Diverged".into(),
+                detail: String::new(),
+                choices: vec!["Pull".into(), "Force".into()],
+            };
+            let id = overlays.offer(7, question).unwrap();
+            let [(_, Update::Picker(..)), (_, Update::Items { items, .. })] = &overlays.outbox[..]
+            else {
+                panic!("{:?}", overlays.outbox);
+            };
+            let labels = Vec::from_iter(items.iter().map(|item| &item.label));
+            assert_eq!(labels, ["Cancel", "Pull", "Force"]);
+
+            let event = overlays.receive(ui, &ToTool::Overlay(ui, picked(id, row)));
+            assert_eq!(
+                event,
+                Some(step.map_or(Event::Cancelled(id), |step| picked(id, step)))
+            );
+        }
     }
 }

@@ -6,6 +6,7 @@ use apex_sdk::{Call, Error, Result, files};
 use crate::diff::change::Change;
 use crate::path::Path;
 use crate::program::Program;
+use crate::question;
 use crate::recording::Recording;
 use crate::repository::{self, Direction, Repository, file_changed};
 use crate::status::{Item, Section};
@@ -178,10 +179,11 @@ async fn confirm(
     let (shortfall, unkept_count) = (trial.shortfall(), trial.unkept.len());
     trial.cancel();
     let is_agreed = match &shortfall {
-        None => ask::confirm(call, question, "Discard, and keep the text in History").await?,
+        None => question::confirm(call, question, "Discard, and keep the text in History").await?,
         Some(why) if call.is_interactive() => {
             let warning = format!("No copy can be kept. {question}");
-            ask::warn(call, &warning, ask::item("Discard for good", why)).await?
+            let step = ask::item("Discard for good", why);
+            question::warn(call, &warning, &[step]).await?.is_some()
         }
         Some(why) => {
             return Err(Error::failed(format!(

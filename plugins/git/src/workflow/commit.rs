@@ -1,6 +1,6 @@
 //! `Commit`, `Git amend` and `Git reword`.
 
-use apex_sdk::ask::Question;
+use apex_sdk::ask;
 use apex_sdk::proposals::Change;
 use apex_sdk::{BufferInfo, session};
 
@@ -11,6 +11,7 @@ use super::prepared::Prepared;
 use super::settings::Settings;
 use super::{copies, rewrite, work_tree};
 use crate::operation::{Operation, OperationKind};
+use crate::question;
 use crate::refs::Commit;
 use crate::repository::Direction;
 use crate::status::{Section, Status};
@@ -109,7 +110,8 @@ async fn offer_to_stage_all(ctx: Context<'_>, status: &Status) -> Outcome<bool> 
     let [changed, new] = [Section::Changed, Section::Untracked].map(|it| status.section(it));
     let all = [changed, new].concat();
     let has_staged = !status.section(Section::Staged).is_empty();
-    if has_staged || all.is_empty() || !ctx.call.is_interactive() {
+    let can_ask = ctx.call.is_interactive() && !question::is_acme();
+    if has_staged || all.is_empty() || !can_ask {
         return Ok(false);
     }
 
@@ -117,10 +119,16 @@ async fn offer_to_stage_all(ctx: Context<'_>, status: &Status) -> Outcome<bool> 
     if !changed.is_empty() && !new.is_empty() {
         steps.push(("Stage everything but the new files", changed));
     }
-    let labels = Vec::from_iter(steps.iter().map(|(label, _)| *label).chain(["Cancel"]));
+    let labels = Vec::from_iter(steps.iter().map(|(label, _)| *label));
     let names = Vec::from_iter(all.iter().map(|item| item.path.to_string())).join("\n");
-    let question = Question::ask("Nothing is staged for the commit", &names, &labels)?;
-    let (_, items) = steps.get(question.answer().await).ok_or(Stop::Cancelled)?;
+    let chosen = ask::offer(
+        ctx.call,
+        "Nothing is staged for the commit",
+        &names,
+        &labels,
+    )
+    .await?;
+    let (_, items) = steps[chosen.ok_or(Stop::Cancelled)?];
 
     let paths = Vec::from_iter(items.iter().map(|item| &item.path));
     work_tree::save(ctx, Some(&paths)).await?;

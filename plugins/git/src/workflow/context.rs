@@ -15,6 +15,7 @@ use crate::hooks;
 use crate::output;
 use crate::path::Path;
 use crate::program::{self, Program};
+use crate::question;
 use crate::recording::{Reach, Recording, Risk};
 use crate::refs::Commit;
 use crate::repository::Repository;
@@ -391,7 +392,7 @@ impl Context<'_> {
     }
 
     pub async fn confirm(self, question: &str, verb: &str) -> Outcome<()> {
-        let agrees = ask::confirm(self.call, question, verb).await?;
+        let agrees = question::confirm(self.call, question, verb).await?;
         agrees.then_some(()).ok_or(Stop::Cancelled)
     }
 
@@ -408,7 +409,7 @@ impl Context<'_> {
         if !self.call.is_interactive() {
             return fail(format!("{warning}; to go on, use a UI or git itself"));
         }
-        let agrees = ask::warn(self.call, warning, step).await?;
-        agrees.then_some(()).ok_or(Stop::Cancelled)
+        let chosen = question::warn(self.call, warning, &[step]).await?;
+        chosen.map(drop).ok_or(Stop::Cancelled)
     }
 }

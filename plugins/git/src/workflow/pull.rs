@@ -6,6 +6,7 @@ use super::rewrite::LATER_COUNT_MAX;
 use super::settings::{self, Settings};
 use super::{branches, merges, transfer, work_tree};
 use crate::program::Program;
+use crate::question;
 use crate::refs::Commit;
 use crate::{ask, risk};
 
@@ -155,7 +156,7 @@ async fn ask_method(ctx: Context<'_>, branch: &str) -> Outcome<&'static str> {
         ));
     }
     let items = [ask::item("Merge", ""), ask::item("Rebase", "")];
-    let index = ask::pick(ctx.call, &problem, &items).await?;
+    let index = question::choose(ctx.call, &problem, &items).await?;
     Ok(["false", "true"][index.ok_or(Stop::Cancelled)?])
 }
 

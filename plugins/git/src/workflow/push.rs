@@ -8,6 +8,7 @@ use super::context::{Context, Outcome, Stop, fail};
 use super::remotes::{self, has_more};
 use super::settings::Settings;
 use super::{branches, pull, transfer};
+use crate::question;
 use crate::refs::{self, Branch, Commit};
 use crate::{ask, output};
 
@@ -125,14 +126,14 @@ fn squeeze(line: &str) -> String {
 }
 
 async fn resolve_divergence(ctx: Context<'_>, to: &Destination, old: &str) -> Outcome {
-    let mut items = vec![ask::item("Cancel", ""), force_item(ctx, to, old).await?];
+    let mut items = vec![force_item(ctx, to, old).await?];
     if to.is_upstream {
-        items.insert(1, ask::item("Pull first", "keeps its commits"));
+        items.insert(0, ask::item("Pull first", "keeps its commits"));
     }
     let question = format!("{} has other commits, up to {old:.7}", to.name()?);
-    match ask::pick(ctx.call, &question, &items).await? {
-        None | Some(0) => Err(Stop::Cancelled),
-        Some(1) if to.is_upstream => pull::pull(ctx, "").await,
+    match question::warn(ctx.call, &question, &items).await? {
+        None => Err(Stop::Cancelled),
+        Some(0) if to.is_upstream => pull::pull(ctx, "").await,
         Some(_) => overwrite(ctx, to, old).await,
     }
 }

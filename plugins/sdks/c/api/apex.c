@@ -540,6 +540,9 @@ extern void __wasm_import_questions_ask(uint8_t *, size_t, uint8_t *, size_t, ui
 __attribute__((__import_module__("apex:tool/questions@1.5.0"), __import_name__("withdraw")))
 extern void __wasm_import_questions_withdraw(int64_t);
 
+__attribute__((__import_module__("apex:tool/questions@1.5.0"), __import_name__("offer")))
+extern void __wasm_import_questions_offer(int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
+
 // Imported Functions from `apex:tool/input@1.5.0`
 
 __attribute__((__import_module__("apex:tool/input@1.5.0"), __import_name__("bind")))
@@ -2327,6 +2330,13 @@ void questions_question_free(questions_question_t *ptr) {
 }
 
 void questions_result_u64_error_free(questions_result_u64_error_t *ptr) {
+  if (!ptr->is_err) {
+  } else {
+    questions_error_free(&ptr->val.err);
+  }
+}
+
+void questions_result_overlay_id_error_free(questions_result_overlay_id_error_t *ptr) {
   if (!ptr->is_err) {
   } else {
     questions_error_free(&ptr->val.err);
@@ -7277,6 +7287,37 @@ bool questions_ask(questions_question_t *question, uint64_t *ret, questions_erro
 
 void questions_withdraw(uint64_t id) {
   __wasm_import_questions_withdraw((int64_t) (id));
+}
+
+bool questions_offer(questions_call_id_t call, questions_question_t *question, questions_overlay_id_t *ret, questions_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(8+4*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_questions_offer((int64_t) (call), (uint8_t *) ((*question).title).ptr, ((*question).title).len, (uint8_t *) ((*question).detail).ptr, ((*question).detail).len, (uint8_t *) ((*question).choices).ptr, ((*question).choices).len, ptr);
+  questions_result_overlay_id_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (uint64_t) (*((int64_t*) (ptr + 8)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + 8))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (8+1*sizeof(void*))))), (*((size_t*) (ptr + (8+2*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (8+3*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
 }
 
 bool input_bind(uint32_t context, input_list_binding_t *bindings, input_error_t *err) {

@@ -1885,7 +1885,11 @@ typedef struct {
   size_t len;
 } consoles_list_segment_t;
 
+typedef types_call_id_t questions_call_id_t;
+
 typedef types_error_t questions_error_t;
+
+typedef overlays_overlay_id_t questions_overlay_id_t;
 
 // A question. Its texts are shown whole. Control characters are displayed, never interpreted.
 typedef struct questions_question_t {
@@ -1904,6 +1908,14 @@ typedef struct {
     questions_error_t err;
   } val;
 } questions_result_u64_error_t;
+
+typedef struct {
+  bool is_err;
+  union {
+    questions_overlay_id_t ok;
+    questions_error_t err;
+  } val;
+} questions_result_overlay_id_error_t;
 
 typedef types_call_id_t input_call_id_t;
 
@@ -3234,6 +3246,10 @@ extern bool consoles_exists(apex_string_t *name);
 extern bool questions_ask(questions_question_t *question, uint64_t *ret, questions_error_t *err);
 // Withdraws one of this tool's questions, if it is open. No event follows.
 extern void questions_withdraw(uint64_t id);
+// Offers the next steps of a command, in the UI that ran it. Unlike `ask`, it opens at once,
+// needs no permission, and ends like a picker: with `overlay-events.picked` and the index of a
+// choice, or with `cancelled`. Keys that were typed ahead cannot answer. apex adds "Cancel".
+extern bool questions_offer(questions_call_id_t call, questions_question_t *question, questions_overlay_id_t *ret, questions_error_t *err);
 
 // Imported Functions from `apex:tool/input@1.5.0`
 // Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
@@ -3838,6 +3854,8 @@ void questions_error_free(questions_error_t *ptr);
 void questions_question_free(questions_question_t *ptr);
 
 void questions_result_u64_error_free(questions_result_u64_error_t *ptr);
+
+void questions_result_overlay_id_error_free(questions_result_overlay_id_error_t *ptr);
 
 void input_error_free(input_error_t *ptr);
 

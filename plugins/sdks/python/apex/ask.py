@@ -36,6 +36,18 @@ async def pick(call: Call, title: str, labels: Sequence[str]) -> int | None:
     return event.choice.index if isinstance(event, Picked) else None
 
 
+async def offer(call: Call, title: str, steps: Sequence[str], detail: str = "") -> int | None:
+    """Offers a command's next steps, and returns the index of the user's choice.
+
+    Unlike in a picker, keys that were typed ahead cannot answer.
+    """
+    _check_interactive(call)
+    offered = questions.offer(call.call, questions.Question(title, detail, list(steps)))
+
+    event = await _closed(offered)
+    return event.choice.index if isinstance(event, Picked) else None
+
+
 async def question(title: str, choices: Sequence[str], detail: str = "") -> int:
     """Asks at any time, and returns the index of the choice. Typing cannot answer.
 

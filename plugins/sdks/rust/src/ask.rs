@@ -32,20 +32,29 @@ pub async fn pick(call: &Call, title: &str, items: &[Item]) -> Result<Option<usi
         overlays::add_items(picker, 0, batch, false)?;
     }
     overlays::add_items(picker, 0, &[], true)?;
-    let OverlayEvent::Picked(choice) = Dialog(picker).result().await else {
-        return Ok(None);
-    };
-    let index = choice.index.map(|index| index as usize);
-    Ok(index.filter(|index| *index < items.len()))
+    Ok(picked(picker, items.len()).await)
 }
 
-/// Asks before a step that can be taken back. Enter agrees, and so does a script.
+/// Offers a command's next steps, and returns the index of the one that the user chooses. Unlike
+/// in a picker, keys that were typed ahead cannot answer. Cuts each text to the allowed length.
+pub async fn offer(
+    call: &Call,
+    title: &str,
+    detail: &str,
+    steps: &[&str],
+) -> Result<Option<usize>> {
+    check_interactive(call)?;
+    let offer = questions::offer(call.call, &clipped(title, detail, steps))?;
+    Ok(picked(offer, steps.len()).await)
+}
+
+/// Asks in a picker before a step that can be taken back. Enter agrees, and so does a script.
 pub async fn confirm(call: &Call, question: &str, verb: &str) -> Result<bool> {
     let items = [item(verb, ""), item("Cancel", "")];
     Ok(!call.is_interactive() || pick(call, question, &items).await? == Some(0))
 }
 
-/// Asks before a step that is hard to take back. Enter cancels, because it may be typed ahead.
+/// The same for a step that is hard to take back. Enter cancels, because it may be typed ahead.
 pub async fn warn(call: &Call, warning: &str, step: Item) -> Result<bool> {
     Ok(pick(call, warning, &[item("Cancel", ""), step]).await? == Some(1))
 }
@@ -95,6 +104,14 @@ impl Drop for Dialog {
     }
 }
 
+async fn picked(overlay: u64, count: usize) -> Option<usize> {
+    let OverlayEvent::Picked(choice) = Dialog(overlay).result().await else {
+        return None;
+    };
+    let index = choice.index? as usize;
+    (index < count).then_some(index)
+}
+
 async fn submitted(prompt: u64) -> Option<String> {
     match Dialog(prompt).result().await {
         OverlayEvent::Submitted(text) => Some(text),
@@ -120,12 +137,7 @@ pub struct Question {
 impl Question {
     /// Requires `notify`. Cuts each text to the length that apex allows.
     pub fn ask(title: &str, detail: &str, choices: &[&str]) -> Result<Self> {
-        let question = questions::Question {
-            title: clip(title, 900),
-            detail: clip(detail, 60_000),
-            choices: choices.iter().map(|choice| clip(choice, 200)).collect(),
-        };
-        let id = questions::ask(&question)?;
+        let id = questions::ask(&clipped(title, detail, choices))?;
         let answers = tasks::Inbox::new(move |event| choice_for(id, event));
         Ok(Self { id, answers })
     }
@@ -149,6 +161,14 @@ impl Question {
 impl Drop for Question {
     fn drop(&mut self) {
         questions::withdraw(self.id);
+    }
+}
+
+fn clipped(title: &str, detail: &str, choices: &[&str]) -> questions::Question {
+    questions::Question {
+        title: clip(title, 900),
+        detail: clip(detail, 60_000),
+        choices: choices.iter().map(|choice| clip(choice, 200)).collect(),
     }
 }
 

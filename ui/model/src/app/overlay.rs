@@ -28,6 +28,9 @@ use crate::input::Input;
 use crate::input::key::Key;
 use crate::view::floating::keys::KeyHints;
 
+/// The time after which the user has seen a new list or question, and means what it shows.
+const REACTION_MS: u64 = 400;
+
 /// What an overlay can act on.
 #[derive(Debug)]
 pub(super) struct Context<'a> {

@@ -7,6 +7,9 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+/// Internal: both kinds of question have it.
+#[doc(hidden)]
+pub use super::overlay::ToolQuestion;
 use super::{call, overlay, payload};
 use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
@@ -47,16 +50,6 @@ pub enum ToUi {
     /// Internal: replaces all of a tool's open questions.
     #[doc(hidden)]
     Questions(AttachmentId, Vec<ToolQuestion>),
-}
-
-/// Internal: a question with choices. `wit/1.3/questions.wit` documents the fields.
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ToolQuestion {
-    pub id: u64,
-    pub title: String,
-    pub detail: String,
-    pub choices: Vec<String>,
 }
 
 /// Internal: a text in the top row. `wit/1.3/status.wit` documents the fields.

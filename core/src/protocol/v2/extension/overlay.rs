@@ -72,6 +72,20 @@ pub enum Update {
     /// Internal: only a UI with [`Feature::Secrets`] decodes it.
     #[doc(hidden)]
     Secret(SecretQuestion),
+    /// Internal: the next steps of a command. The answer is that of a picker with the question's
+    /// id. Only a UI with [`Feature::Offers`] decodes it.
+    #[doc(hidden)]
+    Offer(ToolQuestion),
+}
+
+/// Internal: a question with choices. `wit/1.3/questions.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ToolQuestion {
+    pub id: u64,
+    pub title: String,
+    pub detail: String,
+    pub choices: Vec<String>,
 }
 
 /// Internal: a question whose answer is stored nowhere.
@@ -217,7 +231,7 @@ impl Item {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
     pub generation: u64,
     pub index: Option<u32>,

@@ -106,6 +106,7 @@ fn overlay(update: &Update) -> Vec<String> {
         }
         Update::Status { text, .. } => vec![format!("status {text:?}")],
         Update::Secret(question) => vec![format!("secret {:?}", question.text)],
+        Update::Offer(offer) => vec![format!("offer {:?} {:?}", offer.title, offer.choices)],
         Update::Close(_) => vec!["close overlay".into()],
         Update::CommandBlocked { name, error, .. } => vec![format!("blocked {name} {error:?}")],
         _ => Vec::new(),

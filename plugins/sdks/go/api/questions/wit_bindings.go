@@ -13,7 +13,9 @@ import (
 	"unsafe"
 )
 
+type CallId = uint64
 type Error = apex_tool_types.Error
+type OverlayId = uint64
 
 // A question. Its texts are shown whole. Control characters are displayed, never interpreted.
 type Question struct {
@@ -73,5 +75,47 @@ func wasm_import_withdraw(arg0 int64)
 func Withdraw(id uint64) {
 
 	wasm_import_withdraw(int64(id))
+
+}
+
+//go:wasmimport apex:tool/questions@1.5.0 offer
+func wasm_import_offer(arg0 int64, arg1 uintptr, arg2 uint32, arg3 uintptr, arg4 uint32, arg5 uintptr, arg6 uint32, arg7 uintptr)
+
+func Offer(call uint64, question Question) witTypes.Result[uint64, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (8 + 4*4), 8))
+	utf8 := unsafe.Pointer(unsafe.StringData((question).Title))
+	pinner.Pin(utf8)
+	utf80 := unsafe.Pointer(unsafe.StringData((question).Detail))
+	pinner.Pin(utf80)
+	slice := (question).Choices
+	length := uint32(len(slice))
+	result := witRuntime.Allocate(pinner, uintptr(length*(2*4)), 4)
+	for index, element := range slice {
+		base := unsafe.Add(result, index*(2*4))
+		utf81 := unsafe.Pointer(unsafe.StringData(element))
+		pinner.Pin(utf81)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len(element)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf81)))
+
+	}
+
+	wasm_import_offer(int64(call), uintptr(utf8), uint32(len((question).Title)), uintptr(utf80), uint32(len((question).Detail)), uintptr(result), length, returnArea)
+	var result2 witTypes.Result[uint64, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result2 = witTypes.Ok[uint64, apex_tool_types.Error](uint64(*(*int64)(unsafe.Add(unsafe.Pointer(returnArea), 8))))
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 1*4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 2*4))))
+
+		result2 = witTypes.Err[uint64, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 8))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 3*4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result3 := result2
+	return result3
 
 }

@@ -194,7 +194,7 @@ impl Router {
                 return;
             }
             Received::Message(ToUi::Questions(tool, questions)) => {
-                return self.calls().on_questions(ws, tool, questions);
+                return self.overlays.protected.choice.set(tool, questions);
             }
             Received::Message(ToUi::Segments(tool, segments)) => {
                 ws.segments.insert(tool, segments);

@@ -63,7 +63,11 @@ impl Calls<'_> {
         let command = self.running.openers.remove(&tool);
         let is_invited = dialogs.is_invited(tools::name(ws, tool), command);
         match update {
-            Update::Picker(id, _) | Update::Prompt { id, .. } if !is_invited => {
+            Update::Picker(id, _)
+            | Update::Prompt { id, .. }
+            | Update::Offer(ToolQuestion { id, .. })
+                if !is_invited =>
+            {
                 return tools::send(ws, tool, Event::Cancelled(id));
             }
             Update::Popup(id, contents) => {
@@ -71,9 +75,16 @@ impl Calls<'_> {
                 return assist.show(ws, popup, command.is_some());
             }
             Update::Secret(question) => return self.ask_secret(ws, tool, question),
-            Update::Close(id) => protected
-                .secret
-                .withdraw(|of, other| of == tool && other == id),
+            Update::Offer(steps) => {
+                dialogs.cancel(ws);
+                protected.choice.offer_for(ws, tool, steps);
+                return self.running.move_on(true);
+            }
+            Update::Close(id) => {
+                let is_closed = |of, other| of == tool && other == id;
+                protected.secret.withdraw(is_closed);
+                protected.choice.withdraw_offer(is_closed);
+            }
             // This names no request, so it counts only with a daemon that sends no steps.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}
@@ -83,31 +94,6 @@ impl Calls<'_> {
             if dialogs.is_open() && !dialogs.is_waiting() {
                 self.running.move_on(true);
             }
-        }
-    }
-
-    /// Takes a tool's open questions. One that answers the user's command takes the keyboard.
-    pub(crate) fn on_questions(
-        &mut self,
-        ws: &mut Workspace,
-        tool: AttachmentId,
-        all: Vec<ToolQuestion>,
-    ) {
-        let keys = &mut self.keys;
-        let dialogs = &keys.overlays.dialogs;
-        // A dialog that is still expected only holds the keys for the answer.
-        let is_free = !keys.overlays.has_keyboard() || dialogs.is_waiting();
-        let is_invited =
-            is_free && !keys.macros.is_playing() && dialogs.is_invited(tools::name(ws, tool), None);
-
-        if keys
-            .overlays
-            .protected
-            .choice
-            .set((tool, all), is_invited, ws.now)
-        {
-            keys.overlays.dialogs.cancel(ws);
-            self.running.move_on(true);
         }
     }
 

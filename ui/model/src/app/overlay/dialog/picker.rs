@@ -11,6 +11,7 @@ use super::preview::Preview;
 use super::unlisted::{self, Lookup};
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::overlay::Context;
+use crate::app::overlay::REACTION_MS;
 use crate::app::overlay::field::Field;
 use crate::app::screen::sheet::Sheet;
 use crate::app::windows::recent_files;
@@ -21,8 +22,6 @@ use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::floating::key_footer;
 use crate::view::grid::Grid;
 
-/// After this long without typing, the user has seen the list and means the row that it shows.
-const REACTION_MS: u64 = 400;
 const CLOSING_HINT: &str = "; Esc closes";
 
 /// A key whose result depends on the items, and which therefore waits for them.

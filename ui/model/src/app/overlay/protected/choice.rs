@@ -1,7 +1,6 @@
 //! The questions that tools ask at any time, and the next steps that commands offer.
 //!
-//! 1. A tool's question is only announced until the user opens it, unless it answers the user's
-//!    command and can be cancelled.
+//! 1. A tool's question is only announced until the user opens it. A command's steps open at once.
 //! 2. No choice is selected at first, and no key that types selects one.
 //! 3. A box that a command has opened can be answered only once it has been visible, so keys and
 //!    clicks that were on their way do nothing. In a box that the user has opened, a click selects
@@ -11,9 +10,11 @@
 use apex_core::exec::{Invocation, Kind, Step};
 use apex_core::ids::{AttachmentId, Millis, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
+use apex_core::protocol::v2::extension::overlay::{Choice, Event};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
+use crate::app::overlay::REACTION_MS;
 use crate::app::overlay::canvas::{Canvas, add_dialog, answers};
 use crate::app::screen::sheet::Sheet;
 use crate::app::tools::{self, channel};
@@ -26,9 +27,7 @@ use crate::layout::wrap::spelled;
 use crate::view::file_row::shortened;
 use crate::view::floating::choice::Page;
 
-/// How long a question is visible before it can be answered.
-pub(super) const REACTION_MS: u64 = 400;
-/// The last choice of a question that a command can open.
+/// The last choice among a command's steps.
 const CANCEL: &str = "Cancel";
 
 #[derive(Debug, Default)]
@@ -45,8 +44,7 @@ pub(crate) struct ChoicePrompt {
 #[derive(Debug)]
 struct Open {
     asked: (AttachmentId, ToolQuestion),
-    /// What each choice but the last runs, if apex itself asks.
-    steps: Option<Vec<Invocation>>,
+    origin: Origin,
     /// When it can be answered, if a command has opened it.
     answerable_at: Option<Millis>,
     /// The first visible line.
@@ -54,36 +52,47 @@ struct Open {
     selected: Option<usize>,
 }
 
+/// The source of the open question, which decides where its answer goes.
+#[derive(Debug)]
+enum Origin {
+    /// A tool's list of questions.
+    Announced,
+    /// One of apex's commands, which has ended. Each step runs another.
+    BuiltIn(Vec<Invocation>),
+    /// A tool's command, which waits for the answer.
+    Offer,
+    /// The same after the tool has closed it or stopped.
+    Withdrawn,
+}
+
 impl ChoicePrompt {
-    /// Replaces a tool's questions. With `is_invited`, the user's last input ran a command of that
-    /// tool. Returns whether a question has opened.
-    pub(crate) fn set(
-        &mut self,
-        (tool, questions): (AttachmentId, Vec<ToolQuestion>),
-        is_invited: bool,
-        now: Millis,
-    ) -> bool {
+    /// Replaces a tool's questions.
+    pub(crate) fn set(&mut self, tool: AttachmentId, questions: Vec<ToolQuestion>) {
         let is_current = |asked: &(_, _)| asked.0 != tool || questions.contains(&asked.1);
         self.waiting.retain(is_current);
         self.sent.retain(is_current);
 
-        let was_open = self.is_open();
         for asked in questions.into_iter().map(|question| (tool, question)) {
-            if self.waiting.contains(&asked) || self.sent.contains(&asked) {
-                continue;
+            if !self.waiting.contains(&asked) && !self.sent.contains(&asked) {
+                self.waiting.push(asked);
             }
-            let can_be_cancelled = asked.1.choices.last().is_some_and(|last| last == CANCEL);
-            if is_invited && can_be_cancelled && !self.is_open() {
-                self.open = Some(Open::by_command(asked.clone(), None, now));
-            }
-            self.waiting.push(asked);
         }
-        self.is_open() && !was_open
     }
 
     pub(crate) fn withdraw(&mut self, is_gone: impl Fn(AttachmentId) -> bool) {
         self.waiting.retain(|asked| !is_gone(asked.0));
         self.sent.retain(|asked| !is_gone(asked.0));
+        self.withdraw_offer(|tool, _| is_gone(tool));
+    }
+
+    /// Ends a command's question, if `is_gone` holds for its tool and its id.
+    pub(crate) fn withdraw_offer(&mut self, is_gone: impl Fn(AttachmentId, u64) -> bool) {
+        if let Some(open) = &mut self.open
+            && matches!(open.origin, Origin::Offer)
+            && is_gone(open.asked.0, open.asked.1.id)
+        {
+            open.origin = Origin::Withdrawn;
+        }
     }
 
     pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
@@ -115,7 +124,7 @@ impl ChoicePrompt {
         self.waiting.rotate_left(1);
         self.open = Some(Open {
             asked,
-            steps: None,
+            origin: Origin::Announced,
             answerable_at: None,
             top: 0,
             selected: None,
@@ -123,70 +132,124 @@ impl ChoicePrompt {
         Ok(intent)
     }
 
-    /// Asks one of apex's own questions.
-    pub(crate) fn offer(&mut self, ws: &Workspace, title: &str, detail: &str, steps: Vec<Step>) {
-        let labels = steps.iter().map(|step| step.label.clone());
+    /// Offers the next steps of one of apex's own commands.
+    pub(crate) fn offer(
+        &mut self,
+        ws: &mut Workspace,
+        title: &str,
+        detail: &str,
+        steps: Vec<Step>,
+    ) {
         let question = ToolQuestion {
             id: 0,
             title: ws.relative(title),
             detail: ws.relative(detail),
-            choices: labels.chain([CANCEL.into()]).collect(),
+            choices: steps.iter().map(|step| step.label.clone()).collect(),
         };
         let steps = steps.into_iter().map(|step| step.invocation).collect();
-        self.open = Some(Open::by_command((SERVER, question), Some(steps), ws.now));
+        self.open_steps(ws, (SERVER, question), Origin::BuiltIn(steps));
     }
 
-    /// Closes one of apex's own questions for a user who types a command instead, or who quits.
-    /// Returns whether the input, given after the key bindings, is such a one.
-    pub(super) fn give_way(&mut self, ws: &Workspace, bound: Option<&Input>) -> bool {
+    /// Offers the next steps of a tool's command.
+    pub(crate) fn offer_for(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        steps: ToolQuestion,
+    ) {
+        self.open_steps(ws, (tool, steps), Origin::Offer);
+    }
+
+    fn open_steps(
+        &mut self,
+        ws: &mut Workspace,
+        mut asked: (AttachmentId, ToolQuestion),
+        origin: Origin,
+    ) {
+        self.cancel(ws);
+
+        asked.1.choices.push(CANCEL.into());
+        self.open = Some(Open {
+            asked,
+            origin,
+            answerable_at: Some(ws.now.after(REACTION_MS)),
+            top: 0,
+            selected: None,
+        });
+    }
+
+    /// Cancels a command's question for a user who types a command instead, or who quits. Returns
+    /// whether the input, given after the key bindings, is such a one.
+    pub(super) fn give_way(&mut self, ws: &mut Workspace, bound: Option<&Input>) -> bool {
         let leaves = bound.is_some_and(|input| {
             let is_ex = ws.has_vim_keys() && *input == Input::typed(':');
             is_ex || *input == Input::Action(Action::COMMAND_LINE) || input.kind() == Kind::Exit
         });
-        self.open
-            .take_if(|open| leaves && open.steps.is_some())
-            .is_some()
+        let gives_way = leaves && self.open.as_ref().is_some_and(Open::is_of_command);
+        if gives_way {
+            self.cancel(ws);
+        }
+        gives_way
     }
 
-    /// Closes the box. A tool's question stays announced, unless a command waits for it.
+    /// Closes the box. A question that was announced stays so.
     pub(super) fn cancel(&mut self, ws: &mut Workspace) {
-        let open = self.open.take().filter(|open| !self.has_ended(open));
-        if let Some(open) = open.filter(|open| open.steps.is_none() && open.is_of_command()) {
-            let last = open.asked.1.choices.len() - 1;
-            self.send(ws, open, last);
+        if let Some(open) = self.open.take()
+            && matches!(open.origin, Origin::Offer)
+        {
+            let (tool, question) = open.asked;
+            tools::send(ws, tool, Event::Cancelled(question.id));
         }
     }
 
     fn answer(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
-        if self.open.as_ref().is_some_and(|open| self.has_ended(open)) {
+        let Some(open) = &self.open else {
+            return Ok(None);
+        };
+        if self.has_ended(open) {
             self.open = None;
             return miss("that question was answered elsewhere or withdrawn");
         }
         // A step says for itself what it needs, and one must be able to quit while offline.
-        if self.open.as_ref().is_some_and(|open| open.steps.is_none()) {
+        if !matches!(open.origin, Origin::BuiltIn(_)) {
             ws.require_connection()?;
             ws.require_full_ui()?;
         }
-
-        let open = self.open.take_if(|open| open.selected.is_some());
-        let Some((choice, open)) = open.and_then(|open| Some((open.selected?, open))) else {
+        let Some(choice) = open.selected else {
             return miss("choose an answer with Down, or close the question with Esc");
         };
-        if let Some(steps) = open.steps {
-            return Ok(steps.into_iter().nth(choice).map(Intent::Confirmed));
+
+        let is_cancel = open.is_of_command() && choice + 1 == open.asked.1.choices.len();
+        if is_cancel {
+            self.cancel(ws);
+            return Ok(None);
         }
-        self.send(ws, open, choice);
-        Ok(None)
+        Ok(self.deliver(ws, choice))
     }
 
-    fn send(&mut self, ws: &mut Workspace, open: Open, choice: usize) {
-        // If the link loses the answer, the question returns with the next subscription.
-        self.waiting.retain(|asked| *asked != open.asked);
-        self.answered = open.is_of_command().then_some(open.asked.0);
-
-        let (tool, question) = &open.asked;
-        channel::send(&mut ws.session, ToTool::Choice(*tool, question.id, choice));
-        self.sent.push(open.asked);
+    /// Closes the box with a choice. Returns the step, if apex itself has to take it.
+    fn deliver(&mut self, ws: &mut Workspace, choice: usize) -> Option<Intent> {
+        let Open { asked, origin, .. } = self.open.take()?;
+        let (tool, question) = &asked;
+        match origin {
+            Origin::BuiltIn(steps) => return steps.into_iter().nth(choice).map(Intent::Confirmed),
+            Origin::Offer => {
+                let picked = Choice {
+                    index: choice.try_into().ok(),
+                    ..Choice::default()
+                };
+                tools::send(ws, *tool, Event::Picked(question.id, picked));
+                self.answered = Some(*tool);
+            }
+            Origin::Announced => {
+                // If the link loses the answer, the question returns with the next subscription.
+                channel::send(&mut ws.session, ToTool::Choice(*tool, question.id, choice));
+                self.waiting.retain(|other| *other != asked);
+                self.sent.push(asked);
+            }
+            Origin::Withdrawn => {}
+        }
+        None
     }
 
     fn click(&mut self, ws: &mut Workspace, choice: usize) -> Result<Option<Intent>> {
@@ -205,7 +268,11 @@ impl ChoicePrompt {
     }
 
     fn has_ended(&self, open: &Open) -> bool {
-        open.steps.is_none() && !self.waiting.contains(&open.asked)
+        match open.origin {
+            Origin::Announced => !self.waiting.contains(&open.asked),
+            Origin::BuiltIn(_) | Origin::Offer => false,
+            Origin::Withdrawn => true,
+        }
     }
 
     pub(super) fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result<Option<Intent>> {
@@ -248,20 +315,6 @@ impl ChoicePrompt {
 }
 
 impl Open {
-    fn by_command(
-        asked: (AttachmentId, ToolQuestion),
-        steps: Option<Vec<Invocation>>,
-        now: Millis,
-    ) -> Self {
-        Self {
-            asked,
-            steps,
-            answerable_at: Some(now.after(REACTION_MS)),
-            top: 0,
-            selected: None,
-        }
-    }
-
     const fn is_of_command(&self) -> bool {
         self.answerable_at.is_some()
     }
@@ -318,9 +371,9 @@ impl ChoicePrompt {
             true => "Answered or withdrawn  Enter: close".into(),
             false => format!("{next}Esc: {}", open.way_out()),
         };
-        let title = match open.steps {
-            Some(_) => "apex".into(),
-            None => format!("{} asks", tools::name(ws, open.asked.0)),
+        let title = match open.origin {
+            Origin::BuiltIn(_) => "apex".into(),
+            _ => format!("{} asks", tools::name(ws, open.asked.0)),
         };
         match canvas {
             Canvas::Cells(grid) => page.paint(grid, [&title, &keys], open.top, open.selected),

@@ -21,9 +21,9 @@ use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::text::name::{one_line, quote};
 
-use super::choice::REACTION_MS;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
+use crate::app::overlay::REACTION_MS;
 use crate::app::overlay::canvas::Canvas;
 use crate::app::part::Reply;
 use crate::app::terminal;

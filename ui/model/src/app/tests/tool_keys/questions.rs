@@ -1,6 +1,7 @@
-//! The questions that tools ask outside a command.
+//! The questions that tools ask outside a command, and the steps that commands offer.
 
 use apex_core::protocol::v2::extension::channel::ToolQuestion;
+use apex_core::protocol::v2::extension::overlay::Event as OverlayEvent;
 
 use super::*;
 
@@ -61,27 +62,70 @@ fn the_keys_for_a_question_that_has_ended_go_nowhere() {
     assert!(answers(&rig).is_empty());
 }
 
+fn offered_after(keys: &str) -> Rig {
+    let mut rig = Rig::new("|");
+    rig.keys(keys);
+    let steps = ToolQuestion {
+        id: 1,
+        title: "Delete it?".into(),
+        detail: String::new(),
+        choices: vec!["Delete".into()],
+    };
+    rig.send(ToUi::Overlay(rig.tool, Update::Offer(steps)));
+    rig
+}
+
+/// Returns the chosen steps, with `None` for a cancelled offer.
+fn steps(rig: &Rig) -> Vec<Option<u32>> {
+    let mut steps = Vec::new();
+    for (_, request) in &rig.world.uis[0].requests {
+        if let extension::Request::ToTool(ToTool::Overlay(_, event)) = request {
+            match event {
+                OverlayEvent::Picked(1, choice) => steps.push(choice.index),
+                OverlayEvent::Cancelled(1) => steps.push(None),
+                _ => {}
+            }
+        }
+    }
+    steps
+}
+
 #[test]
-fn a_question_that_answers_the_users_command_opens_and_is_cancelled_by_esc() {
-    for (keys, answer) in [("Esc", 1), ("Down Enter", 0)] {
-        let mut rig = Rig::new("|");
-        rig.keys("F12 y Enter");
-        let question = ToolQuestion {
-            id: 1,
-            title: "Delete it?".into(),
-            detail: String::new(),
-            choices: vec!["Delete".into(), "Cancel".into()],
-        };
-        rig.send(ToUi::Questions(rig.tool, vec![question.clone()]));
+fn only_keys_that_follow_the_sight_of_an_offer_answer_it() {
+    for (keys, step) in [
+        ("Down Enter", Some(0)),
+        ("Down Down Enter", None),
+        ("Esc", None),
+        ("F8", None),
+    ] {
+        let mut rig = offered_after("F12 y Enter Down Enter");
         assert_eq!(rig.keys("Down Enter"), "|");
-        assert!(answers(&rig).is_empty());
+        assert!(steps(&rig).is_empty());
 
         rig.world.pass(400);
         rig.keys(keys);
-        assert_eq!(answers(&rig), [answer]);
-
-        // The tool lists it once more, before it has seen the answer.
-        rig.send(ToUi::Questions(rig.tool, vec![question]));
+        assert_eq!(steps(&rig), [step], "{keys}");
         assert!(!rig.world.screen_has("Delete it?"));
+    }
+}
+
+#[test]
+fn an_offer_that_the_user_has_not_asked_for_is_cancelled_unseen() {
+    let mut rig = offered_after("a");
+    assert_eq!(steps(&rig), [None]);
+    assert_eq!(rig.keys("b"), "ab|");
+}
+
+#[test]
+fn the_keys_for_an_offer_that_has_ended_go_nowhere() {
+    for has_stopped in [false, true] {
+        let mut rig = offered_after("F12");
+        rig.send(match has_stopped {
+            true => ToUi::ToolStopped(rig.tool),
+            false => ToUi::Overlay(rig.tool, Update::Close(1)),
+        });
+        rig.world.pass(400);
+        assert_eq!(rig.keys("Down Enter a"), "a|");
+        assert!(steps(&rig).is_empty());
     }
 }
