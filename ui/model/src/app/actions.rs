@@ -34,6 +34,7 @@ use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, built_in, on_selection};
 use crate::app::overlay::popup::KeyList;
+use crate::app::overlay::search::Switch;
 use crate::app::router::{Function, Router};
 use crate::app::screen::hints;
 use crate::app::table::{Answers, ArgumentPrompt};
@@ -155,8 +156,14 @@ const TABLE: &[(&str, &[Row])] = &[
             .spare("Ctrl-Alt-Enter")
             .label("Replace all", "").listed(&[]),
         call("toggle-regex", "", "switch searches between text and regular expressions",
-            |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) })
+            |ui, ws| { ui.overlays.search.toggle(ws, Switch::Regex); Ok(()) })
             .label("Toggle regex search", "regular expression"),
+        call("toggle-match-case", "", "make searches match case, or stop",
+            |ui, ws| { ui.overlays.search.toggle(ws, Switch::Case); Ok(()) })
+            .label("Toggle match case", "case sensitive search"),
+        call("toggle-whole-word", "", "make searches match only whole words, or stop",
+            |ui, ws| { ui.overlays.search.toggle(ws, Switch::Word); Ok(()) })
+            .label("Toggle whole word", "match whole word search"),
         ask("look-back", "Shift-F6", "search backwards for the selection or word",
             |_, ws| on_selection(ws, |view, at| Invocation::LookBack { view, at }))
             .label("Find word backwards", ""),

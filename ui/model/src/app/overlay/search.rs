@@ -9,6 +9,7 @@ mod offset;
 mod pattern;
 mod position;
 mod replace;
+mod switches;
 mod syntax;
 pub(crate) mod vim;
 
@@ -28,6 +29,8 @@ use self::pattern::{SCAN_COUNT_MAX, Syntax};
 use self::position::Position;
 pub(crate) use self::replace::MATCH_COUNT_MAX;
 use self::replace::{Confirmation, Replace, ReplaceError};
+pub(crate) use self::switches::Switch;
+use self::switches::Switches;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::intent::Intent;
 use crate::app::overlay::canvas::Canvas;
@@ -47,7 +50,7 @@ const QUERY_COUNT_MAX: u64 = 1000;
 pub(crate) struct Search {
     bar: Option<Bar>,
     pattern: Option<Rc<Pattern>>,
-    is_regex: bool,
+    switches: Switches,
     /// Whether `n` searches backwards.
     is_backward: bool,
     pub(crate) offset: Offset,
@@ -168,7 +171,7 @@ impl Search {
     }
 
     fn syntax(&self, ws: &Workspace) -> Syntax {
-        if !self.is_regex {
+        if !self.switches.has(Switch::Regex) {
             return Syntax::Literal;
         }
         match Dialect::from_settings(&ws.state().meta().settings) {
@@ -177,13 +180,16 @@ impl Search {
         }
     }
 
-    pub(crate) fn toggle_regex(&mut self, ws: &mut Workspace) {
-        self.is_regex = !self.is_regex;
-        ws.info(if self.is_regex {
-            "searches use regular expressions"
-        } else {
-            "searches use literal text"
-        });
+    pub(crate) fn toggle(&mut self, ws: &mut Workspace, switch: Switch) {
+        self.switches.toggle(switch);
+        ws.info(switch.describe(self.switches.has(switch)));
+
+        // The next match follows the switch. The query keeps the syntax that it was written in.
+        if let Some(last) = &self.pattern
+            && let Ok(pattern) = Pattern::new(&last.query, last.syntax, self.switches)
+        {
+            self.pattern = Some(pattern.reporting_to(&ws.session.progress));
+        }
     }
 
     /// Selects the next or previous match. Before any search, the query is the text at the cursor.
@@ -200,13 +206,13 @@ impl Search {
                 dot
             };
             if (1..=QUERY_COUNT_MAX).contains(&dot.len()) {
-                self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal)
+                self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal, self.switches)
                     .ok()
                     .map(|it| it.reporting_to(&ws.session.progress));
             }
         }
         let Some(pattern) = &self.pattern else {
-            return miss("nothing to search for; press Ctrl-F");
+            return miss("nothing to search for yet; find some text first");
         };
         let Some(found) = pattern.beside(text, dot, is_forward)? else {
             return miss(format!("no match for {}", pattern.query));
@@ -384,8 +390,8 @@ impl Search {
                     _ => started,
                 };
             }
-            Input::Action(Action::TOGGLE_REGEX) => {
-                self.is_regex = !self.is_regex;
+            Input::Action(action) if let Some(switch) = Switch::of(*action) => {
+                self.switches.toggle(switch);
                 self.preview(ws, bar);
             }
             _ => return Ok(Outcome::Unused),
@@ -427,7 +433,7 @@ impl Search {
         if bar.query().is_empty() {
             return false;
         }
-        match Pattern::new(bar.query(), self.syntax(ws)) {
+        match Pattern::new(bar.query(), self.syntax(ws), self.switches) {
             Ok(pattern) => {
                 bar.warning = pattern.warning.map(String::from);
                 self.pattern = Some(pattern.reporting_to(&ws.session.progress));
@@ -687,7 +693,7 @@ impl Overlay for Search {
 
     fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         if let Some(bar) = &self.bar {
-            bar::paint(ws, bar, self.is_regex, canvas);
+            bar::paint(ws, bar, self.switches, canvas);
         }
     }
 }

@@ -6,6 +6,7 @@ mod habits;
 mod obstacles;
 mod remembering;
 mod screen;
+mod staples;
 
 use apex_config::actions::Place;
 use apex_config::commands::released_rows;

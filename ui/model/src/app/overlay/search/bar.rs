@@ -1,6 +1,7 @@
 //! The keys, words and buttons of the search bar.
 
 use super::fields::SearchField;
+use super::switches::{Switch, Switches};
 use super::{Bar, Stage};
 use crate::app::overlay::canvas::{Canvas, Line, action, answers};
 use crate::app::workspace::Workspace;
@@ -18,8 +19,12 @@ pub(super) fn translate(ws: &Workspace, bar: &Bar, input: &Input) -> Option<Inpu
     }
 
     let is_in_query = bar.fields.focus == SearchField::Query;
-    if input.is_key(regex_key(ws, bar)) && (bar.is_stepping || is_in_query) {
-        Some(Input::Action(Action::TOGGLE_REGEX))
+    let is_pressed =
+        |switch: &Switch| key_of(ws, bar, *switch).is_some_and(|key| input.is_key(key));
+    if let Some(switch) = Switch::ALL.into_iter().find(is_pressed)
+        && (bar.is_stepping || is_in_query)
+    {
+        Some(Input::Action(switch.action()))
     } else if bar.is_stepping && input.is_key("Shift-Enter") {
         Some(Input::Action(Action::PREVIOUS_MATCH))
     } else if input.is_key("Shift-Tab") {
@@ -29,19 +34,41 @@ pub(super) fn translate(ws: &Workspace, bar: &Bar, input: &Input) -> Option<Inpu
     }
 }
 
-fn regex_key(ws: &Workspace, bar: &Bar) -> &'static str {
+fn key_of(ws: &Workspace, bar: &Bar, switch: Switch) -> Option<&'static str> {
     if !bar.is_stepping {
-        "Tab"
-    } else if ws.has_vim_keys() {
-        // With these, most terminals' Alt-R is taken for Esc and `r`.
-        "Ctrl-T"
-    } else {
-        "Alt-R"
+        return (switch == Switch::Regex).then_some("Tab");
     }
+    // With vim keys, most terminals' Alt-R is taken for Esc and `r`.
+    if ws.has_vim_keys() {
+        return (switch == Switch::Regex).then_some("Ctrl-T");
+    }
+    Some(match switch {
+        Switch::Regex => "Alt-R",
+        Switch::Case => "Alt-C",
+        Switch::Word => "Alt-W",
+    })
 }
 
-pub(super) fn paint(ws: &Workspace, bar: &Bar, is_regex: bool, canvas: &mut Canvas<'_, '_>) {
-    let mode = if is_regex { " regex" } else { "" };
+/// Lists the keys that a terminal shows after the query.
+fn key_hint(ws: &Workspace, bar: &Bar, switches: Switches) -> String {
+    let hint = |switch| {
+        let returns_to_text = switch == Switch::Regex && switches.has(switch);
+        let name = if returns_to_text {
+            "text"
+        } else {
+            switch.name()
+        };
+        Some(format!("{}: {name}, ", key_of(ws, bar, switch)?))
+    };
+    let hints = String::from_iter(Switch::ALL.into_iter().filter_map(hint));
+    format!("   ({hints}Esc: close)")
+}
+
+pub(super) fn paint(ws: &Workspace, bar: &Bar, switches: Switches, canvas: &mut Canvas<'_, '_>) {
+    let active = Switch::ALL
+        .into_iter()
+        .filter(|switch| switches.has(*switch));
+    let mode = String::from_iter(active.flat_map(|switch| [" ", switch.name()]));
     let label = match &bar.stage {
         Stage::Find => format!("Find{mode}: "),
         Stage::Replace if bar.scope.is_some() => format!("Replace{mode} in selection: "),
@@ -57,13 +84,10 @@ pub(super) fn paint(ws: &Workspace, bar: &Bar, is_regex: bool, canvas: &mut Canv
     let warning = bar.warning.as_ref();
     let warning = warning.map_or(String::new(), |text| format!("   {text}"));
     let note = format!("   {}{warning}", bar.note);
-    let regex_key = regex_key(ws, bar);
-    let other_mode = if is_regex { "text" } else { "regex" };
-    let switch = format!("   ({regex_key}: {other_mode}, Esc: close)");
 
     let (field_count, hint, keys) = match bar.stage {
-        Stage::Find => (1, note, switch),
-        Stage::Replace => (2, note, switch),
+        Stage::Find => (1, note, key_hint(ws, bar, switches)),
+        Stage::Replace => (2, note, key_hint(ws, bar, switches)),
         Stage::Confirm(_) => (0, warning, key_footer(&CONFIRMATIONS, ": ") + " "),
         Stage::Motion { .. } => (1, note, String::new()),
     };
@@ -73,24 +97,35 @@ pub(super) fn paint(ws: &Workspace, bar: &Bar, is_regex: bool, canvas: &mut Canv
         active: bar.fields.focus as usize,
         hint: &hint,
         keys: &keys,
-        buttons: &|| buttons(bar, is_regex, regex_key),
+        buttons: &|| buttons(ws, bar, switches),
     };
     canvas.line(ws, &line);
 }
 
-fn buttons(bar: &Bar, is_regex: bool, regex_key: &str) -> Vec<Button> {
-    let regex = Button {
-        is_current: is_regex,
-        ..action("Regular expression", "regex", Action::TOGGLE_REGEX.0).with_key(regex_key)
+fn buttons(ws: &Workspace, bar: &Bar, switches: Switches) -> Vec<Button> {
+    let button = |switch: Switch, label, icon| {
+        let key = key_of(ws, bar, switch).unwrap_or_default();
+        Button {
+            is_current: switches.has(switch),
+            ..action(label, icon, switch.action().0).with_key(key)
+        }
     };
+    let case = button(Switch::Case, "Match case", "case-sensitive");
+    let word = button(Switch::Word, "Whole word", "whole-word");
+    let regex = button(Switch::Regex, "Regular expression", "regex");
+
     let own = match bar.stage {
         Stage::Find => vec![
+            case,
+            word,
             regex,
             action("Previous match", "arrow-up", Action::PREVIOUS_MATCH.0),
             action("Next match", "arrow-down", Action::NEXT_MATCH.0),
             action("Replace", "replace", Action::REPLACE.0),
         ],
         Stage::Replace => vec![
+            case,
+            word,
             regex,
             action("Replace all", "replace-all", Action::REPLACE_ALL.0),
         ],

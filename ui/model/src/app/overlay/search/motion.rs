@@ -88,7 +88,7 @@ impl Search {
             .filter(|last| last.query == query && last.syntax == syntax)
         {
             Some(same) => same,
-            None => Pattern::new(query, syntax)
+            None => Pattern::new(query, syntax, self.switches)
                 .map_err(|error| error.to_string())?
                 .reporting_to(&ws.session.progress),
         };

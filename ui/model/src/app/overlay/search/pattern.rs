@@ -9,6 +9,7 @@ use apex_core::sam::regexp::{self, Dialect, Regexp};
 use apex_core::text::{Span, Text};
 
 use super::matcher::{BLOCK_COUNT, Matcher, SEARCHING};
+use super::switches::{Switch, Switches};
 use super::syntax::{self, PatternError};
 use super::vim::{self, Case};
 use crate::progress::{Cancelled, Progress};
@@ -56,16 +57,24 @@ enum Engine {
 }
 
 impl Pattern {
-    pub(super) fn new(query: &str, syntax: Syntax) -> Result<Self, PatternError> {
+    /// The switches for case and words do not apply to vim's syntax, which has its own.
+    pub(super) fn new(
+        query: &str,
+        syntax: Syntax,
+        switches: Switches,
+    ) -> Result<Self, PatternError> {
         let (engine, warning) = if syntax == Syntax::Sam {
+            if switches.has(Switch::Word) {
+                return Err(PatternError::NoWords);
+            }
             let regexp = Regexp::with_dialect(query, Dialect::Sam)?;
             let warning = "warning: *?, +? and ?? are not lazy in sam's syntax";
             let warning = regexp::looks_lazy(query).then_some(warning);
             (Engine::Sam(Box::new(regexp.into())), warning)
         } else {
             let parsed = match syntax {
-                Syntax::Literal => syntax::parse(&Syntax::Grep.escape(query))?,
-                Syntax::Grep | Syntax::Sam => syntax::parse(query)?,
+                Syntax::Literal => syntax::parse(&Syntax::Grep.escape(query), switches)?,
+                Syntax::Grep | Syntax::Sam => syntax::parse(query, switches)?,
                 Syntax::Vim(case) => vim::parse(query, case)?,
             };
             let warning = "warning: *+, ++ and ?+ are not possessive; they repeat again";
@@ -346,7 +355,7 @@ mod tests {
             "<.*?>$",
             "é7 |é2299",
         ] {
-            let pattern = Pattern::new(query, Syntax::Grep).unwrap();
+            let pattern = Pattern::new(query, Syntax::Grep, Switches::default()).unwrap();
             let whole = regex_automata::meta::Regex::new(&format!("(?m){query}")).unwrap();
             let expected: Vec<_> = whole
                 .find_iter(&plain)

@@ -8,7 +8,9 @@ use std::convert::Infallible;
 use apex_core::sam::regexp::RegexpError;
 use apex_core::sort::Sort;
 use regex_syntax::ast::{self, AssertionKind, Ast, ClassSetItem, RepetitionKind};
-use regex_syntax::hir::Hir;
+use regex_syntax::hir::{Hir, Look};
+
+use super::switches::{Switch, Switches};
 
 /// Why a query cannot be searched for.
 #[derive(Debug, thiserror::Error)]
@@ -19,6 +21,8 @@ pub(super) enum PatternError {
     Rejected { text: String, cause: String },
     #[error("the pattern is too large; use smaller repetition counts")]
     TooLarge,
+    #[error("sam's syntax has no whole words; turn that switch off")]
+    NoWords,
 }
 
 #[derive(Debug)]
@@ -30,17 +34,26 @@ pub(super) struct Parsed {
     pub(super) looks_possessive: bool,
 }
 
-/// Parses a pattern. It ignores case if it has literal characters, but no capital letter.
-pub(super) fn parse(source: &str) -> Result<Parsed, PatternError> {
+/// Parses a pattern. By default it ignores case if it has literal characters, but no capital.
+pub(super) fn parse(source: &str, switches: Switches) -> Result<Parsed, PatternError> {
     let tree = ast::parse::Parser::new().parse(source);
     let tree = tree.map_err(|error| explain(&error.into()))?;
     let Ok(survey) = ast::visit(&tree, Survey::default());
-    let hir = regex_syntax::ParserBuilder::new()
+
+    let ignores_case = survey.has_literal && !survey.has_capital && !switches.has(Switch::Case);
+    let mut hir = regex_syntax::ParserBuilder::new()
         .multi_line(true)
-        .case_insensitive(survey.has_literal && !survey.has_capital)
+        .case_insensitive(ignores_case)
         .build()
         .parse(&survey.confine(source))
         .map_err(|error| explain(&error))?;
+
+    if switches.has(Switch::Word) {
+        // Unlike `\b`, these also hold beside punctuation at the pattern's ends.
+        let start = Hir::look(Look::WordStartHalfUnicode);
+        let end = Hir::look(Look::WordEndHalfUnicode);
+        hir = Hir::concat(vec![start, hir, end]);
+    }
     Ok(Parsed {
         hir,
         names_cr: survey.names_cr,
