@@ -12,6 +12,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::obstacle;
 use crate::exec::path::resolve;
 use crate::ids::{BufferId, ViewId};
 use crate::model::buffer::Buffer;
@@ -89,6 +90,10 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
         "" => current_change(&cx.env, call.view).map(|(id, _)| id),
         argument => ChangeId::parse(argument),
     };
+    if id.is_none() && call.argument.is_empty() && obstacle::can_ask(cx) {
+        return open_list(cx, String::new());
+    }
+
     let id =
         id.ok_or_else(|| Error::alert("Revert needs the id of a change; Changes lists them"))?;
     let request = Request::History(HistoryRequest::Revert(id));

@@ -247,7 +247,13 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
                 }
                 return disk::close(cx, buffer);
             }
-            Ok(_) => return Ok(()),
+            Ok(_) => {
+                // Nothing else on the screen changes.
+                if cause == SaveCause::Put && obstacle::can_ask(cx) {
+                    cx.status(format!("saved a copy as {}", save.target()));
+                }
+                return Ok(());
+            }
             // A tool asks for one version only.
             Err(_) if must_defer(cx) && cause != SaveCause::Tool => {
                 defer(cx, save);

@@ -37,10 +37,11 @@ use crate::app::overlay::popup::KeyList;
 use crate::app::overlay::search::Switch;
 use crate::app::router::{Function, Router};
 use crate::app::screen::hints;
-use crate::app::table::{Answers, ArgumentPrompt};
+use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 use crate::input::keymap::Keymap;
 use crate::input::{Action, Button, Definition, Direction, Edit, Erase, Motion};
 use crate::layout::tree::Axis;
@@ -109,10 +110,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Files", &[
         submenu("file-menu", "open the menu for files", "File", "F", "More"),
-        call("save-as", "", "save the file under another name",
-            |ui, ws| ui.overlays.dialogs.ask_to_save_as(ws))
+        call("save-as", "", "save the file under another name", ask_to_save_as)
             .spare("Ctrl-Shift-S")
             .label("Save as…", "write as, rename buffer").menu("F a", "Save").when("file"),
+        call("duplicate-file", "", "write the text to a new file, and stay in this one",
+            ask_to_duplicate)
+            .label("Duplicate file…", "copy file, save a copy").menu("F u", "Save").when("file"),
         command("save-all", "", "save all modified files", "Putall")
             .label("Save all", "write all").menu("F A", "Save"),
         command("reload", "", "read the file again", "Get")
@@ -269,7 +272,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Trim trailing whitespace", "strip trailing spaces"),
         change("sort-lines", "Alt-H Shift-S", "sort the lines, or the file",
             |cx| Ok(lines::sort(cx)))
-            .label("Sort lines", "").menu("E s", "Change"),
+            .label("Sort lines", "sort").menu("E s", "Change"),
     ]),
     ("Indentation", &[
         change("convert-to-tabs", "", "indent the whole file with tabs",
@@ -608,8 +611,12 @@ const TABLE: &[(&str, &[Row])] = &[
             .menu("t", "Show").listed(&[Palette, Help, Launcher]).icon("terminal"),
         ask("new-terminal", "", "start one more terminal in the panel",
             |_, ws| Ok(Some(terminal::project::open(ws))))
-            .label("New terminal in panel", "new terminal, another terminal, second shell")
-            .menu("w T", "Split"),
+            .label("New terminal", "another terminal, second shell, new terminal in panel")
+            .menu("w T", "Terminals"),
+        call("next-terminal", "", "go to the next terminal of the panel",
+            |_, ws| terminal::project::focus_next(ws))
+            .label("Next terminal", "switch terminal, other terminal, previous terminal")
+            .menu("w N", "Terminals"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
             .label("Search output", "copy mode, scrollback").menu("V", "Terminal").when("terminal"),
@@ -700,6 +707,37 @@ fn complete(ui: &mut Router, ws: &mut Workspace) -> Result {
     if !ui.overlays.assist.complete(ws) {
         ui.completer.complete_at_cursor(ws)?;
     }
+    Ok(())
+}
+
+fn ask_to_save_as(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let view = ws.focused_body().unwrap_or(ViewId::Top);
+    let prompt = match ws.buffer(view) {
+        Some(file) if file.kind() == BufferKind::File => ArgumentPrompt {
+            purpose: Purpose::SaveAs(view),
+            present: Some(last_component(file.name()).into()),
+            ..ArgumentPrompt::for_command("Save as", "Put", Answers::Path)
+        },
+        // Output and terminals keep their names.
+        _ => ArgumentPrompt::for_command("Save as", "Put", Answers::Path),
+    };
+    ui.overlays.dialogs.ask_for_argument(ws, prompt);
+    Ok(())
+}
+
+fn ask_to_duplicate(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let path = file_path(ws)?;
+    let name = last_component(&path);
+    let copy = match name.rsplit_once('.') {
+        Some((stem, extension)) if !stem.is_empty() => format!("{stem}-copy.{extension}"),
+        _ => format!("{name}-copy"),
+    };
+
+    let prompt = ArgumentPrompt {
+        present: Some(copy),
+        ..ArgumentPrompt::for_command("Duplicate as", "Put", Answers::Path)
+    };
+    ui.overlays.dialogs.ask_for_argument(ws, prompt);
     Ok(())
 }
 

@@ -46,7 +46,6 @@ use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
-use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::task::Task;
 use crate::input::control::Control;
 use crate::input::key::Code;
@@ -58,8 +57,6 @@ use crate::view::floating::dialog::Shape;
 #[derive(Debug)]
 enum Owner {
     BuiltIn(Vec<Target>),
-    /// A window whose file needs a new name.
-    SaveAs(ViewId),
     /// The daemon, which has been asked for its sessions, and the name that the user gave.
     Sessions(RequestId, String),
     /// The recent files, each of which has a location.
@@ -272,23 +269,6 @@ impl Dialogs {
         is_needed
     }
 
-    pub(crate) fn ask_to_save_as(&mut self, ws: &mut Workspace) -> Result {
-        let view = ws.focused_body();
-        let file = view.and_then(|view| ws.buffer(view));
-        let Some((view, file)) = view.zip(file.filter(|file| file.kind() == BufferKind::File))
-        else {
-            return miss("this window has no file; the command Put NAME writes its text to one");
-        };
-        let directory = ws.relative(&ws.directory(view));
-        let options = options(
-            &format!("Save as (in {directory})"),
-            last_component(file.name()),
-        );
-        let picker = Picker::new(options, Shape::Line, ws.now);
-        self.replace(ws, picker, Owner::SaveAs(view));
-        Ok(())
-    }
-
     pub(crate) fn ask_for_argument(&mut self, ws: &mut Workspace, prompt: ArgumentPrompt) {
         let picker = argument::picker(ws, &prompt);
         self.replace(ws, picker, Owner::Argument(Box::new(prompt)));
@@ -385,8 +365,10 @@ impl Dialogs {
             {
                 None
             }
+            Owner::Argument(prompt) if matches!(prompt.purpose, Purpose::SaveAs(_)) => {
+                Some(queue::Step::Gap)
+            }
             Owner::Sessions(..) | Owner::Themes | Owner::Argument(_) => None,
-            Owner::SaveAs(_) => Some(queue::Step::Gap),
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
             _ if picker.is_prompt || input.is_pointer() => Some(queue::Step::Gap),
@@ -562,7 +544,6 @@ impl Dialogs {
                 }
                 return self.choose(ws, &targets, &choice);
             }
-            Owner::SaveAs(view) => return save_as(ws, view, choice.query.trim()),
             Owner::Argument(prompt) => return argument::conclude(ws, &prompt, &picker),
             Owner::Themes => {
                 let line = picker.list.selected_label().map(|it| format!("Theme {it}"));
@@ -836,7 +817,6 @@ impl Dialog {
 
     fn asks_for_path(&self) -> bool {
         match &self.owner {
-            Owner::SaveAs(_) => true,
             Owner::Argument(prompt) => matches!(prompt.answers, Answers::Path),
             _ => false,
         }
@@ -939,22 +919,6 @@ fn other_root(ws: &Workspace, directory: &str) -> Option<String> {
         .project()
         .filter(|_| ws.geometry.options.has_status_row)?;
     (&*root != "/" && &*root != project).then(|| ws.relative(&root))
-}
-
-fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Option<Intent>> {
-    if name.is_empty() {
-        return miss("nothing was saved, because the name was empty");
-    }
-    let path = exec::path::resolve(ws.state(), &ws.directory(view), name);
-    if ws.buffer(view).is_some_and(|file| file.name() == path) {
-        return Ok(Some(Intent::command(view, "Put")));
-    }
-    let is_forced = false;
-    Ok(Some(Intent::Run(Invocation::SaveAs {
-        view,
-        path,
-        is_forced,
-    })))
 }
 
 fn is_enter(input: &Input) -> bool {

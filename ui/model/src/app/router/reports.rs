@@ -90,7 +90,7 @@ impl Router {
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
-        let hint = awaited::hint(ws, &self.bindings);
+        let hint = awaited::hint(ws, &self.bindings).or_else(|| self.media.hint(ws));
         // A tool that reads keys must not crowd out the name of its mode.
         let notice = match self.bindings.tools.reading {
             Some(_) => None,

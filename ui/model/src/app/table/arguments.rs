@@ -5,6 +5,7 @@ use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::Languages;
 use apex_core::exec;
+use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::format::{Eol, EolCounts, charset_of};
 use apex_core::text::charset::Charset;
@@ -29,6 +30,8 @@ pub(crate) struct ArgumentPrompt {
 pub(crate) enum Purpose {
     /// It completes this command line.
     Command(String),
+    /// It is the new name under which a window is saved.
+    SaveAs(ViewId),
     /// It is the value of a setting, for the project with a root or else for the user.
     Setting { key: String, root: Option<String> },
 }

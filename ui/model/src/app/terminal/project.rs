@@ -3,7 +3,7 @@
 use apex_core::exec::Invocation;
 use apex_core::ids::{ViewId, WindowId};
 
-use crate::app::failure::Result;
+use crate::app::failure::{Failure, Result};
 use crate::app::intent::Intent;
 use crate::app::windows::{self, panes};
 use crate::app::workspace::Workspace;
@@ -38,6 +38,22 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result<Option<Intent>> {
         .terminal(view)
         .is_some_and(|(_, term)| !term.is_running());
     Ok(has_exited.then_some(Intent::Run(Invocation::RestartShell { view })))
+}
+
+/// Goes to the terminal after the one that the panel shows, or else to the first.
+pub(crate) fn focus_next(ws: &mut Workspace) -> Result {
+    let root = root(ws);
+    let all = ws.state().windows().map(|(id, _)| id);
+    let own = Vec::from_iter(all.filter(|id| terminal_project(ws.state(), *id) == Some(&root)));
+
+    let current = ws.geometry.panes.shown.panel.or(ws.focused_window());
+    let mut later = own.iter().skip_while(|id| Some(**id) != current).skip(1);
+    let Some(&next) = later.next().or(own.first()) else {
+        return Err(Failure::Nowhere("the panel has no terminal".into()));
+    };
+    ws.set_focus(ViewId::Body(next));
+    windows::uncover(ws, next);
+    Ok(())
 }
 
 /// Starts one more shell in the panel.

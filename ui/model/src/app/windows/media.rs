@@ -28,6 +28,7 @@ use crate::app::failure::{Result, fail};
 use crate::app::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::binary::is_binary;
 use crate::app::workspace::geometry::catalog::PREVIEW_SUFFIX;
 use crate::layout::Rect;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX};
@@ -36,6 +37,7 @@ use crate::view::grid::{Content, Grid};
 
 const MARKDOWN_LEN_MAX: u64 = 1 << 20;
 
+const NEEDS_BROWSER: &str = "a picture needs a browser; run `apex web start` to open one";
 const PLACEHOLDER: &str = "The preview appears here while the file is open.\n";
 
 /// The place on the screen where a front end shows a window's [`Media`].
@@ -85,7 +87,7 @@ impl MediaWindows {
         };
         let name = buffer.name().trim_end_matches(PREVIEW_SUFFIX).to_owned() + PREVIEW_SUFFIX;
         if !self.is_supported && !is_markdown_preview(&name) {
-            return fail("a picture needs a browser; run `apex web start` to open one");
+            return fail(NEEDS_BROWSER);
         }
         ws.require_lead()?;
         self.as_text.insert(id);
@@ -100,6 +102,16 @@ impl MediaWindows {
         }?;
         ws.refresh();
         Ok(())
+    }
+
+    /// Says how to see the focused file, if it is a picture of which only the bytes are shown.
+    pub(crate) fn hint(&self, ws: &Workspace) -> Option<String> {
+        if self.is_supported || ws.session.is_acme() {
+            return None;
+        }
+        let file = ws.buffer(ws.focused_body()?)?;
+        let is_picture = picture_type(file.name()).is_some() && is_binary(file);
+        is_picture.then(|| NEEDS_BROWSER.into())
     }
 
     /// Returns whether an intent may proceed. Text that media hide is neither edited nor executed.

@@ -1,7 +1,9 @@
 //! Asks for the argument of a row, and completes its command line or its setting with the
 //! answer.
 
+use apex_core::exec::Invocation;
 use apex_core::exec::path::resolve;
+use apex_core::ids::ViewId;
 use apex_core::protocol::v2::extension::overlay;
 use apex_core::text::name;
 
@@ -93,12 +95,29 @@ pub(super) fn conclude(
     let answer = picker.list.selected_label().unwrap_or(typed);
     match &prompt.purpose {
         Purpose::Command(line) => complete(ws, prompt, line, answer).map(Some),
+        Purpose::SaveAs(view) => save_as(ws, *view, answer).map(Some),
         Purpose::Setting { key, root: None } => settings::keep(ws, key, answer).map(|()| None),
         Purpose::Setting {
             key,
             root: Some(root),
         } => settings::keep_for_project(ws, root, key, answer).map(|()| None),
     }
+}
+
+fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Intent> {
+    if name.is_empty() {
+        return miss("nothing was saved, because the name was empty");
+    }
+
+    let path = resolve(ws.state(), &ws.directory(view), name);
+    if ws.buffer(view).is_some_and(|file| file.name() == path) {
+        return Ok(Intent::command(view, "Put"));
+    }
+    Ok(Intent::Run(Invocation::SaveAs {
+        view,
+        path,
+        is_forced: false,
+    }))
 }
 
 fn complete(ws: &Workspace, prompt: &ArgumentPrompt, line: &str, answer: &str) -> Result<Intent> {

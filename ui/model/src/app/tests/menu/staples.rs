@@ -35,3 +35,68 @@ fn a_switch_outside_the_bar_applies_to_the_next_match() {
     world.keys("F3 x");
     assert_eq!(world.text_of("/t/a.rs").unwrap(), "id ids x");
 }
+
+#[test]
+fn a_duplicate_has_the_unsaved_text_and_overwrites_nothing_unasked() {
+    let mut world = with_text("new");
+    world.keys("Ctrl-K Shift-F u Enter");
+    assert_eq!(world.status(0), "saved a copy as a-copy.rs");
+
+    world.keys("x Ctrl-K Shift-F u Enter");
+    assert!(world.screen_has("○ Overwrite it"));
+    assert_eq!(world.disk["/t/a-copy.rs"], "new");
+    assert_eq!(world.disk["/t/a.rs"], "A.RS\n");
+}
+
+#[test]
+fn the_palette_puts_the_usual_meaning_first() {
+    for (query, name) in [("sort", "sort-lines"), ("new terminal", "new-terminal")] {
+        let mut world = equipped(100);
+        world.find_in_palette(query);
+        let rows = screen(&world, 0);
+        let first = rows.iter().skip_while(|row| !row.contains(query)).nth(1);
+        assert!(first.unwrap().contains(name), "{rows:#?}");
+    }
+}
+
+#[test]
+fn next_terminal_goes_round_those_of_the_panel() {
+    let mut world = equipped(100);
+    home::set(&mut world.uis[0].app.ws, "/shells/p", "/shells/p");
+    let [first, second, third, fourth] = [
+        "new-terminal",
+        "new-terminal",
+        "next-terminal",
+        "next-terminal",
+    ]
+    .map(|action| {
+        world.input(0, Input::action(action));
+        world.uis[0].app.ws.focus
+    });
+    assert_ne!(first, second);
+    assert_eq!([third, fourth], [first, second]);
+}
+
+#[test]
+fn a_terminal_says_how_to_see_a_picture() {
+    for (name, text, has_hint) in [("a.png", "PNG\0", true), ("a.svg", "<svg/>", false)] {
+        let mut world = equipped(100);
+        world.disk.insert(format!("/t/{name}"), text.into());
+        world.input(0, Input::command(format!("New /t/{name}")));
+        assert_eq!(world.screen_has("a picture needs a browser"), has_hint);
+    }
+}
+
+#[test]
+fn the_menu_lists_the_users_leader_mappings() {
+    let mut world = equipped(100);
+    world.set("keys", "vim");
+    let file = "[vim.normal]\n'<Leader>W' = ':w<CR>'\n'<Leader>y' = 'duplicate-line'";
+    world.event(0, Event::Keys(file.into()));
+    world.keys("Space");
+    let rows = screen(&world, 0);
+    assert!(
+        world.screen_has("Duplicate lines") && world.screen_has(":w"),
+        "{rows:#?}"
+    );
+}
