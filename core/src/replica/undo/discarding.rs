@@ -8,7 +8,6 @@ use crate::ids::{AttachmentId, BufferId, GroupId};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::timeline::Timeline;
 use crate::model::entry::AttachmentKind;
-use crate::model::records::BLANK_CONTENT;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::formats;
 use crate::text::edit;
@@ -96,9 +95,8 @@ pub(crate) fn discard(
         formats::restore_format(node, id, reversed, group)?;
     }
     let after = node.existing(id)?;
-    if after.saved().is_none() && after.text().is_empty() {
-        node.append_buffer(id, BLANK_CONTENT.set(after.content()).into())?;
-    } else if is_as_saved {
+    let is_blank = after.saved().is_none() && after.text().is_empty();
+    if is_blank || is_as_saved {
         formats::mark_as_saved(node, id)?;
     }
     Ok(Discarded::Done)

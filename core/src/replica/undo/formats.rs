@@ -8,7 +8,7 @@ use alloc::string::String;
 use crate::ids::{BufferId, GroupId};
 use crate::model::entry::{BufferOp, SaveCause, Saved};
 use crate::model::format::Reformat;
-use crate::model::records::{UNDO_VALUE, undoable_keys};
+use crate::model::records::{BLANK_CONTENT, UNDO_VALUE, undoable_keys};
 use crate::replica::buffers;
 use crate::replica::node::{Node, NodeError};
 use crate::text::edit;
@@ -33,7 +33,7 @@ pub(crate) fn reformat(node: &mut Node, id: BufferId, change: Reformat) -> Resul
     Ok(())
 }
 
-/// Records that the buffer's current content is the one in its file.
+/// Records that the buffer's current content is the one in its file, or is blank without one.
 pub(crate) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let after = node.existing(id)?;
     if let Some(saved) = after.saved().filter(|_| after.is_modified()).cloned() {
@@ -44,6 +44,8 @@ pub(crate) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeErr
             ..saved
         };
         node.append_buffer(id, BufferOp::Saved(saved))?;
+    } else if after.saved().is_none() && after.text().is_empty() {
+        node.append_buffer(id, BLANK_CONTENT.set(after.content()).into())?;
     }
     Ok(())
 }

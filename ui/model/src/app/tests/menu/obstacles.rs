@@ -114,3 +114,15 @@ fn a_refused_name_leaves_the_file_as_modified_as_it_was() {
         assert_eq!(world.disk["/t/d.rs"], "other");
     }
 }
+
+#[test]
+fn a_refused_name_leaves_an_empty_new_file_unmodified() {
+    let mut world = equipped(100);
+    world.disk.insert("/t/d.rs".into(), "other".into());
+    world.keys("Alt-N Ctrl-K Shift-F a");
+    world.act(0, "type /t/d.rs\\n");
+    assert!(world.screen_has("d.rs already exists"));
+
+    let state = world.authority.node().state();
+    assert!(state.buffers().all(|(_, buffer)| !buffer.is_modified()));
+}

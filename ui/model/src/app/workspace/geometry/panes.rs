@@ -125,8 +125,9 @@ impl Panes {
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
 
-        if let Some(root) = root.filter(|_| !self.is_isolated) {
-            self.list_first_screen(state, root);
+        if !self.is_isolated {
+            // Waiting for the project would shift the tabs under the pointer once it is known.
+            self.list_first_screen(state, root.unwrap_or_else(|| state.user_directory()));
         }
     }
 
