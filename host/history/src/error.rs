@@ -62,7 +62,7 @@ pub enum HistoryError {
 }
 
 /// A later change that taking an operation back would destroy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Conflict {
     #[error("it has later changes in the same place")]
     SameLines,
@@ -74,8 +74,8 @@ pub enum Conflict {
     Unclear,
     #[error("something else has its name now")]
     NameTaken,
-    #[error("it has unsaved text under both its names; close one of the two windows")]
-    TwoDrafts,
+    #[error("{0} has unsaved text under both its names; close one of the two windows")]
+    TwoDrafts(String),
     #[error("it now leads elsewhere")]
     LinkChanged,
 }

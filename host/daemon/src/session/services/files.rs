@@ -19,6 +19,7 @@ mod operations;
 mod preview;
 mod read;
 mod rebasing;
+mod recent;
 mod reloading;
 mod saving;
 mod shell_commands;

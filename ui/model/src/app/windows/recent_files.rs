@@ -19,8 +19,10 @@ const COUNT_MAX: usize = 50;
 
 #[derive(Debug, Default)]
 pub(crate) struct RecentFiles {
-    /// The latest first. `None` until the session's list has been read.
-    paths: Option<Vec<String>>,
+    /// The latest first. This order is the UI's own.
+    paths: Vec<String>,
+    /// The session's list, as it was last read.
+    seen: String,
     window: Option<WindowId>,
     /// The open windows that the user has been in.
     visited: BTreeMap<WindowId, Visited>,
@@ -37,7 +39,7 @@ impl RecentFiles {
     /// Returns the rows of the picker, with the current file last.
     pub(crate) fn items(&self, ws: &Workspace) -> Vec<Item> {
         let current = ws.last_window.and_then(|window| public_path(ws, window));
-        let mut paths: Vec<_> = self.paths.iter().flatten().collect();
+        let mut paths: Vec<_> = self.paths.iter().collect();
         paths.order_by_key(|path| Some(*path) == current.as_ref());
         let item = |path: &String| Item {
             label: ws.relative(path),
@@ -51,9 +53,27 @@ impl RecentFiles {
         paths.into_iter().map(item).collect()
     }
 
+    /// Takes over the changes to the session's list, as when the daemon has moved a closed file.
+    fn follow_session(&mut self, ws: &Workspace) {
+        let stored = stored(ws);
+        if stored == self.seen {
+            return;
+        }
+
+        let is_in = |list: &str, path: &str| list.lines().any(|line| line == path);
+        self.paths
+            .retain(|path| is_in(stored, path) || !is_in(&self.seen, path));
+        for (index, path) in stored.lines().take(COUNT_MAX).enumerate() {
+            if !self.paths.iter().any(|known| known == path) {
+                self.paths.insert(index.min(self.paths.len()), path.into());
+            }
+        }
+        self.seen = stored.into();
+    }
+
     /// Gives the files that were renamed their new names, and stores the places of closed ones.
     fn follow_windows(&mut self, ws: &mut Workspace) {
-        let paths = self.paths.get_or_insert_with(|| stored(ws).collect());
+        let paths = &mut self.paths;
         let is_leaving = ws.exit.is_some() && ws.session.is_live();
 
         self.visited.retain(|window, visited| {
@@ -76,9 +96,10 @@ impl RecentFiles {
 
     /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
     fn note_file(&mut self, ws: &mut Workspace, window: WindowId) {
-        let Some((path, paths)) = public_path(ws, window).zip(self.paths.as_mut()) else {
+        let Some(path) = public_path(ws, window) else {
             return;
         };
+        let paths = &mut self.paths;
         let is_new = !paths.contains(&path);
         paths.retain(|other| *other != path);
         paths.insert(0, path.clone());
@@ -104,6 +125,7 @@ impl RecentFiles {
 
 impl Part for RecentFiles {
     fn settle(&mut self, ws: &mut Workspace) {
+        self.follow_session(ws);
         self.follow_windows(ws);
 
         let has_moved = std::mem::replace(&mut self.window, ws.last_window) != ws.last_window;
@@ -138,17 +160,17 @@ pub(crate) fn below(ws: &Workspace, directory: &str) -> Vec<String> {
     let current = ws.last_window.and_then(|window| public_path(ws, window));
     let windows = ws.recent.all().iter().take(COUNT_MAX);
     let open = windows.filter_map(|window| public_path(ws, *window));
-    let mut paths: Vec<_> = open.chain(stored(ws)).collect();
+    let closed = stored(ws).lines().take(COUNT_MAX).map(String::from);
+    let mut paths: Vec<_> = open.chain(closed).collect();
     paths.order_by_key(|path| Some(path) == current.as_ref());
     let prefix = format!("{}/", directory.trim_end_matches('/'));
     let relative = paths.iter().filter_map(|path| path.strip_prefix(&prefix));
     relative.map(String::from).collect()
 }
 
-fn stored(ws: &Workspace) -> impl Iterator<Item = String> {
+fn stored(ws: &Workspace) -> &str {
     let stored = ws.text(ViewId::Top).and_then(|top| RECENT_FILES.get(top.1));
-    let lines = stored.unwrap_or_default().lines();
-    lines.take(COUNT_MAX).map(String::from)
+    stored.unwrap_or_default()
 }
 
 fn public_path(ws: &Workspace, window: WindowId) -> Option<String> {

@@ -239,8 +239,8 @@ impl Host for SessionHost<'_> {
         sync_dir(to);
 
         self.session.history.moved(from, to);
-        self.session.announce(moved);
-        Ok(rebasing::rename(self.session, names)?)
+        self.session.announce(moved.clone());
+        Ok(rebasing::follow(self.session, &moved, names)?)
     }
 
     fn staged_object(&self, name: &str) -> Option<&[u8]> {

@@ -84,7 +84,10 @@ fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
     if let Operation::Rename(moved) = operation {
         session.announce(moved.clone());
     }
-    rebasing::rename(session, names)
+    if let Operation::Rename(moved) | Operation::Follow(moved) = operation {
+        rebasing::follow(session, moved, names)?;
+    }
+    Ok(())
 }
 
 /// Returns the new names of buffers.

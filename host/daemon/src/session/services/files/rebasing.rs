@@ -11,8 +11,8 @@ use apex_core::protocol::v2::ErrorMessage;
 use apex_history::error::{Conflict, HistoryError};
 
 use super::loading::NO_CONTENT;
-use super::lookup;
 use super::worker::Session;
+use super::{lookup, recent};
 use crate::channels::session::Move;
 use crate::storage::files::{name_of, path_of, paths};
 
@@ -37,11 +37,13 @@ pub(super) fn check_names(state: &State, moved: &Move) -> Result<(), Conflict> {
     let names = new_names(state, moved);
     let stays = |holder| names.iter().all(|(id, _)| *id != holder);
 
-    let mut holders = needed_names(state, &names).filter_map(|name| lookup::named(state, name));
-    if holders.any(|holder| is_modified(state, holder) && stays(holder)) {
-        return Err(Conflict::TwoDrafts);
+    let has_draft = |name: &&str| {
+        lookup::named(state, name).is_some_and(|holder| is_modified(state, holder) && stays(holder))
+    };
+    match needed_names(state, &names).find(has_draft) {
+        Some(name) => Err(Conflict::TwoDrafts(name.into())),
+        None => Ok(()),
     }
-    Ok(())
 }
 
 /// Returns the new names for a move to a place where buffers may have stayed behind.
@@ -63,8 +65,8 @@ pub(super) fn claim_names(
 
     let state = session.state()?;
     let is_taken = |name: &str| lookup::named(&state, name).is_some();
-    if needed.into_iter().any(is_taken) {
-        return Err(Conflict::TwoDrafts.into());
+    if let Some(name) = needed.into_iter().find(|name| is_taken(name)) {
+        return Err(Conflict::TwoDrafts(name.into()).into());
     }
 
     names.retain(|(_, name)| !is_taken(name));
@@ -81,8 +83,18 @@ fn is_modified(state: &State, id: BufferId) -> bool {
     state.buffer(id).is_some_and(Buffer::is_modified)
 }
 
-/// Points buffers at their moved files.
-pub(super) fn rename(session: &Session, names: Names) -> Result<(), ErrorMessage> {
+/// Points buffers and the recent files at their new names.
+pub(super) fn follow(session: &Session, moved: &Move, names: Names) -> Result<(), ErrorMessage> {
+    rename(session, names)?;
+
+    // The move has succeeded, whatever becomes of the list.
+    if let Err(error) = session.propose(recent::follow(&session.state()?, moved)) {
+        tracing::warn!("cannot update the recent files: {error}");
+    }
+    Ok(())
+}
+
+fn rename(session: &Session, names: Names) -> Result<(), ErrorMessage> {
     let state = session.state()?;
     let mut changes = Vec::new();
     for (id, name) in names {
