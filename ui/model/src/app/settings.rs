@@ -59,8 +59,8 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
 pub(crate) fn keep(ws: &mut Workspace, key: &str, value: &str) -> Result {
     set(ws, key, value)?;
     if !value.is_empty() && can_save(ws, key) {
-        save(ws, None, key, value);
-        ws.info(format!("{key} = {value} is saved in your settings"));
+        let confirmation = format!("{key} = {value} is saved in your settings");
+        save(ws, request(None, key, value), confirmation);
     }
     Ok(())
 }
@@ -86,8 +86,8 @@ pub(crate) fn keep_for_project(ws: &mut Workspace, root: &str, key: &str, value:
         return fail(extension::unsupported().message);
     }
 
-    save(ws, Some(root), key, value);
-    ws.info(format!("{key} = {value} is saved in {PROJECT_PATH}"));
+    let confirmation = format!("{key} = {value} is saved in {PROJECT_PATH}");
+    save(ws, request(Some(root), key, value), confirmation);
     Ok(())
 }
 
@@ -99,26 +99,32 @@ pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
     let value = if is_on { vim } else { standard };
 
     let is_saved = can_save(ws, settings::KEYS) && set(ws, settings::KEYS, value).is_ok();
-    if is_saved {
-        save(ws, None, settings::KEYS, value);
-    }
     ws.own_vim_keys = Some(is_on);
-    ws.info(match (is_on, is_saved) {
-        (true, true) => "vim keys are on, and saved in your settings; Space opens a menu",
-        (true, false) => "vim keys are on in this UI; Space opens a menu",
-        (false, true) => "vim keys are off, and that is saved in your settings",
-        (false, false) => "vim keys are off in this UI",
-    });
+
+    let (state, hint) = match is_on {
+        true => ("vim keys are on", "; Space opens a menu"),
+        false => ("vim keys are off", ""),
+    };
+    ws.info(format!("{state} in this UI{hint}"));
+    if is_saved {
+        let confirmation = format!("{state}, and saved in your settings{hint}");
+        save(ws, request(None, settings::KEYS, value), confirmation);
+    }
 }
 
-/// Asks the daemon to write a setting. If it cannot, its error replaces the caller's message.
-fn save(ws: &mut Workspace, root: Option<&str>, key: &str, value: &str) {
-    let request = ws.session.ask(Request::KeepSetting {
+/// Asks the daemon to write a setting. The user sees the confirmation once it has, or its error.
+pub(crate) fn save(ws: &mut Workspace, request: Request, confirmation: String) {
+    let request = ws.session.ask(request);
+    ws.session.checked.insert(request);
+    ws.session.confirmation = Some((request, confirmation));
+}
+
+fn request(root: Option<&str>, key: &str, value: &str) -> Request {
+    Request::KeepSetting {
         key: key.into(),
         value: value.into(),
         root: root.map(String::from),
-    });
-    ws.session.checked.insert(request);
+    }
 }
 
 fn can_save(ws: &Workspace, key: &str) -> bool {

@@ -29,7 +29,7 @@ use apex_core::editing::{Context, Kept, Plan, Selections, Shelf};
 use apex_core::exec;
 use apex_core::exec::causes::Causes;
 use apex_core::ids::{
-    AttachmentId, BufferId, GroupId, Millis, Shard, TermId, Version, ViewId, WindowId,
+    AttachmentId, BufferId, GroupId, Millis, RequestId, Shard, TermId, Version, ViewId, WindowId,
 };
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::console;
@@ -37,6 +37,7 @@ use apex_core::model::decoration::LayerId;
 use apex_core::model::records::{Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
+use apex_core::protocol::v2::ErrorMessage;
 use apex_core::protocol::v2::Hello;
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 use apex_core::replica::anchor::{Anchor, Gravity, Place};
@@ -842,6 +843,19 @@ impl Workspace {
     pub(super) fn check<T>(&mut self, result: Result<T, impl Display>) {
         if let Err(error) = result {
             self.error(&error);
+        }
+    }
+
+    /// Tells the user how a request has ended, if its sender has asked for that.
+    pub(super) fn show_outcome(&mut self, request: RequestId, error: Option<&ErrorMessage>) {
+        if !self.session.checked.remove(&request) {
+            return;
+        }
+        let confirmation = self.session.confirmation.take_if(|(id, _)| *id == request);
+        if let Some(error) = error {
+            self.error(&error.message);
+        } else if let Some((_, text)) = confirmation {
+            self.mention(text);
         }
     }
 

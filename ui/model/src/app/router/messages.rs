@@ -143,11 +143,7 @@ impl Router {
                 }
             }
             ClientEvent::Reply { request, answer } => {
-                if ws.session.checked.remove(request)
-                    && let Err(error) = answer
-                {
-                    ws.error(&error.message);
-                }
+                ws.show_outcome(*request, answer.as_ref().err());
                 let intent = self
                     .parts()
                     .find_map(|part| part.on_reply(ws, *request, answer));

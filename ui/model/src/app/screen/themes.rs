@@ -9,6 +9,7 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 
 use crate::app::failure::{Result, fail};
+use crate::app::settings::save;
 use crate::app::workspace::Workspace;
 use crate::theme::scheme::Scheme;
 use crate::theme::{self, Files, Surroundings, Theme, ThemeError, rgb};
@@ -124,11 +125,14 @@ impl Themes {
     pub(crate) fn keep(&mut self, ws: &mut Workspace, name: &str) -> Result {
         self.choose(ws, name)?;
         if ws.session.client.daemon_features().has(Feature::KeepTheme) {
-            let request = ws.session.ask(Request::KeepTheme(name.into()));
-            ws.session.checked.insert(request);
-            if self.required().is_none() && self.scheme().is_some_and(|own| own.warning.is_none()) {
-                ws.info(format!("theme {name} is saved in your settings"));
-            }
+            let is_as_chosen =
+                self.required().is_none() && self.scheme().is_some_and(|own| own.warning.is_none());
+            let confirmation = match is_as_chosen {
+                true => format!("theme {name} is saved in your settings"),
+                // The reason why it looks different matters more.
+                false => ws.message.text.clone(),
+            };
+            save(ws, Request::KeepTheme(name.into()), confirmation);
         }
         Ok(())
     }

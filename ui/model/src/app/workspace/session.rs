@@ -23,6 +23,8 @@ pub(crate) struct Session {
     pub(crate) extensions: Vec<(RequestId, Request)>,
     /// Requests whose reply matters only if it is an error, which is then shown.
     pub(crate) checked: BTreeSet<RequestId>,
+    /// The latest of those whose success is shown too, with its message.
+    pub(crate) confirmation: Option<(RequestId, String)>,
     /// One of them that later input waits for, such as a setting.
     pub(crate) awaited: Option<RequestId>,
     /// The leases that the next input needs, including the lead.
@@ -45,6 +47,7 @@ impl Session {
             extensions: Vec::new(),
             delivery: Delivery::default(),
             checked: BTreeSet::new(),
+            confirmation: None,
             awaited: None,
             wanted: Vec::new(),
             attachments: BTreeSet::new(),

@@ -182,3 +182,20 @@ fn trailing_whitespace_is_trimmed_whatever_ends_the_line() {
     world.choose_entry("trim");
     assert_eq!(world.text_of("/t/f").unwrap(), " a\r\n\nb c");
 }
+
+#[test]
+fn a_setting_is_called_saved_only_once_the_daemon_has_written_it() {
+    let full = ErrorMessage::new(ErrorCode::System, "the disk is full");
+    for (answer, status) in [
+        (Ok(Answer::Done), "wrap = off is saved in your settings"),
+        (Err(full), "the disk is full"),
+    ] {
+        let mut world = equipped(100);
+        world.keys("Ctrl-K , w");
+        assert_eq!(world.status(0), "wrap = off in this session");
+
+        let request = world.uis[0].app.ws.session.confirmation.as_ref().unwrap().0;
+        world.event(0, Event::Message(ServerMessage::Reply { request, answer }));
+        assert_eq!(world.status(0), status);
+    }
+}
