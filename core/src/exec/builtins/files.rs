@@ -334,9 +334,10 @@ pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result
     cx.with_lease(body, move |cx| {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.name().is_empty() {
-            return Err(Error::alert(
-                "no file name: press F4, type one before Del, then Get",
-            ));
+            return Err(Error::alert(match obstacle::can_ask(cx) {
+                true => "no file name, so nothing to reload; `Put NAME` gives it one",
+                false => "no file name: press F4, type one before Del, then Get",
+            }));
         }
         if !is_forced && buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             let name = String::from(buffer.name());

@@ -169,7 +169,7 @@ pub fn committing_prepared(at: &Repository, settings: &Settings, text: &str) -> 
 }
 
 pub fn nothing_staged() -> Outcome {
-    fail("nothing is staged; choose Stage file or Stage hunk in the git menu first")
+    fail("nothing is staged; use `Stage` or `StageHunk` first")
 }
 
 /// Returns a new message without the template's comments.

@@ -112,7 +112,7 @@ const TABLE: &[(&str, &[Row])] = &[
         submenu("file-menu", "open the menu for files", "File", "F", "More"),
         call("save-as", "", "save the file under another name", ask_to_save_as)
             .spare("Ctrl-Shift-S")
-            .label("Save as…", "write as, rename buffer").menu("F a", "Save").when("file"),
+            .label("Save as…", "write as, rename buffer").menu("F a", "Save").when("text"),
         call("duplicate-file", "", "write the text to a new file, and stay in this one",
             ask_to_duplicate)
             .label("Duplicate file…", "copy file, save a copy").menu("F u", "Save").when("file"),
@@ -548,6 +548,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Change a project setting", "workspace settings").menu(", p", "View"),
         command("trust-project", "", "let tools run the project's code", "Trust")
             .label("Trust this project", "workspace trust").menu(", T", "Tools"),
+        command("permission-requests", "", "list the tools that wait for permissions", "Grants")
+            .label("Permission requests", "").menu(", g", "Tools"),
         command("open-settings", "", "open settings.toml", "Settings")
             .spare("Ctrl-,")
             .label("Edit settings", "preferences, configuration, options, config")

@@ -1,5 +1,6 @@
 //! Builds what the user sees: frames, the rows around the windows, and the theme.
 
+pub(super) mod advice;
 pub(super) mod file_row;
 pub(super) mod hints;
 pub(super) mod hotspots;

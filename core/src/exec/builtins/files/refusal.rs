@@ -29,8 +29,7 @@ pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Resu
         // The comparison shows the difference, and the user may go on typing in it.
         if has_plain_conflict(cx, &save) {
             error = Error::logged(format!(
-                "{} changed on disk and was not written; the File menu can merge, overwrite or \
-                 reload it",
+                "{} changed on disk and was not written; choose `Merge`, `Put!` or `Get`",
                 save.name
             ));
         }

@@ -59,6 +59,19 @@ impl<'a> Offers<'a> {
         )
     }
 
+    /// Returns the buttons for the steps that a message suggests. They show their whole labels.
+    pub(crate) fn steps(self, rows: &[&Row]) -> Vec<Button> {
+        if !self.can_act {
+            return Vec::new();
+        }
+        let place = self.ws.focused_window().map(control::Place::Window);
+        let button = |row: &&Row| {
+            let command = Command::of(&self.bindings.keymap, &row.input)?;
+            Some(Button::new(row.label(), Control::Run(place, vec![command])))
+        };
+        rows.iter().filter_map(button).collect()
+    }
+
     /// Returns the hints of the focused list or comparison, then a button for all its commands.
     pub(super) fn hints(self, place: Option<control::Place>) -> Vec<Button> {
         let run = |command| Control::Run(place, vec![command]);

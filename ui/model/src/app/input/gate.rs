@@ -332,10 +332,10 @@ impl Gate {
         self.refusal.is_some()
     }
 
-    /// Says why input is refused, and how to go on.
+    /// Says why input is refused.
     pub(crate) fn refusal(&self) -> Option<String> {
         let Refusal { fate, cause, .. } = self.refusal.as_ref()?;
-        Some(format!("{CANCEL_KEY} resumes typing; {fate}{cause}"))
+        Some(format!("{fate}{cause}"))
     }
 
     /// Shows a later error in place of the refusal's cause.

@@ -56,6 +56,10 @@ impl Protected {
             .secret
             .announcement(ws)
             .or_else(|| self.choice.announcement(ws))?;
+        // A phone has only the button.
+        if ws.geometry.is_phone() {
+            return Some(text);
+        }
         Some(format!("{text} ({OPEN_QUESTION})"))
     }
 

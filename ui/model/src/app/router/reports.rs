@@ -13,6 +13,7 @@ use crate::app::events::Opening;
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::wait::Manner;
 use crate::app::presence;
+use crate::app::screen::advice::Advisor;
 use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::render::Layers;
 use crate::app::screen::sheet::Sheet;
@@ -35,7 +36,17 @@ use crate::view::{Frame, Status};
 impl Router {
     /// Returns the text for the row of messages. `offline` describes a lost connection.
     pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
-        if let Some(text) = self.gate.refusal() {
+        self.advised_status(ws, &mut Advisor::new(ws, &self.bindings), offline)
+    }
+
+    fn advised_status(
+        &self,
+        ws: &Workspace,
+        advisor: &mut Advisor<'_>,
+        offline: Option<String>,
+    ) -> Status {
+        if let Some(reason) = self.gate.refusal() {
+            let text = advisor.refusing(&reason);
             let parts = Vec::from_iter([text].into_iter().chain(offline));
             return Status {
                 text: parts.join(" | "),
@@ -49,11 +60,11 @@ impl Router {
         let shown =
             wait.filter(|wait| wait.manner != Manner::Computing && self.gate.is_announced(ws.now));
         let text = match (overdue, shown, command) {
-            (Some(overdue), Some(_), _) => Some(format!("{overdue}; {CANCEL_KEY} cancels")),
+            (Some(overdue), Some(_), _) => Some(advisor.waiting(&overdue)),
             (Some(overdue), None, _) => Some(overdue),
             (None, Some(wait), _) => {
                 let reason = (wait.reason)(self);
-                Some(format!("keys wait for {reason}; {CANCEL_KEY} cancels"))
+                Some(advisor.waiting(&format!("keys wait for {reason}")))
             }
             (None, None, Some(name)) if self.gate.is_noticeable(ws.now) => {
                 Some(format!("waiting for {name}…"))
@@ -65,13 +76,13 @@ impl Router {
         {
             // The tool may be reporting its progress.
             if command.is_some()
-                && let Some(notice) = self.notices.status(ws, &self.bindings)
+                && let Some(notice) = self.notices.status(ws, &self.bindings, advisor)
             {
                 text = format!("{text} | {}", notice.text);
             }
             return Status { text, is_alarm };
         }
-        self.status_line(ws, offline)
+        self.status_line(ws, advisor, offline)
     }
 
     pub(crate) fn login_announcement(&self, ws: &Workspace) -> Option<String> {
@@ -79,7 +90,12 @@ impl Router {
         (protected.secret.awaits_login()).then(|| protected.announcement(ws))?
     }
 
-    fn status_line(&self, ws: &Workspace, offline: Option<String>) -> Status {
+    fn status_line(
+        &self,
+        ws: &Workspace,
+        advisor: &mut Advisor<'_>,
+        offline: Option<String>,
+    ) -> Status {
         let question = self.overlays.protected.announcement(ws);
         let warning = offline.or_else(|| self.recovery.warning()).or(question);
         let mut progress = self.commands.engine.progress(ws.now);
@@ -90,21 +106,20 @@ impl Router {
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
-        let hint = awaited::hint(ws, &self.bindings).or_else(|| self.media.hint(ws));
+        let hint = awaited::hint(ws, &self.bindings, advisor).or_else(|| self.media.hint(ws));
         // A tool that reads keys must not crowd out the name of its mode.
         let notice = match self.bindings.tools.reading {
             Some(_) => None,
-            None => self.notices.status(ws, &self.bindings),
+            None => self.notices.status(ws, &self.bindings, advisor),
         };
-        let mut line = status::line(
-            ws,
-            &self.bindings,
+        let candidates = status::Candidates {
             notice,
             warning,
             progress,
             hint,
             is_block,
-        );
+        };
+        let mut line = status::line(ws, &self.bindings, advisor, candidates);
         let file = ws.focused_body().and_then(|view| ws.buffer(view));
         let is_fixed = ws.focus.is_some_and(|view| {
             ws.comparisons.side_of(view).is_some() && ws.require_writable(view).is_err()
@@ -196,8 +211,11 @@ impl Router {
             hints: &self.hints,
             can_act: is_attached && !ws.session.is_viewer(),
         };
-        let mut buttons = Vec::new();
-        if status.text.contains(CANCEL_KEY) {
+        let mut advisor = Advisor::new(ws, &self.bindings);
+        self.advised_status(ws, &mut advisor, None);
+
+        let mut buttons = offers.steps(&advisor.steps(&status.text));
+        if advisor.is_cancellable {
             let label = if self.gate.is_refusing() {
                 "Resume typing"
             } else {

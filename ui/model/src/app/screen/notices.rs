@@ -14,6 +14,7 @@ use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
+use super::advice::Advisor;
 use crate::app::bindings::Bindings;
 use crate::app::failure::Result;
 use crate::app::part::Part;
@@ -94,7 +95,12 @@ impl Notices {
     }
 
     /// Summarizes the unread notices for the status.
-    pub(crate) fn status(&self, ws: &Workspace, bindings: &Bindings) -> Option<Status> {
+    pub(crate) fn status(
+        &self,
+        ws: &Workspace,
+        bindings: &Bindings,
+        advisor: &mut Advisor<'_>,
+    ) -> Option<Status> {
         let newest = self.unread().next_back()?;
         let width = ws.geometry.size.width;
         let is_alarm = self.unread().any(|notice| notice.level >= WARNING_LEVEL);
@@ -111,6 +117,7 @@ impl Notices {
         if text.len() < newest.text.trim_end().len() {
             text.push('…');
         }
+        text = advisor.reword(&text);
         if newest.is_from_tool {
             text = format!("via {}: {text}", newest.sender);
         }
@@ -119,10 +126,11 @@ impl Notices {
         }
         let key = bindings.key_for(ws, &Input::command("Notices"));
         let key = key.map(|key| format!("{key}: ")).unwrap_or_default();
-        let text = match self.unread().count() {
-            1 => format!("{text} ({key}Notices)"),
-            count => format!("{text} ({key}{count} Notices)"),
+        let keys = match self.unread().count() {
+            1 => format!(" ({key}Notices)"),
+            count => format!(" ({key}{count} Notices)"),
         };
+        let text = advisor.with_step(&text, &keys, "Notices");
         Some(Status { text, is_alarm })
     }
 

@@ -5,29 +5,47 @@ use apex_core::model::decoration::Kind;
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
+use super::advice::Advisor;
 use crate::app::bindings::Bindings;
 use crate::app::terminal::{self, copy, win};
 use crate::app::tools::questions;
 use crate::app::windows::panel::running_commands;
-use crate::app::workspace::Workspace;
+use crate::app::workspace::session::TAKE_OVER_HINT;
+use crate::app::workspace::{Topic, Workspace};
 use crate::input::Input;
 use crate::view::Status;
 
 /// How long the status mentions a window that was not given the focus.
 const BACKGROUND_MS: u64 = 10_000;
 
-/// Chooses the most important thing to show. `warning` is about the connection or lost text.
-/// `hint` says how to finish for a waiting program, and hides notices that are not alarms.
-/// `is_block` is whether the selections are the lines of one block.
+/// The texts that other parts have for the row.
+#[derive(Debug)]
+pub(crate) struct Candidates {
+    pub(crate) notice: Option<Status>,
+    /// About the connection or lost text.
+    pub(crate) warning: Option<String>,
+    pub(crate) progress: Option<String>,
+    /// Says what to do with the focused file, and hides notices that are not alarms.
+    pub(crate) hint: Option<String>,
+    /// Whether the selections are the lines of one block.
+    pub(crate) is_block: bool,
+}
+
+/// Chooses the most important thing to show.
 pub(crate) fn line(
     ws: &Workspace,
     bindings: &Bindings,
-    notice: Option<Status>,
-    warning: Option<String>,
-    progress: Option<String>,
-    hint: Option<String>,
-    is_block: bool,
+    advisor: &mut Advisor<'_>,
+    candidates: Candidates,
 ) -> Status {
+    let Candidates {
+        notice,
+        warning,
+        progress,
+        hint,
+        is_block,
+    } = candidates;
+
     let place = background_status(ws);
     let has_place = place.is_some();
     let notice = match (place, notice) {
@@ -41,9 +59,9 @@ pub(crate) fn line(
     let focus = if notice.is_some() && terminal::has_focus(ws) {
         None
     } else {
-        focus_status(ws)
+        focus_status(ws, advisor)
     };
-    if let Some(mut status) = urgent_status(ws, warning, progress).or(focus.map(plain)) {
+    if let Some(mut status) = urgent_status(ws, advisor, warning, progress).or(focus.map(plain)) {
         if let Some(hint) = hint.filter(|_| !status.is_alarm) {
             status.text = format!("{} | {hint}", status.text);
         }
@@ -52,8 +70,7 @@ pub(crate) fn line(
     let notice = notice
         .filter(|it| it.is_alarm || hint.is_none())
         .or(hint.map(plain));
-    let key = || command_key(ws, bindings);
-    let notice = notice.or_else(|| questions::reminder(ws, &key).map(plain));
+    let notice = notice.or_else(|| reminder(ws, bindings, advisor).map(plain));
     let annotation = selection_count(ws)
         .filter(|_| !is_block)
         .or_else(|| diagnostic_status(ws))
@@ -66,6 +83,18 @@ pub(crate) fn line(
         (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
         (None, None) => plain(commands),
     }
+}
+
+/// Reminds the user of unanswered questions.
+fn reminder(ws: &Workspace, bindings: &Bindings, advisor: &mut Advisor<'_>) -> Option<String> {
+    let (problem, command) = questions::reminder(ws)?;
+    if ws.geometry.options.has_status_row {
+        return Some(advisor.reword(&format!("{problem}; see `{command}`")));
+    }
+    Some(format!(
+        "{problem} ({}{command})",
+        command_key(ws, bindings)
+    ))
 }
 
 /// Returns what the user types before the name of a command.
@@ -90,11 +119,15 @@ const fn alarm(text: String) -> Status {
 /// Returns a status that hides notices, annotations and running commands.
 fn urgent_status(
     ws: &Workspace,
+    advisor: &mut Advisor<'_>,
     warning: Option<String>,
     progress: Option<String>,
 ) -> Option<Status> {
     if !ws.message.text.is_empty() {
-        let text = ws.relative(&ws.message.text);
+        let mut text = ws.relative(&ws.message.text);
+        if ws.topic != Some(Topic::Output) {
+            text = advisor.reword(&text);
+        }
         let is_alarm = ws.message.is_alarm;
         return Some(Status { text, is_alarm });
     }
@@ -108,7 +141,8 @@ fn urgent_status(
         return copy::is_active(ws).then(|| plain(copy::HINT.into()));
     }
     if !ws.session.client.can_lead() {
-        return Some(alarm(ws.session.watching_message()));
+        let text = advisor.with_step(&ws.session.watching(), TAKE_OVER_HINT, "take-over");
+        return Some(alarm(text));
     }
     let terminal = ws.focus.and_then(|view| ws.terminal(view));
     if let Some(warning) = terminal.and_then(|(id, _)| ws.session.delivery.warning(id)) {
@@ -150,10 +184,16 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 }
 
 /// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
-fn focus_status(ws: &Workspace) -> Option<String> {
+fn focus_status(ws: &Workspace, advisor: &mut Advisor<'_>) -> Option<String> {
     let view = ws.focus.filter(|_| !ws.session.is_viewer())?;
     if let Some((_, term)) = ws.terminal(view) {
-        return Some(terminal::status(ws, term));
+        // While the program runs, this is the title that it has chosen.
+        let text = terminal::status(ws, term);
+        return Some(if term.is_running() {
+            text
+        } else {
+            advisor.reword(&text)
+        });
     }
     let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
     if leader == SERVER && ws.session.is_leading() {

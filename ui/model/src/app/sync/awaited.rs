@@ -9,6 +9,7 @@ use apex_core::protocol::v2::extension::comparison::name_for;
 use crate::app::bindings::Bindings;
 use crate::app::events::{Exit, Opening};
 use crate::app::failure::{Result, miss};
+use crate::app::screen::advice::Advisor;
 use crate::app::workspace::{Workspace, caller};
 use crate::input::Input;
 use crate::input::keymap::{Binding, Scope};
@@ -153,8 +154,15 @@ pub(crate) fn has_earlier_edits(ws: &Workspace, id: BufferId) -> bool {
 }
 
 /// Says how to finish or abort, if a program waits for the focused file.
-pub(crate) fn hint(ws: &Workspace, bindings: &Bindings) -> Option<String> {
+pub(crate) fn hint(
+    ws: &Workspace,
+    bindings: &Bindings,
+    advisor: &mut Advisor<'_>,
+) -> Option<String> {
     focused(ws)?;
+    if ws.geometry.is_phone() {
+        return Some(advisor.with_step("save and close to finish", "", "abort-wait"));
+    }
     if ws.has_vim_keys() {
         return Some(":wq finishes; :cq aborts".into());
     }

@@ -19,7 +19,7 @@ impl World {
         parts.into_iter().map(|(_, part)| part).collect()
     }
 
-    fn buttons(&mut self, ui: usize) -> Vec<parts::Button> {
+    pub(super) fn buttons(&mut self, ui: usize) -> Vec<parts::Button> {
         let of_part = |part| match part {
             Part::Bar { buttons, .. } => buttons,
             Part::Title { tabs, buttons, .. } => [tabs, buttons].concat(),
@@ -64,7 +64,7 @@ impl World {
     }
 
     #[track_caller]
-    fn click_on(&mut self, label: &str) {
+    pub(super) fn click_on(&mut self, label: &str) {
         let control = self.control(label);
         self.gesture(&control, Gesture::Click);
     }

@@ -1,5 +1,6 @@
 //! The table of what a user can do, and its views: the menu, the palette and `keys.toml`.
 
+mod advice;
 mod arguments;
 mod effects;
 mod habits;

@@ -53,21 +53,19 @@ pub(crate) fn show_grants(ws: &mut Workspace) -> Result {
     Ok(())
 }
 
-/// Returns the line that reminds the user of unanswered questions.
-pub(crate) fn reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
-    trust_reminder(ws, key).or_else(|| grants_reminder(ws, key))
+/// Returns what is still unanswered, and the command that answers it.
+pub(crate) fn reminder(ws: &Workspace) -> Option<(String, &'static str)> {
+    if awaits_trust(ws) {
+        return Some(("project not trusted".into(), "Trust"));
+    }
+    Some((grants_reminder(ws)?, "Grants"))
 }
 
-/// `Trust` acts on the project of the current window, so other projects are not mentioned.
-fn trust_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
+/// `Trust` acts on the project of the current window, so other projects do not count.
+fn awaits_trust(ws: &Workspace) -> bool {
     let mut questions = TRUST_QUESTION.members(ws.state().meta());
-    let is_due = !ws.session.is_acme()
-        && questions.any(|(_, it)| is_here(ws, it.root) && !is_library(ws, it.root));
-    let has_menu = ws.geometry.options.has_status_row;
-    is_due.then(|| match has_menu {
-        true => "project not trusted (menu: Settings, Trust this project)".into(),
-        false => format!("project not trusted ({}Trust)", key()),
-    })
+    !ws.session.is_acme()
+        && questions.any(|(_, asked)| is_here(ws, asked.root) && !is_library(ws, asked.root))
 }
 
 /// Returns whether a root is apart from the project in the top row, as a library's is.
@@ -86,7 +84,7 @@ pub(crate) fn is_here(ws: &Workspace, root: &str) -> bool {
     below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
 }
 
-fn grants_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
+fn grants_reminder(ws: &Workspace) -> Option<String> {
     let grants = ws.state().meta().grants.iter();
     let open = grants.filter(|(tool, grant)| {
         grant.is_granted.is_none() && !ON_SAVE_TOOLS.contains(&tool.as_str())
@@ -97,7 +95,7 @@ fn grants_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
         count => format!("{count} tools need"),
     };
     let is_closed = ws.state().buffer_named(GRANTS_WINDOW).is_none();
-    is_closed.then(|| format!("{tools} permission ({}Grants)", key()))
+    is_closed.then(|| format!("{tools} permission"))
 }
 
 fn update_grants(ws: &mut Workspace) {

@@ -20,10 +20,10 @@ use unicode_width::UnicodeWidthStr as _;
 use super::{panes, scroll};
 use crate::app::failure::{Result, miss};
 use crate::app::part::Part;
-use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{is_output_terminal, last_component};
 use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
+use crate::app::workspace::{Topic, Workspace};
 use crate::layout::wrap::spelled;
 use crate::view::floating;
 
@@ -347,12 +347,20 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
             return ws.arrange();
         }
     };
+    let author = text.split_once(": ").map(|(name, _)| name);
+    let mut attached = ws.state().meta().attachments.values();
+    let is_from_tool = attached.any(|tool| Some(tool.name.as_str()) == author);
+    let is_from_program = ws.unseen_error().is_none() && !is_from_tool && !text.is_empty();
+
     match ws.unseen_error() {
         _ if text.is_empty() => {}
         // The output of a failed command starts with its error. Other output must not hide that.
         Some(error) if !text.starts_with(&ws.relative(error)) => {}
         None if !has_failed => ws.info(text),
         _ => ws.error(&text),
+    }
+    if is_from_program {
+        ws.topic = Some(Topic::Output);
     }
 }
 

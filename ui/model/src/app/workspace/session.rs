@@ -15,6 +15,8 @@ use apex_core::replica::viewer::READ_ONLY;
 use super::delivery::{Delivery, Outgoing};
 use crate::progress::Progress;
 
+pub(crate) const TAKE_OVER_HINT: &str = "; press F2 to take over";
+
 #[derive(Debug)]
 pub(crate) struct Session {
     pub(crate) client: Client,
@@ -245,6 +247,11 @@ impl Session {
         if self.is_viewer() {
             return READ_ONLY.into();
         }
+        self.watching() + TAKE_OVER_HINT
+    }
+
+    /// Says who leads instead of this UI.
+    pub(crate) fn watching(&self) -> String {
         // A displaced UI edits through proposals to the leader.
         let keys = if self.is_watcher {
             ""
@@ -252,7 +259,7 @@ impl Session {
             "your keys still edit; "
         };
         format!(
-            "{keys}watching, led by {}; press F2 to take over",
+            "{keys}watching, led by {}",
             self.name_of(self.client.leader())
         )
     }

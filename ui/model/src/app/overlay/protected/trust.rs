@@ -103,7 +103,7 @@ impl Topic {
         let refusal = |arguments| format!("not allowed; run Trust {arguments} to change that");
         match self {
             Self::Code { root } if is_yes => format!("trusted {}", one_line(root)),
-            Self::Code { .. } => "not trusted; run Trust to change that".into(),
+            Self::Code { .. } => "not trusted; run `Trust` to change that".into(),
             Self::Files { tool, root } if is_yes => {
                 format!("allowed {tool} to access the files in {}", one_line(root))
             }
@@ -325,7 +325,7 @@ impl TrustPrompt {
         self.question = self.next_question(ws);
         match self.question {
             Some(_) => self.stage = Stage::Appearing(ws.now.after(PAUSE_MS)),
-            None => return miss("no tool is asking for trust; see Trust --list"),
+            None => return miss("no tool is asking for trust"),
         }
         Ok(())
     }
@@ -458,7 +458,7 @@ impl TrustPrompt {
     /// Says yes to the question that the user has opened the menu on.
     pub(super) fn answer_from_menu(&mut self, ws: &mut Workspace) -> Result {
         let Some((question, _)) = self.behind_menu.take() else {
-            return miss("there is no question to answer; the palette's Trust trusts the project");
+            return miss("there is no question to answer; `Trust` needs none");
         };
         self.question = Some(question);
         self.stage = Stage::Answerable;

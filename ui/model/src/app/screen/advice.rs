@@ -1,0 +1,142 @@
+//! Puts the advice of messages into the words of the menu.
+//!
+//! A message says what failed, and after a semicolon what to do, with commands in backticks. The
+//! same text reaches scripts, logs and released UIs, which need those names. Only this UI knows its
+//! menu and its keys, so it substitutes the labels as it shows the message.
+
+use apex_config::actions::Place;
+use apex_core::model::entry::BufferKind;
+
+use crate::app::bindings::{Bindings, CANCEL_KEY};
+use crate::app::table::Row;
+use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
+
+/// Rewords the parts of one status, and collects their steps for a page's buttons.
+#[derive(Debug)]
+pub(crate) struct Advisor<'a> {
+    ws: &'a Workspace,
+    bindings: &'a Bindings,
+    /// Each with the text that suggests it, because not every part ends up in the status.
+    steps: Vec<(String, &'a Row)>,
+    /// Whether the status is about a wait or a refusal that the user can end.
+    pub(crate) is_cancellable: bool,
+}
+
+impl<'a> Advisor<'a> {
+    pub(crate) const fn new(ws: &'a Workspace, bindings: &'a Bindings) -> Self {
+        Self {
+            ws,
+            bindings,
+            steps: Vec::new(),
+            is_cancellable: false,
+        }
+    }
+
+    /// Replaces the commands that a message advises by their labels.
+    pub(crate) fn reword(&mut self, message: &str) -> String {
+        let Some((problem, mut rest)) = message.split_once("; ") else {
+            return message.into();
+        };
+
+        let mut text = format!("{problem}; ");
+        while let Some((before, quoted)) = rest.split_once('`')
+            && let Some((command, after)) = quoted.split_once('`')
+        {
+            text += before;
+            if let Some(row) = self.row(command) {
+                text += &self.label(row);
+                // A button acts on the focused window, so it could overwrite the wrong file.
+                if !self.names_other_file(problem) {
+                    self.steps.push((text.clone(), row));
+                }
+            } else {
+                text.extend(["`", command, "`"]);
+            }
+            rest = after;
+        }
+        text + rest
+    }
+
+    /// Gives a text the button of a command, and returns it with the keys that do the same. A
+    /// phone has no keys.
+    pub(crate) fn with_step(&mut self, text: &str, keys: &str, command: &str) -> String {
+        let row = self.row(command);
+        self.steps.extend(row.map(|row| (text.into(), row)));
+        if row.is_some() && self.ws.geometry.is_phone() {
+            return text.into();
+        }
+        format!("{text}{keys}")
+    }
+
+    /// Adds the way out to a message about a wait.
+    pub(crate) fn waiting(&mut self, text: &str) -> String {
+        self.is_cancellable = true;
+        if self.ws.geometry.is_phone() {
+            return text.into();
+        }
+        format!("{text}; {CANCEL_KEY} cancels")
+    }
+
+    /// Adds the way out to the reason why keys are refused.
+    pub(crate) fn refusing(&mut self, reason: &str) -> String {
+        self.is_cancellable = true;
+        if self.ws.geometry.is_phone() {
+            return format!("typing is paused; {reason}");
+        }
+        format!("{CANCEL_KEY} resumes typing; {reason}")
+    }
+
+    /// Returns the steps that the finished status suggests, and that can be taken here.
+    pub(crate) fn steps(&self, status: &str) -> Vec<&'a Row> {
+        let mut rows: Vec<&Row> = Vec::new();
+        for (text, row) in &self.steps {
+            let is_new = rows.iter().all(|known| known.name() != row.name());
+            if is_new && status.contains(text) && row.applies(self.ws) {
+                rows.push(row);
+            }
+        }
+        rows
+    }
+
+    /// Returns the row that the user can find for a command.
+    fn row(&self, command: &str) -> Option<&'a Row> {
+        let has_menu = self.ws.session.is_attached() && !self.ws.session.is_acme();
+        if !has_menu || command.is_empty() {
+            return None;
+        }
+
+        let name = match command {
+            "Put NAME" => "save-as",
+            "History since" => "project-history",
+            "History timeline" => "project-timeline",
+            "History mark NAME" => "mark-history",
+            // An action such as `find` shares its name with a program.
+            word if word.chars().all(char::is_lowercase) => return None,
+            name => name,
+        };
+        let mut rows = self.bindings.table(self.ws).listed_in(Place::Palette);
+        rows.find(|row| row.is_offered && row.name() == name)
+    }
+
+    fn label(&self, row: &Row) -> String {
+        let label = row.label().trim_end_matches('…');
+        match self.bindings.key_for(self.ws, &row.input) {
+            Some(keys) if !self.ws.geometry.is_browser => format!("“{label}” ({keys})"),
+            _ => format!("“{label}”"),
+        }
+    }
+
+    fn names_other_file(&self, problem: &str) -> bool {
+        let state = self.ws.state();
+        let focused = self
+            .ws
+            .focused_body()
+            .and_then(|view| state.buffer_of(view));
+        state.buffers().any(|(id, buffer)| {
+            let name = last_component(buffer.name());
+            let is_other = Some(id) != focused && buffer.kind() == BufferKind::File;
+            is_other && !name.is_empty() && problem.contains(name)
+        })
+    }
+}
