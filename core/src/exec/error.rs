@@ -57,7 +57,7 @@ impl Error {
     }
 
     pub(crate) fn read_only() -> Self {
-        Self::alert("terminal output is read-only; use `Snarf` to copy it")
+        Self::alert("terminal output is read-only; use Snarf to copy it")
     }
 
     /// Names the command in a message for the error window, which many commands share.

@@ -419,7 +419,7 @@ const COMMANDS: &[Command] = &[
         .taking("[WIDTH]", Completion::None)
         .for_tools(ToolAccess::Propose),
     Command::new("Term", shell::term)
-        .label("Terminal in a tab")
+        .label("New terminal in a tab")
         .help("open a terminal that runs COMMAND or a shell")
         .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell)

@@ -84,7 +84,7 @@ impl Staged {
         } else {
             return Ok(());
         };
-        Err(Error::failed(format!("{reason}; use `Stage` or `Unstage`")))
+        Err(Error::failed(format!("{reason}, so use Stage or Unstage")))
     }
 
     /// Fails unless apex and git read the file's bytes in the same way.
@@ -108,7 +108,7 @@ impl Staged {
             (Some(git), None) if !is_wide(git) && buffer.is_ascii() && self.blob.is_ascii() => {
                 return Ok(());
             }
-            (Some(git), _) => format!("git reads this file as {git}; choose that with `Encoding`"),
+            (Some(git), _) => format!("git reads this file as {git}; choose that with Encoding"),
         };
         Err(Error::failed(problem))
     }

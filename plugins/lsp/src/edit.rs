@@ -261,10 +261,7 @@ impl Transaction {
             let buffer = session::buffer(self.load(path).await?)?;
             let base = Mirror::load(&buffer)?;
             if buffer.is_modified() || *base.text() != files::read(path)? {
-                return Err(self.error(
-                    path,
-                    "its buffer conflicts with the file; `Put` or `Get` it",
-                ));
+                return Err(self.error(path, "its buffer conflicts with the file; Put or Get it"));
             }
             let since_request =
                 millis(self.snapshot.taken_at) - CLOCK_LAG_MS..=millis(SystemTime::now());

@@ -2085,14 +2085,14 @@ declare module "apex:tool/consoles@1.5.0" {
  *
  * Every UI announces the question in its status row, including a UI that attaches later. It takes the
  * keyboard only when the user opens it, and no choice is selected then, so typing cannot answer.
- * Since 1.5, a question whose last choice is "Cancel" opens at once in the UI whose last input ran a
- * command of the tool. Esc then gives that answer.
  *
  * The first answer reaches `question-events.answered`. Questions end with the instance, and are
  * not journaled.
  */
 declare module "apex:tool/questions@1.5.0" {
+  export type CallId = import("apex:tool/types@1.5.0").CallId;
   export type Error = import("apex:tool/types@1.5.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.5.0").OverlayId;
   /** A question. Its texts are shown whole. Control characters are displayed, never interpreted. */
   export interface Question {
     /** 1 to 1,024 bytes. */
@@ -2106,6 +2106,12 @@ declare module "apex:tool/questions@1.5.0" {
   export function ask(question: Question): bigint;
   /** Withdraws one of this tool's questions, if it is open. No event follows. */
   export function withdraw(id: bigint): void;
+  /**
+   * Offers the next steps of a command, in the UI that ran it. Unlike `ask`, it opens at once,
+   * needs no permission, and ends like a picker: with `overlay-events.picked` and the index of a
+   * choice, or with `cancelled`. Keys that were typed ahead cannot answer. apex adds "Cancel".
+   */
+  export function offer(call: CallId, question: Question): OverlayId;
 }
 
 /**

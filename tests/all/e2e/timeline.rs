@@ -216,7 +216,7 @@ fn unsaved_text_follows_its_file_back_to_a_name_that_is_still_open() {
 
     // Neither of two drafts can give way.
     exec(&home, "src/a", "Edit ,c/other/");
-    fails(&home, &format!("history undo {moved}"), &["src", "both"]);
+    fails(&home, &format!("history undo {moved}"), &["src/a", "both"]);
     assert_eq!(sh(&home, "ls; cat b"), "b\nlib\nnew\n");
     assert_eq!(home.ok(&["cat", "src/a"]), "other");
 

@@ -115,6 +115,19 @@ fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
 }
 
 #[test]
+fn a_closed_recent_file_follows_a_renamed_directory_with_its_cursor() {
+    let mut editor = project(true);
+    editor.command("New next.txt:1:5");
+    editor.ui.wait_for("the next file");
+    editor.command("Del");
+    editor.ui.wait_for("the main file");
+
+    editor.ui.keys(&format!("{TREE}{HOME}jjr{CLEAR}lib\r"));
+    editor.ui.keys("\x0bonext\rvery ");
+    wait_text(&editor, "lib/next.txt", "the very next file\n");
+}
+
+#[test]
 fn a_buffer_keeps_its_new_name_through_undo_and_in_another_session() {
     let mut editor = project(true);
     editor

@@ -95,7 +95,7 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     }
 
     let id =
-        id.ok_or_else(|| Error::alert("Revert needs the id of a change; `Changes` lists them"))?;
+        id.ok_or_else(|| Error::alert("Revert needs the id of a change; Changes lists them"))?;
     let request = Request::History(HistoryRequest::Revert(id));
     cx.ask_extension(Purpose::Other, request, move |cx, reply| {
         let reversals: Vec<Reversal> = payload::decode(&reply.answer?)?;
@@ -105,7 +105,7 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
             // Rebasing could apply a repeated Revert twice.
             if cx.env.state().buffer(buffer).map(Buffer::version) != Some(base) {
                 return Err(Error::alert(
-                    "the text was edited meanwhile; run `Revert` again",
+                    "the text was edited meanwhile; run Revert again",
                 ));
             }
             parts.push(Rewrite {
@@ -140,7 +140,7 @@ pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.kind() != BufferKind::File {
             return Err(Error::alert(
-                "this is not a file; run `Merge` in the file's window",
+                "this is not a file; run Merge in the file's window",
             ));
         }
         let request = Request::History(HistoryRequest::Merge(id));
@@ -158,7 +158,7 @@ pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
             }
             let plural = if conflicts == 1 { "" } else { "s" };
             cx.say(&format!(
-                "merged with {conflicts} conflict{plural}, marked <<<<<<<; edit, or `Undo`"
+                "merged with {conflicts} conflict{plural}, marked <<<<<<<; edit, or Undo"
             ));
             Ok(())
         })

@@ -171,8 +171,7 @@ impl ErrorMessage {
     /// Adds how to overwrite a file that changed on disk, unless the daemon has already said so.
     pub(crate) fn advise_overwrite(&mut self) {
         if !self.message.contains("Put!") {
-            self.message
-                .push_str("; `Put!` in its window overwrites it");
+            self.message.push_str("; Put! in its window overwrites it");
         }
     }
 

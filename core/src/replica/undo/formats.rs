@@ -44,7 +44,7 @@ pub(crate) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeErr
             ..saved
         };
         node.append_buffer(id, BufferOp::Saved(saved))?;
-    } else if after.saved().is_none() && after.text().is_empty() {
+    } else if after.is_modified() && after.text().is_empty() {
         node.append_buffer(id, BLANK_CONTENT.set(after.content()).into())?;
     }
     Ok(())

@@ -171,8 +171,8 @@ pub struct Known {
 pub enum GuardError {
     /// The file has changed since it was last read or written.
     #[error(
-        "{path} changed on disk since it was read ({}, {len} bytes now) and was not written; `Get` \
-         reads it, `Put!` overwrites it",
+        "{path} changed on disk since it was read ({}, {len} bytes now) and was not written; Get \
+         reads it, Put! overwrites it",
         match .old_len {
             Some(old_len) if old_len != .len => format!("{old_len} bytes then"),
             Some(_) | None => "its bytes differ".into(),
@@ -188,7 +188,7 @@ pub enum GuardError {
     },
     /// The file exists and was never read into the buffer.
     #[error(
-        "{0} already exists and was not written, because this window has not loaded it; `Put!` \
+        "{0} already exists and was not written, because this window has not loaded it; Put! \
          overwrites it"
     )]
     Exists(PathBuf),

@@ -6,7 +6,7 @@ use apex_tests::harness::{Editor, Peer};
 
 use super::keyboard::menu;
 use super::staging::{open, refuse, run};
-use super::workflow::{answer, sh, start, wait_output};
+use super::workflow::{choose, sh, start, wait_output};
 use super::{open_trusted, wait_sign};
 
 pub(super) const DOWN: &str = "\x1b[B";
@@ -81,7 +81,7 @@ fn the_comparison_moves_lines_of_either_side_byte_for_byte() {
     editor.ui.keys(&format!("dn{DOWN}{SELECT_LINE}s"));
     wait(&editor, "git show :a", "cafE, x, y, mid, twO, end");
     editor.ui.keys("x");
-    answer(&mut editor, "Discard this change", "\r");
+    choose(&mut editor, "Discard this change", 1);
     wait(&editor, "cat a", "cafE, mid, twO, end");
     assert!(history(&editor, "a").contains("one\r\n"));
     editor.ui.wait_gone("one");
@@ -154,7 +154,7 @@ fn discarding_asks_and_keeps_the_text_in_the_history() {
     editor.ui.keys("x");
     editor.ui.wait_for("Discard the changes to b?");
     editor.home.file("b", b"meanwhile\n");
-    editor.ui.keys("\r");
+    editor.ui.choose(1);
     editor.ui.wait_for("the file changed meanwhile");
     // Keys are typed ahead of the failed command until the UI has heard of its end. The first of
     // these runs in the tool and the second in the UI, each after that.
@@ -164,11 +164,11 @@ fn discarding_asks_and_keeps_the_text_in_the_history() {
         assert_eq!(editor.window(&["exec", command]).code, Some(0));
     }
     editor.ui.keys("\x1b[Ax");
-    answer(&mut editor, "2 files, and delete i?", "\r");
+    choose(&mut editor, "2 files, and delete i?", 1);
     editor.ui.wait_for("Untracked directory");
     editor.ui.wait_gone("Changed");
     editor.ui.keys("x");
-    answer(&mut editor, "Delete d/*?", "\r");
+    choose(&mut editor, "Delete d/*?", 1);
     wait_output(
         &editor,
         "git --no-optional-locks status -s; ls d",
@@ -186,7 +186,7 @@ fn discarding_a_change_keeps_the_line_endings_that_git_would_convert() {
         editor.home.git(&["config", "core.autocrlf", setting]);
         menu(&mut editor, "g");
         editor.ui.keys("dx");
-        answer(&mut editor, "Discard this change", "\r");
+        choose(&mut editor, "Discard this change", 1);
         wait_output(&editor, "cat a", &["a", "b", "C"].join(end));
     }
 }
@@ -203,7 +203,7 @@ fn discarding_spares_what_the_history_has_not_taken() {
     editor.home.ok(&["set", "history", "off"]);
     refuse(&editor, "0", "Git discard", "nothing was discarded");
     editor.ui.keys(&format!("{DOWN}x"));
-    answer(&mut editor, "No copy can be kept", "\r");
+    choose(&mut editor, "No copy can be kept", 2);
     editor.ui.wait_gone("No copy can be kept");
     run(&editor, "0", "Edit i/unsaved/");
     refuse(&editor, "0", "Git discard", "unsaved changes");

@@ -230,6 +230,6 @@ fn a_rebase_asks_before_it_loses_the_changes_in_a_merge() {
     editor.command("Git rebase side");
     editor.ui.wait_for("the rebase drops the merge");
     assert_eq!(sh(&editor.home, "cat a"), "adapted");
-    editor.ui.keys("Reb\r");
+    editor.ui.choose(1);
     editor.ui.wait_for("rebased onto side");
 }

@@ -2,7 +2,7 @@
 
 use super::keyboard::menu;
 use super::staging::{refuse, run, write_hook};
-use super::workflow::{REMOTE, answer, sh, start, wait_output};
+use super::workflow::{REMOTE, answer, choose, sh, start, wait_output};
 
 #[test]
 fn a_hook_gets_the_environment_and_its_failure_leads_to_the_line_or_past_the_hook() {
@@ -35,7 +35,7 @@ fn a_push_shows_the_link_of_the_server_and_offers_to_publish_and_to_pull() {
     ]);
     refuse(&editor, "0", "Git push", "`Git publish`");
     menu(&mut editor, "P");
-    answer(&mut editor, "Publish as origin/topic", "\r");
+    choose(&mut editor, "Publish as origin/topic", 1);
     editor.ui.wait_for("remote: https://example.org/new");
     editor.ui.wait_for("pushed topic to origin");
     sh(
@@ -84,7 +84,8 @@ fn discarding_keeps_the_mode_and_the_links() {
     ]);
     let state = "stat -c %a a; grep -c x ../link; git status -s";
     menu(&mut editor, "g");
-    answer(&mut editor, "Changed 1", "dx\r");
+    answer(&mut editor, "Changed 1", "dx");
+    choose(&mut editor, "Discard this change", 1);
     wait_output(&editor, &format!("{state}; grep x a"), "600\n1\n M a\nx20");
     editor.ui.wait_gone("x1");
     run(&editor, "0", "Git discard");

@@ -8,7 +8,7 @@ use super::hooks::install;
 use super::keyboard::menu;
 use super::log::{SUBJECTS, THREE};
 use super::staging::{refuse, run, write_hook};
-use super::workflow::{REMOTE, answer, exec_in, sh, start, wait_output};
+use super::workflow::{REMOTE, choose, exec_in, sh, start, wait_output};
 use crate::e2e::timeline::{TREE, last};
 
 /// `topic` has two commits, of which the second conflicts with `main`, and `origin` has a third.
@@ -131,7 +131,7 @@ fn one_key_in_the_panel_undoes_step_after_step() {
     let mut editor = start(&["echo mine >a"]);
     menu(&mut editor, "g");
     editor.ui.keys("x");
-    answer(&mut editor, "Discard the changes to a?", "\r");
+    choose(&mut editor, "Discard the changes to a?", 1);
     editor.ui.wait_for("No changes");
     assert_eq!(sh(&editor.home, "cat a"), "base");
     wait_output(
@@ -291,7 +291,7 @@ fn undo_asks_before_it_removes_a_pushed_commit() {
     editor.command("Git undo");
     editor.ui.wait_for("has been pushed to origin/main");
     assert_eq!(sh(&editor.home, SUBJECTS), "one base");
-    editor.ui.keys("Undo\r");
+    editor.ui.choose(1);
     editor.ui.wait_for("took back");
     assert_eq!(sh(&editor.home, SUBJECTS), "base");
 

@@ -63,6 +63,13 @@ pub(super) fn answer(editor: &mut Editor, question: &str, keys: &str) {
     editor.ui.keys(keys);
 }
 
+/// Takes a step of a question, counted from 1.
+#[track_caller]
+pub(super) fn choose(editor: &mut Editor, question: &str, step: usize) {
+    editor.ui.wait_for(question);
+    editor.ui.choose(step);
+}
+
 #[test]
 fn a_message_follows_the_template_and_the_clean_up_mode() {
     let editor = start(&[
@@ -106,7 +113,7 @@ fn rewording_changes_only_the_message_and_its_draft_outlives_the_window() {
     let rest = "git log --topo-order --format='%T %an %ad'; git rev-parse HEAD^2; git status -s";
     let before = sh(&editor.home, rest);
     editor.command("Git reword HEAD^");
-    answer(&mut editor, "has been pushed to origin/topic", "Rew\r");
+    choose(&mut editor, "has been pushed to origin/topic", 1);
     answer(&mut editor, "Ctrl-S rewords", "ed\x1b[19~Del\r");
     editor.ui.wait_gone("Ctrl-S rewords");
     assert!(run(&editor, "0", "Git reword HEAD^").starts_with("warning: "));
@@ -233,7 +240,7 @@ fn names_are_neither_options_nor_tags_and_no_text_is_overwritten() {
     run(&editor, "0", "Edit 0a/typed /");
     refuse(&editor, "0", "Git switch stash", "a has unsaved changes");
     editor.command("Git stash push first");
-    answer(&mut editor, "a has unsaved changes", "\r");
+    choose(&mut editor, "a has unsaved changes", 1);
     editor.ui.wait_gone("typed ours");
     editor.command("Git stash pop");
     editor.ui.wait_for("Apply and drop");
@@ -307,7 +314,7 @@ fn git_does_not_run_after_a_failed_save() {
     run(&editor, "0", "Edit 0a/typed /");
     editor.home.file("a", b"from outside");
     editor.command("Git stash push first");
-    answer(&mut editor, "a has unsaved changes", "\r");
+    choose(&mut editor, "a has unsaved changes", 1);
     editor.ui.wait_for("cannot save a");
     assert_eq!(sh(&editor.home, "git stash list; cat a"), "from outside");
     assert_eq!(editor.window(&["read"]).text(), "typed base\n");
@@ -319,7 +326,7 @@ fn a_rebase_is_pushed_with_a_lease_on_the_commit_that_was_shown() {
     editor.take_over_slowly();
     menu(&mut editor, "m");
     editor.ui.keys("rebase\rmain\r");
-    answer(&mut editor, "has been pushed", "Rew\r");
+    choose(&mut editor, "has been pushed", 1);
     answer(&mut editor, "theirs: topic", "\r");
     menu(&mut editor, "a");
     // Staging follows the save at once, as it does for a user on a slow link.
@@ -336,10 +343,10 @@ fn a_rebase_is_pushed_with_a_lease_on_the_commit_that_was_shown() {
         &editor.home,
         "(cd ../peer; git commit --allow-empty -m late; git push); git fetch",
     );
-    editor.ui.keys("Force\r");
+    editor.ui.choose(2);
     editor.ui.wait_for("stale info");
     menu(&mut editor, "P");
-    answer(&mut editor, "drops 2 commits by Al, Bea", "Force\r");
+    choose(&mut editor, "drops 2 commits by Al, Bea", 2);
     wait_output(
         &editor,
         "git -C ../remote log --format=%an:%s",

@@ -601,7 +601,7 @@ impl Workspace {
             return Ok(());
         };
         match self.kind(view) {
-            WindowKind::Terminal => fail("terminal output is read-only; use `Snarf` to copy it"),
+            WindowKind::Terminal => fail("terminal output is read-only; use Snarf to copy it"),
             WindowKind::List => miss("this panel is read-only; Esc returns to the text"),
             WindowKind::Console { is_field: false } => {
                 miss("the transcript is read-only; write in the field below it")

@@ -60,7 +60,7 @@ fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result 
 fn check_discardable(script: &Script, file: usize) -> Result {
     let file = &script.files[file];
     if file.is_modified && !file.is_warned {
-        let message = format!("{} has new changes; `Put` it first", file.name);
+        let message = format!("{} has new changes; Put it first", file.name);
         return Err(Error::logged(message));
     }
     Ok(())

@@ -228,7 +228,7 @@ fn conclude(cx: &mut Context<'_>, all: Vec<Restoration>, options: Options) -> Re
         message += &format!(" and kept {}", counted(new_count, "new file"));
     }
     message += match all[0].first_change() {
-        Some(_) => "; `Undo` takes it back",
+        Some(_) => "; Undo takes it back",
         // A deleted file's window still has the text that is now saved again.
         None if saves => "",
         None => "; the text was the same",

@@ -80,7 +80,7 @@ pub(crate) fn save(
         let kept = backup.and_then(|it| it.path);
         let advice = kept.map(|path| format!(" or restore it from {}", path.display()));
         let message = format!(
-            "the file may be damaged, so save it with `Put!`{}",
+            "the file may be damaged, so save it with Put!{}",
             advice.unwrap_or_default()
         );
         return Err(system("finish writing", target)(io::Error::other(message)).into());

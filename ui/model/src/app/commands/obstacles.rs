@@ -274,7 +274,7 @@ fn explain(ws: &mut Workspace, view: ViewId, name: &str, failure: Failure) -> Op
                 access.arguments(tool)
             )
         }
-        _ => format!("{name} needs a trusted project; run `Trust`"),
+        _ => format!("{name} needs a trusted project; run Trust"),
     });
     None
 }

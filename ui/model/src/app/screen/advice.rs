@@ -4,13 +4,16 @@
 //! same text reaches scripts, logs and released UIs, which need those names. Only this UI knows its
 //! menu and its keys, so it substitutes the labels as it shows the message.
 
+mod released;
+
 use apex_config::actions::Place;
+use apex_core::exec::Kind;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
 use crate::app::bindings::{Bindings, CANCEL_KEY};
 use crate::app::table::Row;
 use crate::app::workspace::Workspace;
-use crate::app::workspace::geometry::catalog::last_component;
 
 /// Rewords the parts of one status, and collects their steps for a page's buttons.
 #[derive(Debug)]
@@ -35,8 +38,12 @@ impl<'a> Advisor<'a> {
 
     /// Replaces the commands that a message advises by their labels.
     pub(crate) fn reword(&mut self, message: &str) -> String {
-        let Some((problem, mut rest)) = message.split_once("; ") else {
+        if !self.has_menu() {
             return message.into();
+        }
+        let message = released::quote_commands(message);
+        let Some((problem, mut rest)) = message.split_once("; ") else {
+            return message;
         };
 
         let mut text = format!("{problem}; ");
@@ -46,8 +53,7 @@ impl<'a> Advisor<'a> {
             text += before;
             if let Some(row) = self.row(command) {
                 text += &self.label(row);
-                // A button acts on the focused window, so it could overwrite the wrong file.
-                if !self.names_other_file(problem) {
+                if self.is_for_focus(row, problem) {
                     self.steps.push((text.clone(), row));
                 }
             } else {
@@ -99,10 +105,13 @@ impl<'a> Advisor<'a> {
         rows
     }
 
+    fn has_menu(&self) -> bool {
+        self.ws.session.is_attached() && !self.ws.session.is_acme()
+    }
+
     /// Returns the row that the user can find for a command.
     fn row(&self, command: &str) -> Option<&'a Row> {
-        let has_menu = self.ws.session.is_attached() && !self.ws.session.is_acme();
-        if !has_menu || command.is_empty() {
+        if !self.has_menu() {
             return None;
         }
 
@@ -127,16 +136,19 @@ impl<'a> Advisor<'a> {
         }
     }
 
-    fn names_other_file(&self, problem: &str) -> bool {
-        let state = self.ws.state();
-        let focused = self
-            .ws
-            .focused_body()
-            .and_then(|view| state.buffer_of(view));
-        state.buffers().any(|(id, buffer)| {
-            let name = last_component(buffer.name());
-            let is_other = Some(id) != focused && buffer.kind() == BufferKind::File;
-            is_other && !name.is_empty() && problem.contains(name)
-        })
+    /// Returns whether a step is meant for the focused window, on which its button would act.
+    fn is_for_focus(&self, row: &Row, problem: &str) -> bool {
+        let is_named = |buffer: &Buffer| {
+            let name = self.ws.relative(buffer.name());
+            let is_whole = |end| format!(" {problem} ").contains(&format!(" {name}{end}"));
+            buffer.kind() == BufferKind::File && [' ', ':'].into_iter().any(is_whole)
+        };
+
+        let focused = self.ws.focused_body().and_then(|view| self.ws.buffer(view));
+        if focused.is_some_and(is_named) {
+            return true;
+        }
+        let overwrites = row.input.kind() == Kind::Overwrite;
+        !overwrites && !self.ws.state().buffers().any(|(_, other)| is_named(other))
     }
 }

@@ -91,9 +91,9 @@ impl SoleCopies {
                     if self.focused == Some(id) {
                         ws.set_focus(view);
                     }
-                    "damaged journal: this UI restored your text; see `Notices`".into()
+                    "damaged journal: this UI restored your text; see Notices".into()
                 }
-                Ok(None) => "damaged journal: your text is in +Recovered; see `Notices`".into(),
+                Ok(None) => "damaged journal: your text is in +Recovered; see Notices".into(),
                 Err(error) => {
                     self.homeless.push(copy);
                     format!("cannot restore a buffer: {error}; it is saved to a file when you exit")

@@ -208,7 +208,8 @@ fn the_palette_lists_commands_before_settings_and_fits_its_rows() {
     world.act(0, "key Alt-P\ntype terminal");
     assert_eq!(row(&world, "toggle-terminal"), 3);
     assert_eq!(row(&world, "new-terminal"), 4);
-    assert_eq!(row(&world, "Term "), 5);
+    assert_eq!(row(&world, "next-terminal"), 5);
+    assert_eq!(row(&world, "Term "), 6);
     world.act(0, "type zzz");
     assert_eq!(row(&world, "Esc cancel"), 3);
 }

@@ -176,7 +176,7 @@ fn a_long_error_is_shown_once_and_in_full() {
         .for_each(|text| *text = "other".into());
     world.act(0, "type x\nkey Ctrl-S");
     let screen = world.uis[0].app.grid().to_text();
-    let advice = "overwrite or reload it";
+    let advice = "“Reload from disk” (Ctrl-K F r)";
     assert!(screen.lines().last().unwrap().contains(advice), "{screen}");
     assert_eq!(world.uis[0].app.ws.geometry.panes.shown.panel, None);
     world.keys("Left");

@@ -128,7 +128,7 @@ pub(super) fn numbered(count: u32) -> String {
 fn a_panel_is_a_sidebar_without_a_tab() {
     let (mut world, _) = with_tree(80, 7, &TREE.replace("lib.rs", &"x".repeat(40)));
     let expected = [
-        " t  t/  a.rs",
+        " t  a.rs",
         "□ Tree                    □ a.rs",
         "█ ▾ src                   │   1 A.RS",
         "█   ▸ deep                │   2",

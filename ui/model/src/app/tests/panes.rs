@@ -61,7 +61,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     let mut world = project(60, 6, &["a.rs", "src/b.rs"]);
     world.act(0, "type x\nkey Alt-Shift-L");
     let expected = [
-        " t  t/  a.rs  b.rs•",
+        " t  a.rs  b.rs•",
         "□ a.rs",
         "│   1 A.RS",
         "│   2",
@@ -83,13 +83,13 @@ fn the_row_keeps_the_current_file_in_view_and_counts_the_rest() {
     let mut world = project(50, 11, &names);
     assert_eq!(
         screen(&world, 0)[0],
-        " t ‹13  d12/mod.rs  d13/mod.rs  d14/mod.rs"
+        " t ‹12  d12/mod.rs  d13/mod.rs  d14/mod.rs"
     );
     assert_eq!(visible(&world, 0), "*d14/mod.rs 50x9");
     world.act(0, &"key Ctrl-PageUp\n".repeat(7));
     assert_eq!(
         screen(&world, 0)[0],
-        " t ‹7  d6/mod.rs  d7/mod.rs  d8/mod.rs  6›"
+        " t ‹6  d6/mod.rs  d7/mod.rs  d8/mod.rs  6›"
     );
     world.act(0, "key Alt-Right");
     assert_eq!(visible(&world, 0), "*d8/mod.rs 50x9");
@@ -268,7 +268,7 @@ fn the_tags_of_the_session_and_the_column_appear_on_request() {
     world.act(0, "b2 Zerox\nkey Alt-1\nb1 @1,0");
     assert_eq!(world.uis[0].app.ws.focus, Some(ViewId::Top));
     world.act(0, "key Esc");
-    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+    assert_eq!(screen(&world, 0)[0], " t  a");
     assert_eq!(visible(&world, 0), "*a 80x23");
 }
 
@@ -412,10 +412,10 @@ fn output_is_named_in_the_panel_and_not_among_the_files() {
     let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Build", "done\n");
     print(&mut world, "/t/+Grep", "found\n");
-    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+    assert_eq!(screen(&world, 0)[0], " t  a");
     assert_eq!(screen(&world, 0)[21], "□ Build  Grep");
     world.act(0, "key Esc");
-    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+    assert_eq!(screen(&world, 0)[0], " t  a");
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::stack::Overlays;
 use crate::app::part::Part as _;
+use crate::app::screen::advice::Advisor;
 use crate::app::screen::notices::Notices;
 use crate::app::sync::exit::ExitGuard;
 use crate::app::sync::recovery::Recovery;
@@ -221,11 +222,17 @@ fn listing_notices_marks_them_as_read() {
     );
     let bindings = Bindings::new(default_keymap(), "");
     assert_eq!(
-        notices.status(&ws, &bindings).unwrap().text,
+        notices
+            .status(&ws, &bindings, &mut Advisor::new(&ws, &bindings))
+            .unwrap()
+            .text,
         "full (Ctrl-K n: Notices)"
     );
     notices.show(&mut ws).unwrap();
-    assert_eq!(notices.status(&ws, &bindings), None);
+    assert_eq!(
+        notices.status(&ws, &bindings, &mut Advisor::new(&ws, &bindings)),
+        None
+    );
 }
 
 #[test]

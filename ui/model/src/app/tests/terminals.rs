@@ -412,7 +412,7 @@ fn enter_never_repeats_a_command() {
     rig.world.act(0, "key Enter");
     assert_eq!(
         rig.world.status(0),
-        "the program has exited; Del closes its window"
+        "the program has exited; choose “Close” (Ctrl-K c)"
     );
     let restart = extension::Request::RestartShell(rig.term);
     assert!(

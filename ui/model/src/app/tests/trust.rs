@@ -207,7 +207,7 @@ fn a_command_is_not_continued_after_the_user_has_moved_on() {
     rig.block("Def", undecided());
     assert_eq!(
         rig.world.status(0),
-        "Def needs a trusted project; run Trust"
+        "Def needs a trusted project; choose “Trust this project” (Ctrl-K , T)"
     );
     rig.act("key F12");
     rig.block("Def", undecided());
@@ -223,7 +223,7 @@ fn a_refusal_is_explained_without_asking_again() {
     rig.block("Def", Obstacle::Distrusted);
     assert_eq!(
         rig.world.status(0),
-        "Def needs a trusted project; run Trust"
+        "Def needs a trusted project; choose “Trust this project” (Ctrl-K , T)"
     );
     assert!(!rig.shows(TITLE));
 }
@@ -241,7 +241,7 @@ fn a_tools_own_question_appears_once_in_a_pause() {
     assert!(!rig.shows(TITLE) && rig.world.text_of("+Trust").is_none());
     assert_eq!(
         rig.world.status(0),
-        "project not trusted (menu: Settings, Trust this project)"
+        "project not trusted; see “Trust this project” (Ctrl-K , T)"
     );
     rig.act(&format!("{YES}\nwait 600\n{YES}"));
     assert!(rig.shows(TITLE), "its key brings it back");

@@ -32,7 +32,7 @@ use crate::tasks;
 pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);
 
 const INCOMPLETE: &str =
-    "the buffer holds only its first part and cannot overwrite the file; `Get` reloads it";
+    "the buffer holds only its first part and cannot overwrite the file; Get reloads it";
 
 /// Lets the reader continue. If it is dropped, the reader stops.
 type Permit = oneshot::Sender<()>;

@@ -358,6 +358,6 @@ fn reloadable<'a>(
 }
 
 fn edited(name: &str) -> ErrorMessage {
-    let message = format!("reloading {name} stopped because it was edited; run `Merge` or `Get`");
+    let message = format!("reloading {name} stopped because it was edited; run Merge or Get");
     ErrorMessage::new(ErrorCode::Retry, message)
 }

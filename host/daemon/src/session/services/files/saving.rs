@@ -124,7 +124,7 @@ impl Saves {
     /// Fails the saves whose version has not arrived in time.
     pub(super) fn fail_late(&mut self, ctx: &mut Context, now: Millis) {
         for (client, save, _) in self.early.extract_if(.., |(.., end)| *end <= now) {
-            let message = "not written: the latest edits did not reach the daemon; try `Put` again";
+            let message = "not written: the latest edits did not reach the daemon; try Put again";
             let error = ErrorMessage::new(ErrorCode::Retry, message);
             fail(ctx, &client, save.buffer, &error);
         }

@@ -103,7 +103,7 @@ impl Topic {
         let refusal = |arguments| format!("not allowed; run Trust {arguments} to change that");
         match self {
             Self::Code { root } if is_yes => format!("trusted {}", one_line(root)),
-            Self::Code { .. } => "not trusted; run `Trust` to change that".into(),
+            Self::Code { .. } => "not trusted; run Trust to change that".into(),
             Self::Files { tool, root } if is_yes => {
                 format!("allowed {tool} to access the files in {}", one_line(root))
             }

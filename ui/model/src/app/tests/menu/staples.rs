@@ -41,10 +41,12 @@ fn a_duplicate_has_the_unsaved_text_and_overwrites_nothing_unasked() {
     let mut world = with_text("new");
     world.keys("Ctrl-K Shift-F u Enter");
     assert_eq!(world.status(0), "saved a copy as a-copy.rs");
+    assert_eq!(world.disk["/t/a-copy.rs"], "new");
 
+    world.disk.insert("/t/a-copy.rs".into(), "other".into());
     world.keys("x Ctrl-K Shift-F u Enter");
     assert!(world.screen_has("○ Overwrite it"));
-    assert_eq!(world.disk["/t/a-copy.rs"], "new");
+    assert_eq!(world.disk["/t/a-copy.rs"], "other");
     assert_eq!(world.disk["/t/a.rs"], "A.RS\n");
 }
 
@@ -91,7 +93,8 @@ fn a_terminal_says_how_to_see_a_picture() {
 fn the_menu_lists_the_users_leader_mappings() {
     let mut world = equipped(100);
     world.set("keys", "vim");
-    let file = "[vim.normal]\n'<Leader>W' = ':w<CR>'\n'<Leader>y' = 'duplicate-line'";
+    let file = "[vim.normal]\n'<Leader>W' = ':w<CR>'\n\
+                [vim.normal.actions]\n'<Leader>y' = 'duplicate-line'";
     world.event(0, Event::Keys(file.into()));
     world.keys("Space");
     let rows = screen(&world, 0);

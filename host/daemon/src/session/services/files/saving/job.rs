@@ -78,19 +78,15 @@ enum JobError {
          latin1`), or use Put! to write it anyway"
     )]
     Mixed,
-    #[error(
-        "only part of it was loaded; `Get` reloads it, and `Put NAME` saves this part elsewhere"
-    )]
+    #[error("only part of it was loaded; Get reloads it, and `Put NAME` saves this part elsewhere")]
     Incomplete,
     #[error("only that part would be left in the file; write the part to another file")]
     Part,
-    #[error("its directory does not exist; `Put!` creates {}", .0.display())]
+    #[error("its directory does not exist; Put! creates {}", .0.display())]
     NoDirectory(PathBuf),
     #[error("it is already open as {0}; choose another name, or use Put! to overwrite it")]
     AlreadyOpen(String),
-    #[error(
-        "its Merge was undone; `Redo` or `Merge` keeps the changes on disk, `Put!` overwrites them"
-    )]
+    #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
     Unmerged,
 }
 

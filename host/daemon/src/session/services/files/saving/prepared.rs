@@ -54,7 +54,7 @@ impl Prepared {
         let path = paths::join(directory, request.path.as_deref().unwrap_or(name))
             .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, error.to_string()))?;
         if loader.is_loading(id) {
-            let message = format!("{name} is still being read; try `Put` again when it has loaded");
+            let message = format!("{name} is still being read; try Put again when it has loaded");
             return fail(ErrorCode::Retry, message);
         }
         if let Some(at) = request.part.filter(|at| !at.fits(buffer.text().len())) {
