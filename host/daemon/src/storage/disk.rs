@@ -279,7 +279,7 @@ pub(crate) fn has_digest(path: &Path, expected: Digest) -> bool {
 /// # Errors
 /// Writing fails, or the file is read-only or not a regular file.
 pub fn write(path: &Path, pieces: impl Iterator<Item = Vec<u8>>) -> Result<Written, DiskError> {
-    save::save(path, pieces, None)
+    save::save(path, None, pieces, None)
 }
 
 fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {

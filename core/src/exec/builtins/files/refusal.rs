@@ -36,6 +36,13 @@ pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Resu
         return Err(error);
     }
 
+    if is_conflict {
+        // The daemon advises `Put!`, which would write the window's own file.
+        let target = save.target();
+        error.message =
+            format!("{target} already exists, so nothing was saved; try again to overwrite it");
+    }
+
     // A question would take the keys of someone who has typed on.
     if save.cause != SaveCause::Put || save.is_forced || !cx.is_awaited() {
         return Err(error);

@@ -18,9 +18,14 @@ use super::{
     sync_dir, system,
 };
 
+/// The permissions of a new file, before the umask.
+const NEW_FILE_MODE: u32 = 0o666;
+
 /// Writes a file. A backup, if one is needed, goes into `backups`, or else stays in memory.
+/// A new file that is a copy of `original` gets its permissions, as from `cp`.
 pub(crate) fn save(
     path: &Path,
+    original: Option<&Path>,
     pieces: impl Iterator<Item = Vec<u8>>,
     backups: Option<&Path>,
 ) -> Result<Written, DiskError> {
@@ -36,7 +41,8 @@ pub(crate) fn save(
             }
         }
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            (Temporary::beside(&target, 0o666).map_err(&fail)?, None)
+            let mode = original.and_then(mode_of_copy).unwrap_or(NEW_FILE_MODE);
+            (Temporary::beside(&target, mode).map_err(&fail)?, None)
         }
         Err(error) => return Err(fail(error)),
     };
@@ -59,6 +65,12 @@ pub(crate) fn save(
     drop(copy);
     sync_dir(&target);
     Ok(Written { digest, stamp })
+}
+
+/// Its owner can always write it, because people copy a read-only file in order to edit it.
+fn mode_of_copy(original: &Path) -> Option<u32> {
+    let metadata = fs::metadata(original).ok().filter(fs::Metadata::is_file)?;
+    Some(metadata.mode() & 0o777 | 0o600)
 }
 
 /// Returns an empty file with all attributes of `target`, or `None` if none can replace it.
@@ -153,6 +165,8 @@ pub(super) fn fill(file: &File, pieces: impl Iterator<Item = Vec<u8>>) -> io::Re
 
 #[cfg(test)]
 mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
     use super::*;
     use crate::storage::disk::backup;
     use crate::storage::disk::testing::TempDir;
@@ -188,6 +202,20 @@ mod tests {
     }
 
     #[test]
+    fn a_copy_is_as_executable_and_as_secret_as_its_original() {
+        let directory = TempDir::new();
+        for (mode, expected) in [(0o4700, 0o700), (0o400, 0o600)] {
+            let original = directory.path().join(format!("{mode}"));
+            fs::write(&original, "").unwrap();
+            fs::set_permissions(&original, PermissionsExt::from_mode(mode)).unwrap();
+
+            let copy = original.with_extension("copy");
+            save(&copy, Some(&original), std::iter::empty(), None).unwrap();
+            assert_eq!(copy.metadata().unwrap().mode() & 0o7777, expected);
+        }
+    }
+
+    #[test]
     fn saving_removes_only_its_own_abandoned_temporary_files() {
         let dir = TempDir::new();
         let path = dir.path().join("a");
@@ -195,7 +223,7 @@ mod tests {
         // Linux process ids are below 2^22.
         let others = [".apex-9999999-0-a", ".apex-9999999-0-b", ".apex-my-notes-a"];
         let others = others.map(|name| dir.write(name, ""));
-        save(&path, std::iter::empty(), None).unwrap();
+        save(&path, None, std::iter::empty(), None).unwrap();
         assert_eq!(others.map(|other| other.exists()), [false, true, true]);
         assert!(live.path.exists());
     }

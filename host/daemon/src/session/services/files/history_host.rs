@@ -194,7 +194,7 @@ impl Host for SessionHost<'_> {
 
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         let pieces = std::iter::once(bytes.to_vec());
-        save(path, pieces, Some(&self.session.backups)).map_err(io::Error::other)?;
+        save(path, None, pieces, Some(&self.session.backups)).map_err(io::Error::other)?;
         Ok(())
     }
 

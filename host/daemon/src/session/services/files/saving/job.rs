@@ -190,9 +190,10 @@ impl Job {
             Some(bytes) => Box::new(std::iter::once(bytes)),
             None => Box::new(text.byte_pieces()),
         };
+        let original = self.buffer.saved().map(|saved| files::path_of(&saved.path));
         let written = match &self.sudo {
             Some(password) => sudo::save(&canonical, pieces, backups, password)?,
-            None => save(&path, pieces, backups)?,
+            None => save(&path, original.as_deref(), pieces, backups)?,
         };
         if has_receipt {
             self.receipts.confirm(self.id);
