@@ -79,9 +79,9 @@ impl Router {
         }
         let target = call.target(ws);
         let before = call.before.clone();
-        // After a plain edit at one selection, Undo shows the text that it has restored instead.
-        let keeps_selections =
-            !matches!(step, Step::Finish | Step::Fail | Step::Background) || before.len() > 1;
+        // In acme, Undo after a plain edit at one selection shows the text that it has restored.
+        let is_end = matches!(step, Step::Finish | Step::Fail | Step::Background);
+        let keeps_selections = !is_end || before.len() > 1 || !ws.session.is_acme();
         let mut result = Ok(());
         match (step, target) {
             (Step::Fail, _) => {

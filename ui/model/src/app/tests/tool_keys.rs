@@ -624,3 +624,20 @@ fn in_normal_mode_a_tool_keeps_its_shortcuts_modes_and_output_windows() {
     rig.keys("x");
     assert_eq!(rig.commands(), ["Go mode", "Go output", "Go window"]);
 }
+
+#[test]
+fn undoing_a_format_leaves_the_cursor_where_it_was() {
+    let mut rig = Rig::new("a  b\nc|d");
+    rig.keys("F12");
+    let list = rig.origin().selections.unwrap();
+    rig.step(Some(rig.proposal.next()), Step::Finish);
+    rig.propose(Change::Edit {
+        buffer: list.buffer,
+        base: list.version,
+        splices: vec![Splice::new(Span::new(1, 2), "")],
+    });
+    rig.world.run();
+
+    assert_eq!(rig.keys("Ctrl-Z"), "a  b\nc|d");
+    assert_eq!(rig.keys("Ctrl-Y"), "a b\nc|d");
+}
