@@ -685,11 +685,15 @@ impl Workspace {
             };
             let previous = self.recent.find(|window| is_here(&ViewId::Body(window)));
             let caller = self.caller.resumed(node.state()).filter(is_here);
+            let closed = self.focus.and_then(ViewId::window);
+            let panes = &self.geometry.panes;
+            let terminal =
+                closed.and_then(|closed| panes.next_terminal(node.state(), closed, &self.recent));
             self.focus = windows::focus_view(node).filter(is_here);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focused_window());
 
-            if let Some(view) = caller {
+            if let Some(view) = caller.or(terminal.map(ViewId::Body)) {
                 self.set_focus(view);
             } else if was_closed && self.has_panes() {
                 self.focus_after_closing();

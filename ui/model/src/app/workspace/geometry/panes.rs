@@ -11,7 +11,7 @@ use apex_core::model::panel::Side;
 use apex_core::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
 use apex_core::model::state::State;
 
-use super::catalog::{Catalog, is_help, last_component};
+use super::catalog::{Catalog, is_help, last_component, terminal_project};
 use super::fronts::Fronts;
 use super::names::{self, transcript_of};
 use super::projects::{Visit, body};
@@ -28,6 +28,8 @@ pub(crate) struct Panes {
     pub(crate) shown: Arrangement,
     /// The window whose pane had the focus last.
     active: Option<WindowId>,
+    /// The terminal of the panel that had the focus last.
+    terminal: Option<WindowId>,
     /// The window that each one replaced, and that returns when it closes.
     replaced: BTreeMap<WindowId, WindowId>,
     /// The axis for the window that a split has asked a command for.
@@ -49,6 +51,23 @@ pub(crate) struct Panes {
 impl Panes {
     pub(crate) const fn active(&self) -> Option<WindowId> {
         self.active
+    }
+
+    /// Returns the terminal that takes the place of a closed window, if that was one too.
+    pub(crate) fn next_terminal(
+        &self,
+        state: &State,
+        closed: WindowId,
+        recent: &RecentWindows,
+    ) -> Option<WindowId> {
+        if self.terminal != Some(closed) {
+            return None;
+        }
+        let outputs = &self.catalog.outputs;
+        let is_terminal =
+            |window| outputs.contains(&window) && terminal_project(state, window).is_some();
+        let first = || outputs.iter().copied().find(|window| is_terminal(*window));
+        recent.find(is_terminal).or_else(first)
     }
 
     /// Follows closed windows, the focus, and this UI's project or else the session's.
@@ -103,6 +122,8 @@ impl Panes {
             let first = self.shown.panes().first().copied();
             self.active = recent.find(|id| self.shown.in_pane(id)).or(first);
         }
+        let terminal = focus.filter(|window| terminal_project(state, *window).is_some());
+        self.terminal = terminal.or(self.terminal);
         match focus {
             Some(window) if outputs.contains(&window) => self.shown.panel = Some(window),
             Some(window) if self.catalog.documents.contains(&window) => {
