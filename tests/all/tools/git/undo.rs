@@ -127,6 +127,16 @@ fn nothing_changes_if_git_has_pruned_what_the_operation_has_dropped() {
 }
 
 #[test]
+fn enter_still_confirms_with_the_acme_preset() {
+    let mut editor = start(&["echo mine >a"]);
+    editor.home.ok(&["set", "preset", "acme"]);
+    editor.ui.wait_for("Del Snarf");
+    editor.command("Git discard");
+    editor.ui.keys("\r");
+    wait_output(&editor, "cat a", "base");
+}
+
+#[test]
 fn one_key_in_the_panel_undoes_step_after_step() {
     let mut editor = start(&["echo mine >a"]);
     menu(&mut editor, "g");

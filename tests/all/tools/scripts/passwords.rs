@@ -14,6 +14,9 @@ apex.command('Stop', '', () => child.kill());
 apex.command('Token', '', async (call) => {
   apex.status('/', 'length ' + (await call.askSecret('Your token:'))?.length);
 });
+apex.command('Forget', '', async (call) => {
+  apex.status('/', 'chose ' + await call.offer('Forget?', ['This token', 'All tokens']));
+});
 apex.command('Go', '', async (call) => {
   child = apex.spawn(['sh'], { directory: call.buffer.directory, authenticate: call });
   child.write('. ./program');
@@ -174,4 +177,18 @@ fn authenticating_needs_its_permission() {
         &author.exec("Go").unwrap_err(),
         &["lacks the permission process.authenticate"],
     );
+}
+
+#[test]
+fn a_script_offers_steps_that_typing_does_not_take() {
+    let (_author, mut ui) = start();
+    ui.keys("\x1b[19~Forget\r");
+    ui.wait_for("○ All tokens");
+    ui.keys("y\r");
+    ui.choose(2);
+    ui.wait_for("chose All tokens");
+
+    ui.keys("\x1b[19~Forget\r");
+    ui.choose(3);
+    ui.wait_for("chose undefined");
 }
