@@ -29,6 +29,8 @@ struct Search {
     query: Query,
     target: Target,
     matches: Vec<LineMatch>,
+    /// Whether anything has matched. A picker's matches are not kept.
+    has_match: bool,
     /// Says why the pattern is not read as a regular expression.
     notice: Option<String>,
     /// The proposal that opens its window.
@@ -119,6 +121,7 @@ impl Searches {
             filters,
             target,
             matches: Vec::new(),
+            has_match: false,
             notice: None,
             opening: None,
         };
@@ -201,6 +204,7 @@ impl Searches {
 impl Search {
     fn add(&mut self, mut matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
         matches.retain(|found| self.filters.admits(&found.path));
+        self.has_match |= !matches.is_empty();
         let Target::Picker { id, generation } = self.target else {
             self.matches.extend(matches);
             return Ok(());
@@ -234,7 +238,13 @@ impl Search {
         matches.sort_by(|a, b| a.path.cmp(&b.path));
         let omission = completeness.clone().err().map(|error| error.message);
         match &self.target {
-            Target::Picker { .. } => {}
+            Target::Picker { id, .. } => {
+                // The user may have added a folder's name to the pattern.
+                let has_status = self.notice.is_some() || self.filters.describe().is_some();
+                if !self.has_match && !has_status {
+                    overlays::set_status(*id, USAGE)?;
+                }
+            }
             _ if matches.is_empty() => {
                 let parts = [format!("no match for {}", self.text)];
                 let parts = parts.into_iter().chain(self.filters.describe());

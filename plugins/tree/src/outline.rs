@@ -96,7 +96,7 @@ impl Outline {
         }
         if listing.truncated || shown_count < listing.entries.len() {
             let more = Row::new(format!("more in {directory}"), depth);
-            rows.push(more.text("… more; use Files", DIM));
+            rows.push(more.text("… more; use Open file", DIM));
         }
     }
 
@@ -203,6 +203,9 @@ mod tests {
         outline.expand("/p/huge", listing(&names)).unwrap();
         let lines = lines(&outline, "");
         assert!(lines.len() <= ROW_COUNT_MAX);
-        assert_eq!(lines[lines.len() - 2..], ["  … more; use Files", " last"]);
+        assert_eq!(
+            lines[lines.len() - 2..],
+            ["  … more; use Open file", " last"]
+        );
     }
 }

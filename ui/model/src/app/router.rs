@@ -47,6 +47,7 @@ use super::overlay::assist::library::Library;
 use super::overlay::stack::Overlays;
 use super::presence::follow;
 use super::presence::follow::Follow;
+use super::screen::habits;
 use super::screen::hints::Hints;
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
@@ -276,7 +277,14 @@ impl Router {
         } else {
             ws.focus
         };
+        let explanation = habits::explain(ws, input, bound.as_ref());
         let result = self.dispatch(ws, input, bound.clone());
+        if let Some(text) = explanation
+            && result.is_ok()
+            && !self.overlays.has_keyboard()
+        {
+            ws.mention(text);
+        }
         self.bindings.offer = None;
         let used = self.overlays.assist.used.take();
         if let Some(used) = &used {

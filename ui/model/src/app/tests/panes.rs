@@ -72,7 +72,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
     world.act(0, "b1 b.rs•");
     assert!(screen(&world, 0)[1].starts_with("■ src/b.rs"));
     world.act(0, "press2 a.rs");
-    assert_eq!(screen(&world, 0)[0], " t  t/  b.rs•");
+    assert_eq!(screen(&world, 0)[0], " t  b.rs•");
     world.check_hashes();
 }
 

@@ -458,7 +458,7 @@ impl TrustPrompt {
     /// Says yes to the question that the user has opened the menu on.
     pub(super) fn answer_from_menu(&mut self, ws: &mut Workspace) -> Result {
         let Some((question, _)) = self.behind_menu.take() else {
-            return miss("there is no question to answer; `Trust` needs none");
+            return miss("there is no question to answer; you can still choose `Trust`");
         };
         self.question = Some(question);
         self.stage = Stage::Answerable;

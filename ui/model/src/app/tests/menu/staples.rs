@@ -62,7 +62,7 @@ fn the_palette_puts_the_usual_meaning_first() {
 }
 
 #[test]
-fn next_terminal_goes_round_those_of_the_panel() {
+fn the_next_terminal_of_the_panel_follows_a_step_or_a_close() {
     let mut world = equipped(100);
     home::set(&mut world.uis[0].app.ws, "/shells/p", "/shells/p");
     let [first, second, third, fourth] = [
@@ -77,6 +77,9 @@ fn next_terminal_goes_round_those_of_the_panel() {
     });
     assert_ne!(first, second);
     assert_eq!([third, fourth], [first, second]);
+
+    world.input(0, Input::command("Delete"));
+    assert_eq!(world.uis[0].app.ws.focus, first);
 }
 
 #[test]
@@ -102,4 +105,17 @@ fn the_menu_lists_the_users_leader_mappings() {
         world.screen_has("Duplicate lines") && world.screen_has(":w"),
         "{rows:#?}"
     );
+}
+
+#[test]
+fn ctrl_w_says_what_it_has_done_to_a_saved_file() {
+    let mut world = equipped(100);
+    world.keys("End Ctrl-W");
+    assert!(
+        world
+            .status(0)
+            .starts_with("Ctrl-W deletes a word; if you meant “Close”")
+    );
+    world.keys("Ctrl-W");
+    assert_eq!(world.status(0), "");
 }
