@@ -62,9 +62,9 @@ scenario("a double click closes one file, and discards nothing", async (user) =>
   for (const name of ["a1", "a2", "a3"]) user.write(name, `text of ${name}\n`);
   const tab = await user.open("a1", "a2", "a3");
   const close = (name: string) => tab.page.getByTitle(`Close ${name}`).dblclick();
-  // The first screen's tab goes once the project is known, which moves the others.
+  // A tab for the first screen would go once the project is known, and move the others.
   await tab.page.getByRole("tab", { name: "a1" }).waitFor();
-  await tab.page.getByRole("tab", { name: "files/" }).waitFor({ state: "detached" });
+  assert.equal(await tab.page.getByRole("tab", { name: "files/" }).count(), 0);
   await tab.page.getByRole("tab", { name: "a1" }).hover();
   await close("a1");
   await tab.page.getByRole("tab", { name: "a1" }).waitFor({ state: "detached" });

@@ -137,3 +137,25 @@ scenario("the mouse steps through a test", async (user) => {
   await tab.waitFor("1 passed");
   await button(page, "Step over").waitFor({ state: "detached" });
 });
+
+scenario("a finger takes the step that a message suggests", async (user) => {
+  await user.apex("open", user.write("notes", "old\n"));
+  const tab = await user.visit(await user.link(), await user.newProfile(PHONE));
+  await tab.waitFor("old");
+  await tab.type("mine ");
+  await until("the edit", async () => (await user.apex("cat", "notes")) === "mine old\n");
+  user.write("notes", "theirs\n");
+
+  await button(tab.page, "Save").tap();
+  await tab.waitFor("changed on disk");
+  assert.doesNotMatch(await tab.page.locator("#status-message").innerText(), /Ctrl|Put/);
+  await checkAccessibility(tab);
+  const steps = tab.page.getByRole("toolbar", { name: "Next steps" });
+  for (const step of ["Merge with disk", "Save and overwrite", "Reload from disk"]) {
+    const box = await button(steps, step).boundingBox();
+    assert(box && box.x >= 0 && box.x + box.width <= PHONE.viewport.width, step);
+  }
+
+  await button(steps, "Save and overwrite").tap();
+  await user.waitForFile("notes", "mine old\n");
+});

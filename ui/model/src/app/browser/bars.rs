@@ -33,7 +33,7 @@ pub(crate) struct Message<'a> {
     pub(crate) status: &'a Status,
     /// Whether it may cover the windows to be shown in full.
     pub(crate) is_whole: bool,
-    /// The buttons for the keys that it names.
+    /// The steps that it suggests.
     pub(crate) buttons: Vec<Button>,
 }
 
@@ -242,6 +242,8 @@ fn status(offers: Offers<'_>, sheet: &mut Sheet<'_>, row: &[Segment], message: M
         is_whole: message.is_whole,
     };
     sheet.add("status-message", text);
+    sheet.add_bar("steps", None, "Next steps", message.buttons);
+
     let running = if offers.can_act {
         running_commands(offers.ws)
     } else {
@@ -251,7 +253,7 @@ fn status(offers: Offers<'_>, sheet: &mut Sheet<'_>, row: &[Segment], message: M
         let kill = Control::run(Command::Line(format!("Kill {name}")));
         Button::new(&format!("Stop {name}"), kill).only_icon("debug-stop")
     });
-    let end = message.buttons.into_iter().chain(stops).chain(items(after));
+    let end = stops.chain(items(after));
     sheet.add_bar("position", None, "Status", end.collect());
 }
 
@@ -266,7 +268,7 @@ fn status_item(offers: Offers<'_>, segment: &Segment) -> Option<Button> {
                 .with_text(count)
                 .with_icon(severity.name())
         }
-        file_row::Part::MenuKey if !offers.can_act => return None,
+        file_row::Part::MenuKey if !offers.can_act || ws.geometry.is_phone() => return None,
         file_row::Part::Message { .. } => return None,
         _ if text.is_empty() => return None,
         _ => Button::plain(text),

@@ -27,7 +27,7 @@ use crate::view::Frame;
 use crate::view::changes::{SIGNS, STYLES};
 
 /// The commands of a tag that have another control, or that need a selection or an argument.
-const UNBUTTONED: [&str; 5] = ["Del", "Snarf", "Look", "Send", "Edit"];
+const UNBUTTONED: [&str; 6] = ["Del", "Put", "Snarf", "Look", "Send", "Edit"];
 /// How much of a tag is read, in code points.
 const TAG_COUNT_MAX: u64 = 8192;
 /// The cells of the button that closes a pane.
