@@ -385,7 +385,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("New untitled file", "new file, new buffer, scratch").menu("F n", "Open"),
         command("close-window", "Alt-D", "close the window", "Del")
             .spare("Ctrl-F4")
-            .label("Close", "close file, close tab, close editor, close buffer")
+            .label("Close", "close file, close tab, close editor, close buffer, kill terminal")
             .menu("c | F c", "More").listed(MAIN_TAB),
         command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers")
             .label("Close others", "close other editors, close other tabs")

@@ -277,13 +277,10 @@ impl Router {
         } else {
             ws.focus
         };
-        let explanation = habits::explain(ws, input, bound.as_ref());
+        let may_be_habit = habits::may_mean_close(ws, input, bound.as_ref());
         let result = self.dispatch(ws, input, bound.clone());
-        if let Some(text) = explanation
-            && result.is_ok()
-            && !self.overlays.has_keyboard()
-        {
-            ws.mention(text);
+        if may_be_habit {
+            habits::explain_deletion(ws);
         }
         self.bindings.offer = None;
         let used = self.overlays.assist.used.take();

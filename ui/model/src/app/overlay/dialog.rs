@@ -276,7 +276,7 @@ impl Dialogs {
 
     /// Takes the names that Tab has found for a path.
     pub(super) fn complete_path(&mut self, typed: &str, candidates: &[String]) {
-        if let Some(dialog) = self.open.as_mut().filter(|dialog| dialog.asks_for_path()) {
+        if let Some(dialog) = self.open.as_mut().filter(|dialog| dialog.picker.completes) {
             argument::complete_path(&mut dialog.picker, typed, candidates);
         }
     }
@@ -772,7 +772,7 @@ impl Overlay for Dialogs {
 
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
         if bound == Some(&Input::Edit(Edit::Tab))
-            && let Some(dialog) = self.open.as_ref().filter(|dialog| dialog.asks_for_path())
+            && let Some(dialog) = self.open.as_ref().filter(|dialog| dialog.picker.completes)
         {
             return Response::Keep(Some(argument::completion(&dialog.picker)));
         }
@@ -813,13 +813,6 @@ impl Dialog {
         let mut target = target::Target::after(line.trim_end(), is_private);
         target.secrecy = target.secrecy.max(self.secrecy);
         target
-    }
-
-    fn asks_for_path(&self) -> bool {
-        match &self.owner {
-            Owner::Argument(prompt) => matches!(prompt.answers, Answers::Path),
-            _ => false,
-        }
     }
 
     fn fill(&mut self, entries: Entries) {

@@ -178,12 +178,18 @@ impl Overlay for Prompt {
 
     fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
         let label = if self.is_vim { ":" } else { "" };
+        // It has no label, so it would look like an empty status row.
+        let is_blank = !self.is_vim && self.field.text().is_empty() && !ws.session.is_acme();
         let line = Line {
             question: "",
             fields: &[(label, self.field.view())],
             active: 0,
             hint: &self.hint,
-            keys: "",
+            keys: if is_blank {
+                " (command line; Tab: complete, Esc: close)"
+            } else {
+                ""
+            },
             buttons: &|| answers(&[("Enter", "run"), ("Esc", "cancel")]),
         };
         canvas.line(ws, &line);

@@ -114,6 +114,7 @@ impl Router {
         };
         let candidates = status::Candidates {
             notice,
+            awaits_tool: self.overlays.dialogs.awaits_tool(),
             warning,
             progress,
             hint,

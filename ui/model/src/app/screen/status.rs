@@ -22,6 +22,8 @@ const BACKGROUND_MS: u64 = 10_000;
 #[derive(Debug)]
 pub(crate) struct Candidates {
     pub(crate) notice: Option<Status>,
+    /// Whether the user's last input ran a tool's command, which the notice may answer.
+    pub(crate) awaits_tool: bool,
     /// About the connection or lost text.
     pub(crate) warning: Option<String>,
     pub(crate) progress: Option<String>,
@@ -40,12 +42,14 @@ pub(crate) fn line(
 ) -> Status {
     let Candidates {
         notice,
+        awaits_tool,
         warning,
         progress,
         hint,
         is_block,
     } = candidates;
 
+    let has_answer = awaits_tool && notice.is_some() && !ws.session.is_acme();
     let place = background_status(ws);
     let has_place = place.is_some();
     let notice = match (place, notice) {
@@ -78,6 +82,9 @@ pub(crate) fn line(
     let commands = running_commands(ws);
     match (notice, annotation.or_else(|| annotation_status(ws))) {
         (Some(notice), _) if notice.is_alarm || has_place => notice,
+        (Some(notice), Some(annotation)) if has_answer => {
+            plain(format!("{} | {}", notice.text, annotation.text))
+        }
         (_, Some(annotation)) => annotation,
         (Some(notice), None) if commands.is_empty() => notice,
         (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),

@@ -117,6 +117,7 @@ fn words_for(command: &exec::Command) -> String {
     let values: &[_] = match command.name {
         "Eol" => &["crlf", "lf", "end of line sequence"],
         "Encoding" => &["utf-8", "bom", "charset"],
+        "FormatOnSave" => &["trim trailing whitespace on save"],
         _ => &[],
     };
     [command.aliases, values].concat().join(", ")

@@ -140,7 +140,7 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
     };
     overlays.push(Prompt::with_text(&History::default(), ""));
     overlays.suggest("", &["alpha", "beta", "gamma"].map(String::from), 12);
-    assert_eq!(painted(&overlays), "alpha and 2 more");
+    assert_eq!(painted(&overlays), "(command l alpha and 2 more");
     press(&mut overlays, Input::typed('b'));
     assert_eq!(painted(&overlays), "b");
     let response = press(&mut overlays, Input::Edit(Edit::Newline));

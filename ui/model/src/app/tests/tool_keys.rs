@@ -641,3 +641,18 @@ fn undoing_a_format_leaves_the_cursor_where_it_was() {
     assert_eq!(rig.keys("Ctrl-Z"), "a  b\nc|d");
     assert_eq!(rig.keys("Ctrl-Y"), "a b\nc|d");
 }
+
+#[test]
+fn the_notice_that_answers_a_command_is_shown_before_news_about_the_cursor() {
+    let mut rig = Rig::new("|ab ab");
+    rig.keys("Ctrl-D Ctrl-D F12");
+    rig.finish();
+    rig.world.notify(1, "no actions here");
+    assert_eq!(
+        rig.world.status(0),
+        "no actions here | 2 selections; Esc keeps one"
+    );
+
+    rig.keys("Right");
+    assert_eq!(rig.world.status(0), "2 selections; Esc keeps one");
+}

@@ -42,6 +42,7 @@ pub(super) fn picker(ws: &Workspace, prompt: &ArgumentPrompt) -> Picker {
         }
     };
 
+    picker.completes = matches!(prompt.answers, Answers::Path);
     if !prompt.tool.is_empty() {
         picker.origin = tools::badge(ws, &prompt.tool);
     }

@@ -45,9 +45,12 @@ pub(super) enum Unlisted {
 }
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct Picker {
     /// Whether a tool has asked for text, rather than for a choice.
     pub(super) is_prompt: bool,
+    /// Whether Tab completes a path.
+    pub(super) completes: bool,
     pub(super) options: overlay::Picker,
     pub(super) list: List,
     pub(super) preview: Preview,
@@ -316,6 +319,7 @@ impl Picker {
     fn answers(&self) -> Vec<(&str, &str)> {
         let mut answers = vec![
             ("Enter", "accept"),
+            ("Tab", if self.completes { "complete" } else { "" }),
             ("Ctrl-E", &self.options.alternate),
             ("Esc", "cancel"),
         ];

@@ -110,6 +110,8 @@ fn the_menu_lists_the_users_leader_mappings() {
 #[test]
 fn ctrl_w_says_what_it_has_done_to_a_saved_file() {
     let mut world = equipped(100);
+    world.keys("Ctrl-W");
+    assert_eq!(world.status(0), "");
     world.keys("End Ctrl-W");
     assert!(
         world
