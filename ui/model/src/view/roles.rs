@@ -135,6 +135,22 @@ impl<'a> Roles<'a> {
         );
     }
 
+    /// Dims the hidden entries of a directory's listing, and colours its other folders.
+    pub(super) fn add_listing(&mut self, text: &Text, visible: Span) {
+        let mut hidden = Vec::new();
+        let mut folders = Vec::new();
+        for line in text.line_of(visible.q0)..=text.line_of(visible.q1.min(text.len())) {
+            let entry = text.line_content(text.line_start(line));
+            if text.char_at(entry.q0) == Some('.') {
+                hidden.push((entry, 0));
+            } else if text.chars_before(entry.q1).next() == Some('/') {
+                folders.push((entry, 0));
+            }
+        }
+        self.add(["ui.virtual"], hidden);
+        self.add(["function"], folders);
+    }
+
     /// Adds the styles, row styles and underlines of decorations that touch `visible`.
     pub(super) fn add_layers(
         &mut self,

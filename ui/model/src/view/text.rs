@@ -363,6 +363,9 @@ impl<'a> TextView<'a> {
         if self.extras.options.has_trim && matches!(key.id, ViewId::Tag(_)) {
             roles.add_path(metrics::file_name(self.buffer));
         }
+        if self.extras.options.has_trim && self.buffer.kind() == BufferKind::Directory {
+            roles.add_listing(text, self.visible(origin, until, height));
+        }
         if !layers.is_empty() {
             let visible = self.visible(origin, until, height);
             roles.add_layers(layers, text, visible, self.flow.decor);

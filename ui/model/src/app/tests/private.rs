@@ -40,6 +40,17 @@ fn output_that_names_a_private_buffer_is_private_wherever_its_command_ran() {
 }
 
 #[test]
+fn a_question_about_a_private_buffer_names_it_only_to_its_user() {
+    for (index, command) in [(0, "Del"), (0, "Get"), (1, "Delcol")] {
+        let (mut world, views) = session();
+        world.uis[0].app.ws.set_focus(views[index]);
+        world.act(0, &format!("key F8\ntype {command}\\n"));
+        assert!(world.screen_has("○ Discard"), "{command}");
+        assert!(!viewer_sees(&world, "secret"), "{command}");
+    }
+}
+
+#[test]
 fn other_output_stays_public() {
     let (mut world, _) = session();
     world.edit(0, "=");

@@ -121,3 +121,16 @@ fn ctrl_w_says_what_it_has_done_to_a_saved_file() {
     world.keys("Ctrl-W");
     assert_eq!(world.status(0), "");
 }
+
+#[test]
+fn a_listing_tells_files_folders_and_hidden_entries_apart() {
+    let mut world = World::new(40, 12);
+    world.input(0, Input::Edit(Edit::Insert(".git/\nsrc/\nnotes\n".into())));
+
+    let grid = world.uis[0].app.grid();
+    let [hidden, folder, file] = [".git/", "src/", "notes"].map(|name| {
+        let (x, y) = world.find(0, name);
+        grid.row(y)[usize::from(x)].role
+    });
+    assert!(hidden != folder && folder != file && file != hidden);
+}
