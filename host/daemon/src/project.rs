@@ -8,6 +8,7 @@ mod editorconfig;
 pub(crate) mod file_watch;
 mod filter;
 pub mod git;
+pub mod path_filter;
 pub mod search;
 pub(crate) mod survey;
 pub mod walk;

@@ -1,9 +1,9 @@
 //! The filters that can follow a pattern, as in `total in:src not:*.md is:word case:yes`.
 
-use apex_sdk::{Error, Result};
-use globset::{GlobBuilder, GlobSet, GlobSetBuilder};
+use apex_sdk::Result;
+use apex_sdk::files::{self, Query};
 
-/// Shown until the user has typed a pattern.
+/// Shown while nothing matches.
 pub const USAGE: &str = "after the text: in:FOLDER in:*.EXT not:… is:word case:yes|no";
 
 /// How capitals are matched.
@@ -22,20 +22,14 @@ pub enum Case {
 pub struct Filters {
     pub case: Case,
     pub is_whole_word: bool,
-    included: Paths,
-    excluded: Paths,
-}
-
-/// Globs or folders, as they were typed and compiled.
-#[derive(Clone, Debug, Default)]
-struct Paths {
-    typed: Vec<String>,
-    set: GlobSet,
+    /// Globs or folders, as they were typed.
+    included: Vec<String>,
+    excluded: Vec<String>,
 }
 
 impl Filters {
     /// Splits a query into its pattern and the filters at its end. The first word is never one.
-    pub fn split(query: &str) -> Result<(&str, Self)> {
+    pub fn split(query: &str) -> (&str, Self) {
         let mut filters = Self::default();
         let mut pattern = query;
         while let Some((rest, word)) = last_word(pattern) {
@@ -45,16 +39,14 @@ impl Filters {
             }
             pattern = rest;
         }
-        filters.included.compile()?;
-        filters.excluded.compile()?;
-        Ok((pattern, filters))
+        (pattern, filters)
     }
 
     /// Returns whether a word is a filter. One that has no value yet changes nothing.
     fn add(&mut self, word: &str) -> bool {
         match word.split_once(':') {
-            Some(("in", paths)) => self.included.prepend(paths),
-            Some(("not", paths)) => self.excluded.prepend(paths),
+            Some(("in", paths)) => prepend(&mut self.included, paths),
+            Some(("not", paths)) => prepend(&mut self.excluded, paths),
             Some(("is", "word")) => self.is_whole_word = true,
             Some(("case", "yes")) => self.case = Case::Matched,
             Some(("case", "no")) => self.case = Case::Ignored,
@@ -64,23 +56,17 @@ impl Filters {
         true
     }
 
-    /// Returns whether a file, relative to the project, is searched.
-    pub fn admits(&self, path: &str) -> bool {
-        (self.included.typed.is_empty() || self.included.set.is_match(path))
-            && !self.excluded.set.is_match(path)
-    }
-
-    /// Returns whether some files are left out.
-    pub const fn has_paths(&self) -> bool {
-        !self.included.typed.is_empty() || !self.excluded.typed.is_empty()
+    /// Starts a search in the chosen files of a project, and returns its request.
+    pub fn search(&self, root: &str, query: &Query) -> Result<u64> {
+        files::search_in(root, query, &self.included, &self.excluded)
     }
 
     /// Says in words what is in effect, or returns `None` without any filter.
     pub fn describe(&self) -> Option<String> {
         let mut parts = Vec::new();
         for (word, paths) in [("in", &self.included), ("not in", &self.excluded)] {
-            if !paths.typed.is_empty() {
-                parts.push(format!("{word} {}", paths.typed.join(" or ")));
+            if !paths.is_empty() {
+                parts.push(format!("{word} {}", paths.join(" or ")));
             }
         }
         if self.is_whole_word {
@@ -96,36 +82,10 @@ impl Filters {
     }
 }
 
-impl Paths {
-    fn prepend(&mut self, path: &str) {
-        let path = path.trim_matches('"');
-        if !path.is_empty() {
-            self.typed.insert(0, path.into());
-        }
-    }
-
-    /// As in `.gitignore`, a name without a slash inside matches at any depth, and a folder stands
-    /// for everything in it.
-    fn compile(&mut self) -> Result {
-        let invalid = |error: globset::Error| Error::failed(error.to_string());
-        let mut builder = GlobSetBuilder::new();
-        for typed in &self.typed {
-            let name = typed.trim_end_matches('/');
-            let whole = match name.strip_prefix("./").or(name.strip_prefix('/')) {
-                Some(rooted) => rooted.into(),
-                None if matches!(name, "" | ".") => "*".into(),
-                None if name.contains('/') => name.into(),
-                None => format!("**/{name}"),
-            };
-            for glob in [format!("{whole}/**"), whole] {
-                let glob = GlobBuilder::new(&glob).literal_separator(true).build();
-                builder.add(glob.map_err(|error| {
-                    Error::failed(format!("{typed} is not a valid glob: {}", error.kind()))
-                })?);
-            }
-        }
-        self.set = builder.build().map_err(invalid)?;
-        Ok(())
+fn prepend(paths: &mut Vec<String>, path: &str) {
+    let path = path.trim_matches('"');
+    if !path.is_empty() {
+        paths.insert(0, path.into());
     }
 }
 
@@ -163,28 +123,8 @@ mod tests {
                 Some("in src or my docs, not in *.md"),
             ),
         ] {
-            let (found, filters) = Filters::split(query).unwrap();
+            let (found, filters) = Filters::split(query);
             assert_eq!((found, filters.describe().as_deref()), (pattern, described));
-        }
-        let error = Filters::split("a in:[").unwrap_err();
-        assert!(error.message.starts_with("[ is not a valid glob"));
-    }
-
-    #[test]
-    fn paths_match_as_in_gitignore() {
-        let all = ["a.py", "src/a.py", "src/b/c.md", "srcs/a.py", "x/src/d.rs"];
-        for (filters, expected) in [
-            ("in:src", "src/a.py src/b/c.md x/src/d.rs"),
-            ("in:./src/", "src/a.py src/b/c.md"),
-            ("in:src/*.py", "src/a.py"),
-            ("in:*.py not:src", "a.py srcs/a.py"),
-            ("in:*.{md,rs}", "src/b/c.md x/src/d.rs"),
-            ("in:/a.py in:src/b", "a.py src/b/c.md"),
-            ("in:. not:*.py", "src/b/c.md x/src/d.rs"),
-        ] {
-            let (_, parsed) = Filters::split(&format!("a {filters}")).unwrap();
-            let admitted = Vec::from_iter(all.into_iter().filter(|path| parsed.admits(path)));
-            assert_eq!(admitted.join(" "), expected, "{filters}");
         }
     }
 }

@@ -10,8 +10,6 @@ use crate::filters::{Case, Filters};
 
 /// The most lines that a search reports.
 pub const MATCH_COUNT_MAX: u32 = 10_000;
-/// The same if lines will be dropped for their paths. It is the most that apex allows.
-const UNFILTERED_COUNT_MAX: u32 = 100_000;
 
 #[derive(Clone)]
 pub struct Pattern {
@@ -132,9 +130,6 @@ pub fn query(text: &str, is_regex: bool, filters: &Filters) -> Query {
         },
         limit: MATCH_COUNT_MAX,
     };
-    if filters.has_paths() {
-        query.limit = UNFILTERED_COUNT_MAX;
-    }
     if filters.is_whole_word {
         let source = source(text, is_regex && Regex::new(text).is_ok());
         // Unlike `\b`, these also hold beside punctuation at the pattern's ends.
@@ -193,7 +188,7 @@ mod tests {
     use super::*;
 
     fn replace(pattern: &str, template: &str, line: &str) -> Vec<String> {
-        let (text, filters) = Filters::split(pattern).unwrap();
+        let (text, filters) = Filters::split(pattern);
         let pattern = Pattern::new(text, filters).unwrap();
         let template = pattern.template(template).unwrap();
         pattern

@@ -108,12 +108,11 @@ impl Searches {
         // A script's pattern is all of its argument.
         let is_scripted = matches!(&target, Target::Script(call) | Target::Window(call)
             if !call.is_interactive());
-        let (split, problem) = match Filters::split(query) {
-            _ if is_scripted => (None, None),
-            Ok(split) => (Some(split), None),
-            Err(error) => (None, Some(error)),
+        let (text, filters) = if is_scripted {
+            (query, Filters::default())
+        } else {
+            Filters::split(query)
         };
-        let (text, filters) = split.unwrap_or((query, Filters::default()));
         let search = Search {
             root,
             query: pattern::query(text, true, &filters),
@@ -125,10 +124,7 @@ impl Searches {
             notice: None,
             opening: None,
         };
-        match problem {
-            Some(error) => search.finish(Err(error)),
-            None => self.run(search),
-        }
+        self.run(search)
     }
 
     fn run(&mut self, search: Search) -> Result {
@@ -148,7 +144,7 @@ impl Searches {
                 overlays::set_status(id, &parts.join("; "))?;
             }
         }
-        match files::search(&search.root, &search.query) {
+        match search.filters.search(&search.root, &search.query) {
             Ok(request) => drop(self.running.insert(request, search)),
             Err(error) => search.finish(Err(error))?,
         }
@@ -202,8 +198,7 @@ impl Searches {
 }
 
 impl Search {
-    fn add(&mut self, mut matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
-        matches.retain(|found| self.filters.admits(&found.path));
+    fn add(&mut self, matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
         self.has_match |= !matches.is_empty();
         let Target::Picker { id, generation } = self.target else {
             self.matches.extend(matches);

@@ -771,6 +771,13 @@ declare module "apex:tool/files@1.5.0" {
    */
   export function search(directory: string, query: Query): RequestId;
   /**
+   * Like `search`, in the files that match one of the globs `included`, if there are any, and none
+   * of `excluded`. Only their lines count towards the limit. As in `.gitignore`, a glob without a
+   * slash inside matches at any depth, and a directory stands for everything in it. The globs can
+   * have 4,096 bytes together. An invalid one fails at once with out of range (4).
+   */
+  export function searchIn(directory: string, query: Query, included: Array<string>, excluded: Array<string>): RequestId;
+  /**
    * Reports changes to those files to `responses.changed` until it is cancelled. The first batch is
    * empty and means that watching has begun. Finishes with an error beyond 20,000 directories.
    */

@@ -13,6 +13,7 @@ use rustix::fs::{Mode, OFlags};
 
 use super::buffers::Buffers;
 use super::is_vcs_metadata;
+use super::path_filter::PathFilter;
 use super::walk::{Batch, Summary, Walk};
 
 /// The most bytes of a line that a match carries.
@@ -35,6 +36,8 @@ pub struct Query {
     pub pattern: String,
     pub is_regex: bool,
     pub case: Case,
+    /// Other files are not read, so they do not count towards the limit.
+    pub paths: PathFilter,
     /// The most lines to report.
     pub limit: usize,
 }
@@ -60,6 +63,7 @@ pub struct InvalidPattern(String);
 #[derive(Clone, Debug)]
 pub struct Search {
     matcher: RegexMatcher,
+    paths: PathFilter,
     limit: usize,
 }
 
@@ -82,12 +86,16 @@ impl Search {
             })?;
         Ok(Self {
             matcher,
+            paths: query.paths.clone(),
             limit: query.limit,
         })
     }
 
     /// Searches one text, as if it were the file at `path`.
     pub fn in_text(&self, path: &str, text: &str) -> Vec<LineMatch> {
+        if !self.paths.admits(path) {
+            return Vec::new();
+        }
         let matches = text.lines().zip(0..).filter_map(|(text, line)| {
             let found = self.matcher.find(text.as_bytes()).ok()??;
             let column = |end: usize| Some(text.get(..end)?.chars().count() as u64);
@@ -125,7 +133,9 @@ impl Search {
                 emit,
             };
             move |path: &Path| {
-                if let Err(error) = worker.search(path) {
+                let is_wanted =
+                    self.paths.admits_all() || self.paths.admits(&worker.walk.relative(path));
+                if is_wanted && let Err(error) = worker.search(path) {
                     worker.walk.report(format!("{}: {error}", path.display()));
                 }
             }

@@ -3,7 +3,7 @@
 //! Its command stays unfinished throughout, so that keys typed ahead wait for the next step.
 
 use apex_sdk::{
-    Call, Error, Event, LineMatch, OverlayEvent, RequestEvent, Response, Result, files, overlays,
+    Call, Error, Event, LineMatch, OverlayEvent, RequestEvent, Response, Result, overlays,
 };
 
 use super::plan::Plan;
@@ -57,7 +57,7 @@ impl Inquiry {
                 let selected = regex::escape(&selected_text(&call).unwrap_or_default());
                 // The end of the selection must not be read as a filter.
                 let selected = match Filters::split(&selected) {
-                    Ok((text, _)) if text == selected => selected,
+                    (text, _) if text == selected => selected,
                     _ => selected.replace(':', r"\:"),
                 };
                 let prompt = overlays::prompt(call.call, PATTERN_TITLE, &selected)?;
@@ -88,18 +88,10 @@ impl Inquiry {
                 };
             }
             (
-                Stage::Search {
-                    request,
-                    lines,
-                    pattern,
-                    ..
-                },
+                Stage::Search { request, lines, .. },
                 Event::Request(id, RequestEvent::Matched(more)),
             ) if id == request => {
-                let admitted = more
-                    .iter()
-                    .filter(|found| pattern.filters.admits(&found.path));
-                lines.extend(admitted.cloned());
+                lines.extend_from_slice(more);
             }
             (
                 Stage::Search {
@@ -123,7 +115,7 @@ impl Inquiry {
     fn search(&self, pattern: Pattern, replacement: &str) -> Result<Stage> {
         Ok(match pattern.template(replacement) {
             Ok(template) => Stage::Search {
-                request: files::search(&self.root, &pattern.query)?,
+                request: pattern.filters.search(&self.root, &pattern.query)?,
                 pattern,
                 template,
                 lines: Vec::new(),
@@ -158,7 +150,7 @@ fn ask_for_replacement(call: &Call, text: &str) -> Result<Stage> {
     if text.is_empty() {
         return Err(Error::failed("type a pattern to search for"));
     }
-    let (text, filters) = Filters::split(text)?;
+    let (text, filters) = Filters::split(text);
     let scope = filters.describe().map(|words| format!(" ({words})"));
     let pattern = Pattern::new(text, filters)?;
     let kind = if pattern.is_plain {

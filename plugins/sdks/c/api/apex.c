@@ -146,6 +146,9 @@ extern void __wasm_import_files_list_files(uint8_t *, size_t, uint8_t *);
 __attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("search")))
 extern void __wasm_import_files_search(uint8_t *, size_t, uint8_t *, size_t, int32_t, int32_t, int32_t, uint8_t *);
 
+__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("search-in")))
+extern void __wasm_import_files_search_in(uint8_t *, size_t, uint8_t *, size_t, int32_t, int32_t, int32_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
+
 __attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("watch")))
 extern void __wasm_import_files_watch(uint8_t *, size_t, uint8_t *);
 
@@ -3882,6 +3885,37 @@ bool files_search(apex_string_t *directory, files_query_t *query, files_request_
   uint8_t ret_area[(8+4*sizeof(void*))];
   uint8_t *ptr = (uint8_t *) &ret_area;
   __wasm_import_files_search((uint8_t *) (*directory).ptr, (*directory).len, (uint8_t *) ((*query).pattern).ptr, ((*query).pattern).len, (*query).regex, (int32_t) ((*query).case_mode), (int32_t) ((*query).limit), ptr);
+  files_result_request_id_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (uint64_t) (*((int64_t*) (ptr + 8)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + 8))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (8+1*sizeof(void*))))), (*((size_t*) (ptr + (8+2*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (8+3*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool files_search_in(apex_string_t *directory, files_query_t *query, apex_list_string_t *included, apex_list_string_t *excluded, files_request_id_t *ret, files_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(8+4*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_files_search_in((uint8_t *) (*directory).ptr, (*directory).len, (uint8_t *) ((*query).pattern).ptr, ((*query).pattern).len, (*query).regex, (int32_t) ((*query).case_mode), (int32_t) ((*query).limit), (uint8_t *) (*included).ptr, (*included).len, (uint8_t *) (*excluded).ptr, (*excluded).len, ptr);
   files_result_request_id_error_t result;
   switch ((int32_t) *((uint8_t*) (ptr + 0))) {
     case 0: {

@@ -2761,6 +2761,11 @@ extern bool files_list_files(apex_string_t *directory, files_request_id_t *ret, 
 // unsaved changes is searched in its buffer if the tool may read that buffer. An invalid pattern
 // finishes with out of range (4).
 extern bool files_search(apex_string_t *directory, files_query_t *query, files_request_id_t *ret, files_error_t *err);
+// Like `search`, in the files that match one of the globs `included`, if there are any, and none
+// of `excluded`. Only their lines count towards the limit. As in `.gitignore`, a glob without a
+// slash inside matches at any depth, and a directory stands for everything in it. The globs can
+// have 4,096 bytes together. An invalid one fails at once with out of range (4).
+extern bool files_search_in(apex_string_t *directory, files_query_t *query, apex_list_string_t *included, apex_list_string_t *excluded, files_request_id_t *ret, files_error_t *err);
 // Reports changes to those files to `responses.changed` until it is cancelled. The first batch is
 // empty and means that watching has begun. Finishes with an error beyond 20,000 directories.
 extern bool files_watch(apex_string_t *directory, files_request_id_t *ret, files_error_t *err);

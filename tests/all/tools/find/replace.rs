@@ -145,6 +145,25 @@ fn filters_choose_the_files_and_words_and_keep_the_case() {
 }
 
 #[test]
+fn matches_that_a_filter_leaves_out_do_not_count_towards_the_limit() {
+    let home = Home::new();
+    let crowd = "cart\n".repeat(110_000);
+    let open = home.file("a.log", crowd.as_bytes());
+    let wanted = [home.file("b.py", b"cart\n")];
+    let mut editor = Editor::open(home, "find", &open);
+
+    editor.ui.keys("unsaved \x0b/cart in:[");
+    editor.ui.wait_for("[ is not a valid glob");
+    editor.ui.keys("b].py");
+    editor.ui.wait_for("1/1 ");
+    assert!(!editor.ui.text().contains("too many results"));
+
+    editor.ui.keys("\x1b[27u\x0bRcart not:*.log\rbag\ra");
+    wait_texts(&editor.home, &wanted, &["bag\n"]);
+    assert!(!editor.home.ok(&["cat", "a.log"]).contains("bag"));
+}
+
+#[test]
 fn a_replacement_is_taken_back_from_the_timeline_after_it_was_saved() {
     let home = Home::new();
     let paths = ["a", "b"].map(|name| home.file(name, b"old\n\nend\n"));

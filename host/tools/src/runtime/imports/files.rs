@@ -11,6 +11,7 @@ use std::time::UNIX_EPOCH;
 
 use apex_core::ids::BufferId;
 use apex_core::protocol::request::{FileRequest, Request};
+use apex_daemon::project::path_filter::PathFilter;
 use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
 use apex_daemon::storage::files::{self, Found, name_of};
@@ -91,6 +92,25 @@ impl Host for Guest {
     }
 
     fn search(&mut self, name: String, query: Query) -> Result<u64> {
+        self.search_in(name, query, Vec::new(), Vec::new())
+    }
+
+    fn search_in(
+        &mut self,
+        name: String,
+        query: Query,
+        included: Vec<String>,
+        excluded: Vec<String>,
+    ) -> Result<u64> {
+        let globs_len = included
+            .iter()
+            .chain(&excluded)
+            .map(|glob| glob.len() + 1)
+            .sum();
+        check_limit(globs_len, PATTERN_LEN_MAX, "bytes of globs")?;
+        let paths = PathFilter::new(&included, &excluded)
+            .map_err(|why| Code::OutOfRange.error(why.to_string()))?;
+
         check_limit(query.pattern.len(), PATTERN_LEN_MAX, "bytes in a pattern")?;
         check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
         let case = match query.case_mode {
@@ -103,6 +123,7 @@ impl Host for Guest {
             pattern: query.pattern,
             is_regex: query.regex,
             case,
+            paths,
             limit: query.limit as usize,
         };
         let work = Work::Search(directory(self, &name)?, query);

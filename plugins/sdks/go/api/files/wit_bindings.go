@@ -209,6 +209,66 @@ func Search(directory string, query Query) witTypes.Result[uint64, apex_tool_typ
 
 }
 
+//go:wasmimport apex:tool/files@1.5.0 search-in
+func wasm_import_search_in(arg0 uintptr, arg1 uint32, arg2 uintptr, arg3 uint32, arg4 int32, arg5 int32, arg6 int32, arg7 uintptr, arg8 uint32, arg9 uintptr, arg10 uint32, arg11 uintptr)
+
+func SearchIn(directory string, query Query, included []string, excluded []string) witTypes.Result[uint64, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (8 + 4*4), 8))
+	utf8 := unsafe.Pointer(unsafe.StringData(directory))
+	pinner.Pin(utf8)
+	utf80 := unsafe.Pointer(unsafe.StringData((query).Pattern))
+	pinner.Pin(utf80)
+	var result int32
+	if (query).Regex {
+		result = 1
+	} else {
+		result = 0
+	}
+	slice := included
+	length := uint32(len(slice))
+	result2 := witRuntime.Allocate(pinner, uintptr(length*(2*4)), 4)
+	for index, element := range slice {
+		base := unsafe.Add(result2, index*(2*4))
+		utf81 := unsafe.Pointer(unsafe.StringData(element))
+		pinner.Pin(utf81)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len(element)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf81)))
+
+	}
+
+	slice4 := excluded
+	length6 := uint32(len(slice4))
+	result5 := witRuntime.Allocate(pinner, uintptr(length6*(2*4)), 4)
+	for index, element := range slice4 {
+		base := unsafe.Add(result5, index*(2*4))
+		utf83 := unsafe.Pointer(unsafe.StringData(element))
+		pinner.Pin(utf83)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len(element)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf83)))
+
+	}
+
+	wasm_import_search_in(uintptr(utf8), uint32(len(directory)), uintptr(utf80), uint32(len((query).Pattern)), result, int32((query).CaseMode), int32((query).Limit), uintptr(result2), length, uintptr(result5), length6, returnArea)
+	var result7 witTypes.Result[uint64, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result7 = witTypes.Ok[uint64, apex_tool_types.Error](uint64(*(*int64)(unsafe.Add(unsafe.Pointer(returnArea), 8))))
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 1*4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 2*4))))
+
+		result7 = witTypes.Err[uint64, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 8))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 3*4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result8 := result7
+	return result8
+
+}
+
 //go:wasmimport apex:tool/files@1.5.0 watch
 func wasm_import_watch(arg0 uintptr, arg1 uint32, arg2 uintptr)
 

@@ -25,6 +25,7 @@ use super::{lookup, merge_mark};
 use crate::lock::lock;
 use crate::project;
 use crate::project::buffers::Buffers;
+use crate::project::path_filter::PathFilter;
 use crate::project::search::{Case, LineMatch, Query, Search};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::known::KnownFiles;
@@ -237,6 +238,7 @@ impl Scope<'_> {
             pattern: search.pattern,
             is_regex: search.is_regex,
             case: Case::Smart,
+            paths: PathFilter::default(),
             limit: MATCH_COUNT_MAX,
         };
         let found = Mutex::new(Vec::new());
