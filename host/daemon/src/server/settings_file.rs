@@ -9,7 +9,8 @@ use apex_sys::private;
 use tokio::sync::oneshot;
 
 use crate::channels::reply::Response;
-use crate::storage::{disk, files};
+use crate::storage::disk::{self, DiskError};
+use crate::storage::files;
 use crate::{project, tasks};
 
 #[derive(Debug)]
@@ -80,7 +81,11 @@ fn write(file: &File, key: &str, value: &str) -> Result<(), String> {
     let new = settings_file::with_value(&old.unwrap_or_default(), key, value)
         .ok_or("it is not on a line of its own; edit the file instead")?;
     let written = disk::write(&path, [new.into_bytes()].into_iter());
-    written.map(drop).map_err(|error| error.to_string())
+    written.map(drop).map_err(|error| match error {
+        // Its usual advice, to save under another name, would save the user's file.
+        DiskError::ReadOnly(_) => "it is read-only; allow writing, or edit it yourself".into(),
+        other => other.to_string(),
+    })
 }
 
 /// Returns the path of a project's file, once its directory exists.
@@ -112,4 +117,23 @@ async fn run(
     let result = tasks::run_blocking(work).await;
     let result = result.unwrap_or_else(|error| Err(error.to_string()));
     result.map_err(|why| ErrorMessage::new(ErrorCode::System, format!("{failure}: {why}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+    use crate::storage::disk::testing::TempDir;
+
+    #[test]
+    fn a_read_only_file_stays_as_it_is() {
+        let directory = TempDir::new();
+        let path = directory.write("settings.toml", "tab = 4\n");
+        fs::set_permissions(&path, PermissionsExt::from_mode(0o444)).unwrap();
+
+        let error = write(&File::OfUser(path.clone()), "wrap", "off").unwrap_err();
+        assert_eq!(error, "it is read-only; allow writing, or edit it yourself");
+        assert_eq!(fs::read_to_string(path).unwrap(), "tab = 4\n");
+    }
 }
