@@ -50,10 +50,24 @@ pub fn go(cx: &Context<'_>, target: Target, is_extending: bool) -> Selections {
             _ if is_extending || from.is_empty() => head,
             Target::Left => from.span().q0,
             Target::Right => from.span().q1,
+            Target::Home | Target::LineEnd if !cx.is_acme() && is_one_line(&cx.text, from) => {
+                let line = Reader::new(&cx.text).line_content(from.anchor);
+                match target {
+                    Target::Home => margin(&cx.text, line.q0).q1,
+                    _ => line.q1,
+                }
+            }
             _ => head,
         };
         moved(from, head, is_extending).with_closers(pairs::closers_after(&cx.text, from, head))
     })
+}
+
+/// Returns whether a selection is a line with its break, as a jump to `FILE:LINE` leaves it. Its
+/// head is then in the next line, but the user sees it in this one.
+fn is_one_line(text: &Text, selection: Selection) -> bool {
+    let start = selection.anchor;
+    text.line_content(start).q0 == start && text.line_end(start) + 1 == selection.head
 }
 
 /// Moves every head up or down. Given a head and its goal column, if it has one yet, `step` returns

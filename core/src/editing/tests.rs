@@ -214,6 +214,10 @@ fn every_cursor_moves() {
             ["«ab» »cd«", "<left>", "|ab |cd"],
             ["a|b|", "<s-left><s-left>", "»ab«"],
             ["|a|b", "<left>", "|ab"],
+            ["« a\n»b", "<end>", " a|\nb"],
+            ["« a\r\n»b", "<end>", " a|\r\nb"],
+            ["« a\n»b", "<home>", " |a\nb"],
+            ["«a\nb\n»c", "<end>", "a\nb\nc|"],
             ["a|\nb", "<right><right><left><left>", "a|\nb"],
             ["|e\u{301}🇩🇪🇫🇷|", "<left>", "|e\u{301}🇩🇪|🇫🇷"],
             [
