@@ -80,6 +80,20 @@ impl<'a> Prefixes<'a> {
         if matches!(prefix.kind, Kind::Opener | Kind::Star) && is_closed() {
             return None;
         }
+        // A comment that was typed in front of code runs into it without a blank.
+        let is_in_word = || {
+            let around = [
+                self.reader.chars_before(at.q0).next(),
+                text.chars_from(at.q1).next(),
+            ];
+            around
+                .iter()
+                .all(|c| c.is_some_and(|c| c.is_ascii_graphic()))
+        };
+        let has_words = at.q0 > line.q0 + text::count(&prefix.own);
+        if prefix.kind == Kind::LineComment && has_words && is_in_word() {
+            return None;
+        }
         // In Markdown, blanks at the end of a line force a break.
         let start = match prefix.kind {
             Kind::Item | Kind::Quotation => at.q0,
