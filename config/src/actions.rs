@@ -245,8 +245,7 @@ fn parse_row(row: &Value) -> Result<Row, String> {
 }
 
 fn parse_icon(name: &str) -> Result<String, String> {
-    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    if !name.chars().all(is_allowed) {
+    if !crate::icons::is_name(name) {
         return Err(r#"icon must be the name of a codicon, such as "debug-stop""#.into());
     }
     Ok(name.into())

@@ -8,6 +8,9 @@ pub mod spelling;
 pub mod keys;
 
 #[doc(hidden)]
+pub mod icons;
+
+#[doc(hidden)]
 pub mod actions;
 
 #[doc(hidden)]

@@ -110,6 +110,12 @@ pub(crate) const NEEDS: &[Need] = &[
         install: || Ok(()),
     },
     Need {
+        what: "ripgrep",
+        tests: &["tools::find::ripgrep::"],
+        programs: "rg",
+        install: || Ok(()),
+    },
+    Need {
         what: "jj",
         tests: &["tools::jj::"],
         programs: "",

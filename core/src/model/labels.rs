@@ -16,6 +16,14 @@ pub fn are_in(buffer: &Buffer) -> bool {
     buffer.kind() == BufferKind::Scratch && LABELLED_LINES.members(buffer).next().is_some()
 }
 
+/// Returns whether the lines have been edited since their tool last had nothing to apply.
+pub(crate) fn have_edits(buffer: &Buffer) -> bool {
+    let mut settled = LABELLED_LINES
+        .members(buffer)
+        .filter_map(|(_, at)| at.parse().ok());
+    are_in(buffer) && settled.any(|version: u64| version != buffer.version().raw())
+}
+
 /// Returns whether replacing a span with `new` would change the label of a line that remains.
 #[must_use]
 pub fn is_damaged_by(text: &Text, at: Span, new: &str) -> bool {

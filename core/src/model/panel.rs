@@ -4,6 +4,8 @@
 //!    The text alone thus describes the tree, and an older UI can show it.
 //! 2. The current row is the line of the dot, which lies after that space. No edit touches the
 //!    space while its row exists, so the dot stays in its row when others come and go.
+//! 3. A row's other parts are text too: a check box follows the expander, and a tab precedes each
+//!    column but the first. Only an icon is a style, that of the row's first space.
 
 use alloc::string::String;
 
@@ -13,6 +15,13 @@ use crate::text::Text;
 pub const READ_ONLY: &str = "a panel is read-only; only its tool can change it";
 /// The width of one level of indentation, and of an expander with the space after it.
 pub const INDENT_WIDTH: u64 = 2;
+
+/// Internal: precedes each column of a row but the first.
+#[doc(hidden)]
+pub const COLUMN_SEPARATOR: char = '\t';
+/// Internal: precedes the name of an icon, to make it the name of a style.
+#[doc(hidden)]
+pub const ICON_STYLE: &str = "icon.";
 
 const COLLAPSED: char = '▸';
 const EXPANDED: char = '▾';
@@ -57,6 +66,15 @@ pub struct Dock<'a> {
     pub activate: &'a str,
     /// The command line that expands or collapses a branch, or empty.
     pub toggle: &'a str,
+    /// Internal: the command line for a check box. Without one, no row has a box.
+    #[doc(hidden)]
+    pub on_check: &'a str,
+    /// Internal: the command line for rows that are dropped on another, or empty.
+    #[doc(hidden)]
+    pub on_drop: &'a str,
+    /// Internal: whether the user can select several rows.
+    #[doc(hidden)]
+    pub selects_several: bool,
 }
 
 impl<'a> Dock<'a> {
@@ -69,6 +87,9 @@ impl<'a> Dock<'a> {
             size: 0,
             activate: "",
             toggle: "",
+            on_check: "",
+            on_drop: "",
+            selects_several: false,
         }
     }
 }
@@ -115,6 +136,63 @@ pub enum Expander {
 impl Expander {
     /// All states, in the order of their numbers in the tool interface.
     pub const ALL: [Self; 3] = [Self::Leaf, Self::Collapsed, Self::Expanded];
+}
+
+/// Internal: the state of a row's check box.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Check {
+    Off,
+    On,
+    Mixed,
+}
+
+impl Check {
+    /// The width of a box with the space after it.
+    pub const WIDTH: u64 = 4;
+    const ALL: [Self; 3] = [Self::Off, Self::On, Self::Mixed];
+
+    /// Returns the text that follows a row's [`prefix`].
+    #[must_use]
+    pub const fn mark(self) -> &'static str {
+        match self {
+            Self::Off => "[ ] ",
+            Self::On => "[x] ",
+            Self::Mixed => "[-] ",
+        }
+    }
+
+    /// Returns what keeps the text of a row without a box from reading as one.
+    #[must_use]
+    pub fn escape(text: &str) -> Option<char> {
+        let looks_like = |check: Self| text.starts_with(check.mark());
+        Self::ALL
+            .into_iter()
+            .any(looks_like)
+            .then_some(NO_BREAK_SPACE)
+    }
+
+    /// Returns the box of a row in a panel.
+    #[must_use]
+    pub fn of(dock: Dock<'_>, text: &Text, row: u64) -> Option<Self> {
+        if dock.on_check.is_empty() {
+            return None;
+        }
+
+        let start = text.line_start(row) + outline(text, row).1;
+        let is_there = |check: &Self| {
+            let mark = check.mark();
+            text.chars_from(start).take(mark.len()).eq(mark.chars())
+        };
+        Self::ALL.into_iter().find(is_there)
+    }
+}
+
+/// Internal: returns the cells that some of a row's text takes in a terminal.
+#[doc(hidden)]
+#[must_use]
+pub fn width(text: &str) -> usize {
+    unicode_width::UnicodeWidthStr::width(text)
 }
 
 /// Returns the start of a row's line. In a tree, leaves are aligned with the text of branches.

@@ -226,7 +226,8 @@ registry! {
     HELP_TOPIC: Record<str> = "help.topic", Buffer, Leader, Permanent;
     /// The version that was restored from a damaged journal.
     SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
-    /// Internal: exists if a tool's output has lines that start with `FILE:LINE:`.
+    /// Internal: exists if a tool's output has lines that start with `FILE:LINE:`. A number in it
+    /// is the version that has no edits to apply.
     #[doc(hidden)]
     LABELLED_LINES: Family<str, str> = "tool.*.labelled-lines", Buffer, Tool, Permanent;
     /// The base version of the last merge that the text contains.

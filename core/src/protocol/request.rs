@@ -224,6 +224,21 @@ pub enum FileRequest {
     /// Internal: uses the timeline of a directory. For a client, that of its project.
     #[doc(hidden)]
     Timeline(String, TimelineRequest),
+    /// Internal: copies the first path to the second. For tools.
+    #[doc(hidden)]
+    Copy(String, String),
+    /// Internal: changes lines of a file that is not open. For tools.
+    #[doc(hidden)]
+    EditLines(String, Vec<LineEdit>),
+}
+
+/// Internal: new text for a line. `wit/1.5/files.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LineEdit {
+    pub line: u64,
+    pub before: String,
+    pub after: String,
 }
 
 /// The text to write, and the lease that allows writing it.

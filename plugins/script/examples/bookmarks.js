@@ -9,7 +9,6 @@
 // ]
 // keys = { "Ctrl-Alt-K" = "Bookmark", "Ctrl-Alt-B" = "Bookmarks" }
 // commands.BookmarkClick.hidden = true
-// commands.BookmarksClose.hidden = true
 // commands.BookmarkOpen.hidden = true
 // commands.BookmarkDelete.hidden = true
 // commands.BookmarkLabel.hidden = true
@@ -33,7 +32,6 @@ apex.command("BookmarkClick", "toggles a bookmark on the clicked line", (call) =
   toggle(call.buffer, call.at);
 });
 apex.command("Bookmarks", "lists the bookmarks", (call) => panel.show(rows(), { focus: call }));
-apex.command("BookmarksClose", "closes the list", () => panel.close());
 apex.command("BookmarkOpen", "jumps to the current bookmark", (call) => {
   if (call.row?.startsWith("file:")) {
     if (!collapsed.delete(call.row)) collapsed.add(call.row);
@@ -58,7 +56,6 @@ apex.command("BookmarkLabel", "labels the current bookmark", async (call) => {
 apex.bind({ output: "+bookmarks" }, {
   d: "BookmarkDelete",
   r: "BookmarkLabel",
-  q: "BookmarksClose",
 });
 apex.onGutterClick("BookmarkClick");
 

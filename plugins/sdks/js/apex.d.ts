@@ -236,6 +236,8 @@ declare module "apex" {
     readonly at: Range;
     /** The id of the current row, if the command was run in one of the tool's panels. */
     readonly row: string | undefined;
+    /** The ids of the selected rows there. After a drop, these were dragged onto `row`. */
+    readonly rows: string[];
     /** The selection, if the command was run in one of the tool's comparisons. */
     readonly place: Place | undefined;
     /** False if a shell script ran the command, which cannot answer a prompt or picker. */
@@ -513,6 +515,12 @@ declare module "apex" {
     toggle?: string;
     /** The command that runs when the user moves to another row. */
     follow?: string;
+    /** The command that Space or a click on a check box runs, for the rows in `call.rows`. */
+    check?: string;
+    /** The command that runs when the rows in `call.rows` are dropped on `call.row`. */
+    drop?: string;
+    /** Whether the user can select several rows. Commands should then act on `call.rows`. */
+    multiple?: boolean;
   }
 
   export interface Panel {
@@ -559,6 +567,12 @@ declare module "apex" {
     depth?: number;
     /** Set only for a branch. */
     isExpanded?: boolean;
+    /** Further columns after `text`, which apex aligns. */
+    columns?: (string | TextPart[])[];
+    /** In a browser, the name of a codicon, or "file:NAME" for the icon of that file's type. */
+    icon?: string;
+    /** Set only for a row with a check box. The panel needs a `check` command. */
+    isChecked?: boolean | "mixed";
   }
 
   /** One of the tool's panels or output windows; or a window or a mode, which need `keys.bind`. */

@@ -54,6 +54,10 @@ class Call {
     return panels.rowOf(this.id) ?? undefined;
   }
 
+  get rows() {
+    return panels.selectedRows(this.id);
+  }
+
   get place() {
     const place = comparisons.placeOf(this.id);
     if (!place) return undefined;

@@ -13,16 +13,27 @@ import { whenStarted } from "./requests.js";
 /** The sides of the screen, in the order of their numbers. */
 const SIDES = ["left", "right", "bottom"];
 const VIM_MODES = ["normal", "visual", "operator", "insert"];
-const ROW_FIELDS = ["id", "text", "depth", "isExpanded"];
+const PANEL_FIELDS = ["side", "size", "activate", "toggle", "follow", "check", "drop", "multiple"];
+/** The fields of a row that only a table has. */
+const PART_FIELDS = ["columns", "icon", "isChecked"];
+const ROW_FIELDS = ["id", "text", "depth", "isExpanded", ...PART_FIELDS];
 
 /** @type {apex.Apex["panel"]} */
 export function panel(name, given = {}) {
-  checkFields("a panel's options", given, ["side", "size", "activate", "toggle", "follow"]);
+  checkFields("a panel's options", given, PANEL_FIELDS);
   const { side = "left", size = 0, activate = "", toggle = "", follow = "" } = given;
   checkCommand("a panel's activate", activate);
   checkCommand("a panel's toggle", toggle);
   checkCommand("a panel's follow", follow);
+  const { check = "", drop = "", multiple = false } = given;
+  checkCommand("a panel's check", check);
+  checkCommand("a panel's drop", drop);
+
   const options = { name, side: sideOf(side), size, activate, toggle };
+  const table = { panel: options, onCheck: check, onDrop: drop, multiple };
+  const isTable = (/** @type {apex.Row[]} */ rows) =>
+    check || drop || multiple || rows.some((row) => PART_FIELDS.some((it) => it in Object(row)));
+
   if (follow) whenStarted(() => comparisons.followRows(name, follow));
   const isOpen = () => panels.windowOf(name) !== null;
   /** @type {apex.Panel} */
@@ -32,11 +43,14 @@ export function panel(name, given = {}) {
     },
     show(rows, how = {}) {
       checkFields("the options of show", how, ["current", "focus"]);
-      const { current, focus } = how;
-      panels.show(options, rows.map(rowOf), current ?? null, callOf(focus));
+      const [current, focus] = [how.current ?? null, callOf(how.focus)];
+      if (isTable(rows)) panels.showTable(table, rows.map(tableRowOf), current, focus);
+      else panels.show(options, rows.map(rowOf), current, focus);
     },
     update(rows, current) {
-      if (isOpen()) panels.update(name, rows.map(rowOf), current ?? null);
+      if (!isOpen()) return;
+      if (isTable(rows)) panels.updateTable(name, rows.map(tableRowOf), current ?? null);
+      else panels.update(name, rows.map(rowOf), current ?? null);
     },
     close: () => panels.close(name),
   };
@@ -72,6 +86,29 @@ function rowOf(row) {
   }
   const state = isExpanded === undefined ? 0 : 1 + Number(isExpanded);
   return { id, depth, state, segments: segmentsOf(text) };
+}
+
+/**
+ * @param {apex.Row} given
+ * @returns {panels.TableRow}
+ */
+function tableRowOf(given) {
+  const row = rowOf(given);
+  const { columns = [], icon = "", isChecked } = given;
+  if (!Array.isArray(columns)) {
+    throw new TypeError(`the columns of the row "${row.id}" must be an array of texts`);
+  }
+  return { row, columns: columns.map(segmentsOf), icon, check: checkBoxOf(isChecked) };
+}
+
+/**
+ * @param {apex.Row["isChecked"]} isChecked
+ * @returns {panels.CheckBox}
+ */
+function checkBoxOf(isChecked) {
+  if (isChecked === undefined) return "absent";
+  if (isChecked === "mixed") return "mixed";
+  return isChecked ? "checked" : "unchecked";
 }
 
 /** @type {apex.Apex["bind"]} */

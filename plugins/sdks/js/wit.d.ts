@@ -742,8 +742,17 @@ declare module "apex:tool/files@1.5.0" {
     regex: boolean;
     /** 0 ignores case unless the pattern has a capital letter, 1 matches case, 2 ignores case. */
     caseMode: number;
-    /** The most lines to report, up to 100,000. */
+    /** The most lines to report, up to 100,000, or 200,000 in `search-in`. */
     limit: number;
+  }
+  /** New text for one line. Neither text has the line's ending. */
+  export interface LineEdit {
+    /** The line, counted from 0. */
+    line: bigint;
+    /** The text that it must have. */
+    before: string;
+    /** Its new text. A line feed in it becomes the file's line ending. */
+    after: string;
   }
   /**
    * Returns the root of the project that contains a file or directory. Fails with not found (3)
@@ -813,6 +822,13 @@ declare module "apex:tool/files@1.5.0" {
    */
   function delete_(path: string): RequestId;
   export { delete_ as delete };
+  /**
+   * Changes lines of a file on disk, for more files than a user can have open. The edits ascend by
+   * line, and have up to 4 MiB. It runs in order with `create`, and the timeline can take it back.
+   * It changes nothing and fails if a line has another text, or if the file is open, private, not
+   * UTF-8 or larger than 64 MiB.
+   */
+  export function editLines(path: string, edits: Array<LineEdit>): RequestId;
 }
 
 /**
@@ -1251,8 +1267,9 @@ declare module "apex:tool/keymaps@1.5.0" {
  * Read-only lists and trees at a side or the bottom of the screen, and gutter clicks.
  *
  * A panel is an output window, so it requires `shard.propose` and `shard.follow` for its name. The
- * UI moves the current row by itself. Everything else that the user does runs one of the tool's
- * commands, which can then ask for the row. Bind further keys with `keymaps`.
+ * UI moves the current row, selects and filters rows, and closes the panel together with the
+ * comparison that names it. Everything else that the user does runs one of the tool's commands,
+ * which can then ask for the row. Bind further keys with `keymaps`.
  *
  * A panel stays open when its tool stops. A new instance should `update` each panel for which
  * `window-of` returns a window; until then, the rows have no styles and no ids.
@@ -1261,8 +1278,8 @@ declare module "apex:tool/keymaps@1.5.0" {
  * with limit (6) and changes nothing:
  *
  * - One tool: 8 panels.
- * - One panel: 50,000 rows, 256 levels, 2 MiB of text, 4 MiB of ids and 128 styles. Only the first
- *   20,000 segments that have a style are shown in it.
+ * - One panel: 50,000 rows, or 100,000 in a table, 256 levels, 2 MiB of text, 4 MiB of ids, and
+ *   128 styles and icons. Only the first 20,000 icons and segments with a style are shown so.
  * - A name or a command line: one line of 4,096 bytes.
  */
 declare module "apex:tool/panels@1.5.0" {
@@ -1312,6 +1329,50 @@ declare module "apex:tool/panels@1.5.0" {
     /** Its text. */
     segments: Array<Segment>;
   }
+  /** The options of a panel whose rows have parts. */
+  export interface Table {
+    /** What every panel has. */
+    panel: Panel;
+    /**
+     * The command line that Space or a click on a check box runs. The tool then updates the rows.
+     * Empty if no row has a box.
+     */
+    onCheck: string;
+    /**
+     * The command line that runs when the user drops rows on another: `selected-rows` returns
+     * them, and `row-of` the target. If it is empty, rows cannot be dragged.
+     */
+    onDrop: string;
+    /**
+     * Whether the user can select several rows. The tool's commands should then use
+     * `selected-rows`, or refuse.
+     */
+    multiple: boolean;
+  }
+  /** A row's check box. */
+  export type CheckBox =
+    /** The row has none. */
+    | "absent"
+    /** It is off. */
+    | "unchecked"
+    /** It is on. */
+    | "checked"
+    /** It stands for other rows, of which some are on. */
+    | "mixed";
+  /** One line of a table. As text, it has `[x]` for its box, and a tab before each further column. */
+  export interface TableRow {
+    /** Its id, its place in the tree and its first column. */
+    row: Row;
+    /** Its further columns, which apex aligns with those of the other rows. Up to 15. */
+    columns: Array<Array<Segment>>;
+    /**
+     * Its icon in a browser: the name of a codicon, or "file:" and a file's name for the icon of
+     * that type. May be empty.
+     */
+    icon: string;
+    /** Its check box. */
+    check: CheckBox;
+  }
   /**
    * Opens a panel unless it is open, and replaces its rows. `current` makes the row with that id
    * the current one, if there is such a row. With `focus`, an unfinished command, the panel takes
@@ -1330,6 +1391,16 @@ declare module "apex:tool/panels@1.5.0" {
    * the command was not run in one of this tool's panels, or if that row no longer exists.
    */
   export function rowOf(call: CallId): string | null;
+  /** Like `show`, for rows with parts. */
+  export function showTable(options: Table, rows: Array<TableRow>, current: string | null, focus: CallId | null): void;
+  /** Like `update`, for rows with parts. */
+  export function updateTable(name: string, rows: Array<TableRow>, current: string | null): void;
+  /**
+   * Returns the ids of the rows that were selected when an unfinished command was run, from top to
+   * bottom and without those that no longer exist. Unless the user has selected several or dragged
+   * any, that is the row of `row-of`.
+   */
+  export function selectedRows(call: CallId): Array<string>;
   /**
    * Has a click in the gutter run a command line, in every file that the tool may follow. The
    * command's `at` is the clicked line without its line break, at the command's `version`, and the
@@ -1673,6 +1744,12 @@ declare module "apex:tool/directories@1.5.0" {
    * can restore it. Fails if one of the files has unsaved changes. Their windows stay open.
    */
   export function trash(path: string): RequestId;
+  /**
+   * Copies a file, or a directory with its contents, and creates missing parents. Modes are kept,
+   * and symbolic links inside a directory stay links. Fails, and leaves no part of the copy, if
+   * `new-path` exists, or if one of the files is private or has unsaved changes.
+   */
+  export function copy(path: string, newPath: string): RequestId;
 }
 
 /** HTTP requests that do not block the tool. */

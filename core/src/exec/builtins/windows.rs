@@ -182,18 +182,32 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
         view: call.view,
         windows: windows.clone(),
     };
+    let view = call.view;
     confirm(cx, closing, move |cx| {
         let (still_saved, kept_count) = other_files(cx, own);
         let checked: BTreeSet<_> = windows.into_iter().collect();
         for window in still_saved.into_iter().filter(|id| checked.contains(id)) {
             windows::close_window(cx.env.node_mut(), window)?;
         }
+        close_other_comparisons(cx, view)?;
         cx.emit(Effect::Closed);
         if kept_count > 0 {
             cx.status(format!("{kept_count} left open: unsaved or in use"));
         }
         Ok(())
     })
+}
+
+/// Ends this UI's comparisons, except one that has `view`. Their unsaved texts stay open.
+fn close_other_comparisons(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let elsewhere = cx.elsewhere();
+    let ui = cx.env.node().attachment();
+    let stays = |side: &WindowId| view.window() == Some(*side) || elsewhere.contains(side);
+
+    sides::end(cx.env.node_mut(), |comparison| {
+        comparison.ui == ui && !comparison.windows.iter().any(stays)
+    })?;
+    Ok(())
 }
 
 /// Returns the windows on other files that can be closed without loss, and how many cannot.

@@ -360,6 +360,9 @@ impl Codec for WinInput {
     }
 }
 
+/// The field of a dock in which several rows can be selected.
+const SEVERAL: &str = "several";
+
 /// The fields, separated by tabs. Later releases may add more.
 impl Codec for Dock<'_> {
     type Value<'a> = Dock<'a>;
@@ -367,7 +370,14 @@ impl Codec for Dock<'_> {
     fn encode(dock: Dock<'_>) -> String {
         let size = dock.size.to_string();
         let side = dock.side.name();
-        [dock.tool, side, &size, dock.activate, dock.toggle].join("\t")
+        let mut fields = Vec::from([dock.tool, side, &size, dock.activate, dock.toggle]);
+
+        let is_table = dock.selects_several || [dock.on_check, dock.on_drop] != [""; 2];
+        if is_table {
+            let selects = if dock.selects_several { SEVERAL } else { "" };
+            fields.extend([dock.on_check, dock.on_drop, selects]);
+        }
+        fields.join("\t")
     }
 
     fn decode(text: &str) -> Option<Dock<'_>> {
@@ -379,6 +389,9 @@ impl Codec for Dock<'_> {
             size: fields.next()?.parse().ok()?,
             activate: fields.next()?,
             toggle: fields.next()?,
+            on_check: fields.next().unwrap_or_default(),
+            on_drop: fields.next().unwrap_or_default(),
+            selects_several: fields.next() == Some(SEVERAL),
         })
     }
 }

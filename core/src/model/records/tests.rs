@@ -120,3 +120,17 @@ fn mirroring_writes_only_differences_within_the_family() {
         [TOOL_KEYS.at("a").clear(), added]
     );
 }
+
+#[test]
+fn a_table_only_adds_fields_to_the_released_dock() {
+    let mut dock = Dock::new("tree", Side::Left);
+    dock.activate = "Open";
+    let released = "tree\tleft\t0\tOpen\t";
+    assert_eq!(Dock::encode(dock), released);
+    assert_eq!(Dock::decode(released), Some(dock));
+
+    (dock.on_check, dock.on_drop, dock.selects_several) = ("Tick", "Move", true);
+    let table = "tree\tleft\t0\tOpen\t\tTick\tMove\tseveral";
+    assert_eq!(Dock::encode(dock), table);
+    assert_eq!(Dock::decode(table), Some(dock));
+}

@@ -24,9 +24,9 @@ pub(crate) fn end(
     Ok(!sides.is_empty())
 }
 
-/// Closes a window and whatever makes no sense without it: a built-in list and its comparison close
-/// together, and a file's last own window takes the file's comparisons with it. The caller must
-/// have checked for unsaved text as if those did not exist.
+/// Closes a window and whatever makes no sense without it. A panel takes its comparison with it, as
+/// does a file's last own window, and a built-in list also closes with its comparison. The caller
+/// must have checked for unsaved text as if those did not exist.
 pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     windows::check_closing(node, window)?;
     if let Some(both) = node.state().console_windows(window) {
@@ -40,10 +40,15 @@ pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result
     let body = node.buffer_of(ViewId::Body(window))?;
     let list = state.list_of(window);
     if state.own_windows_of(body).eq([window]) {
-        let depends = |side: &WindowId| {
-            [state.buffer_of(ViewId::Body(*side)), state.list_of(*side)].contains(&Some(body))
+        let shows_body = |side: &WindowId| state.buffer_of(ViewId::Body(*side)) == Some(body);
+        let is_preview = |comparison: &Comparison| {
+            let description = &comparison.description;
+            let is_own = state.dock(body).map(|dock| dock.tool) == Some(&description.tool);
+            is_own && state.buffer_named(&description.panel) == Some(body)
         };
-        end(node, |it| it.windows.iter().any(depends))?;
+        end(node, |it| {
+            it.windows.iter().any(shows_body) || is_preview(it)
+        })?;
     }
     windows::close_window(node, window)?;
     let is_used = node

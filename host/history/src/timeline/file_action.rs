@@ -1,4 +1,4 @@
-//! Records a tool's creation, renaming or deletion of a file as an operation.
+//! Records a tool's creation, editing, renaming or deletion of a file as an operation.
 
 use std::path::Path;
 
@@ -15,6 +15,7 @@ pub enum FileAction<'a> {
     Create(&'a Path),
     Rename { from: &'a Path, to: &'a Path },
     Delete(&'a Path),
+    Edit(&'a Path),
 }
 
 impl<'a> FileAction<'a> {
@@ -22,7 +23,10 @@ impl<'a> FileAction<'a> {
     #[must_use]
     pub const fn path(self) -> &'a Path {
         match self {
-            Self::Create(path) | Self::Rename { from: path, .. } | Self::Delete(path) => path,
+            Self::Create(path)
+            | Self::Rename { from: path, .. }
+            | Self::Delete(path)
+            | Self::Edit(path) => path,
         }
     }
 
@@ -50,6 +54,7 @@ impl<'a> FileAction<'a> {
             Self::Create(path) => ("create", vec![name(path)]),
             Self::Rename { from, to } => ("rename", vec![name(from), name(to)]),
             Self::Delete(path) => ("delete", vec![name(path)]),
+            Self::Edit(path) => ("edit", vec![name(path)]),
         };
         let plan = Plan {
             summary: format!("{verb} {}", names.join(" to ")),
@@ -58,11 +63,11 @@ impl<'a> FileAction<'a> {
             ..Plan::default()
         };
 
-        let is_deletion = matches!(self, Self::Delete(_));
+        let loses_text = matches!(self, Self::Delete(_) | Self::Edit(_));
         let mut new = project.new_record(OperationKind::Change, plan)?;
-        new.paths.needs_copies = is_deletion;
+        new.paths.needs_copies = loses_text;
         // A directory may hold a whole build.
-        if !is_deletion || project.host.is_directory(self.path()) {
+        if !loses_text || project.host.is_directory(self.path()) {
             new.paths.at_risk = PathSet::default();
         }
         Ok(project.begin(new)?.record)

@@ -8,6 +8,7 @@
 //! 4. Whenever no proposal is undecided, a buffer that lacks the latest rows is repaired.
 
 mod rows;
+mod table;
 #[cfg(test)]
 mod tests;
 
@@ -22,8 +23,10 @@ use apex_core::model::panel::{Dock, Docking};
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Codec as _;
 use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::call::SelectionList;
 
-pub(super) use self::rows::{Rows, STYLE_LEN_MAX, plain};
+pub(super) use self::rows::{Rows, STYLE_LEN_MAX};
+pub(super) use self::table::plain;
 
 /// The most bytes of earlier rows that are kept for commands on their way.
 const HISTORY_LEN_MAX: usize = 16 << 20;
@@ -173,6 +176,17 @@ impl Panel {
         self.rows_at(version)?.id_at(at.q0)
     }
 
+    /// Returns the ids of the rows that a UI reports as selected together. It selects the first
+    /// character of each, where a cursor never is.
+    fn selected(&self, list: &SelectionList) -> Option<BTreeSet<String>> {
+        let rows = self.rows_at(list.version)?;
+        let selections = list.selections()?;
+
+        let marks = selections.spans().filter(|at| at.len() == 1);
+        let ids = marks.filter_map(|at| rows.id_starting_at(at.q0));
+        Some(ids.map(String::from).collect())
+    }
+
     pub(super) fn has_row(&self, id: &str) -> bool {
         self.rows.index_of(id).is_some()
     }
@@ -297,27 +311,64 @@ pub(super) struct Panels {
     pub(super) by_name: BTreeMap<String, Panel>,
     /// The names for which a command follows the current row.
     pub(super) followed: BTreeSet<String>,
-    /// The panel and the row of recent commands, by call.
-    rows: BTreeMap<u64, (String, String)>,
+    /// The rows of recent commands, by call.
+    subjects: BTreeMap<u64, Subject>,
+}
+
+/// The rows on which a command was run.
+#[derive(Debug)]
+struct Subject {
+    panel: String,
+    current: String,
+    selected: BTreeSet<String>,
 }
 
 impl Panels {
-    /// Notes the row of a command that starts.
-    pub(super) fn begin_command(&mut self, state: &State, exec: &Exec) {
+    /// Notes the rows of a command that starts. `selections` are those that its UI has reported.
+    pub(super) fn begin_command(
+        &mut self,
+        state: &State,
+        exec: &Exec,
+        selections: Option<&SelectionList>,
+    ) {
         for (name, panel) in &mut self.by_name {
-            if let Some(id) = panel.row_of(state, exec) {
-                self.rows.insert(exec.id.raw(), (name.clone(), id.into()));
-            }
+            let Some(current) = panel.row_of(state, exec).map(String::from) else {
+                continue;
+            };
+
+            // If the selected rows are unknown, none is better than a wrong one.
+            let selected = match selections.map(|list| panel.selected(list)) {
+                Some(None) => BTreeSet::new(),
+                Some(Some(ids)) if !ids.is_empty() => ids,
+                _ => BTreeSet::from([current.clone()]),
+            };
+            let subject = Subject {
+                panel: name.clone(),
+                current,
+                selected,
+            };
+            self.subjects.insert(exec.id.raw(), subject);
         }
-        if self.rows.len() > COMMAND_COUNT_MAX {
-            self.rows.pop_first();
+
+        if self.subjects.len() > COMMAND_COUNT_MAX {
+            self.subjects.pop_first();
         }
     }
 
     /// Returns a command's row, if it still exists.
     pub(super) fn row_of(&self, call: u64) -> Option<&str> {
-        let (name, id) = self.rows.get(&call)?;
-        self.by_name.get(name)?.has_row(id).then_some(id.as_str())
+        let Subject { panel, current, .. } = self.subjects.get(&call)?;
+        let exists = self.by_name.get(panel)?.has_row(current);
+        exists.then_some(current.as_str())
+    }
+
+    /// Returns those of a command's selected rows that still exist, in their order.
+    pub(super) fn selected_rows(&self, call: u64) -> Option<Vec<String>> {
+        let subject = self.subjects.get(&call)?;
+        let all = self.by_name.get(&subject.panel)?.rows.ids();
+
+        let selected = all.filter(|id| subject.selected.contains(*id));
+        Some(selected.map(String::from).collect())
     }
 
     /// Notes an outcome. Returns whether the proposal was a panel's.

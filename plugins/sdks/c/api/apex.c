@@ -170,6 +170,9 @@ extern void __wasm_import_files_rename(uint8_t *, size_t, uint8_t *, size_t, uin
 __attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("delete")))
 extern void __wasm_import_files_delete(uint8_t *, size_t, uint8_t *);
 
+__attribute__((__import_module__("apex:tool/files@1.5.0"), __import_name__("edit-lines")))
+extern void __wasm_import_files_edit_lines(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
+
 // Imported Functions from `apex:tool/editor@1.5.0`
 
 __attribute__((__import_module__("apex:tool/editor@1.5.0"), __import_name__("is-ui")))
@@ -270,6 +273,15 @@ extern void __wasm_import_panels_window_of(uint8_t *, size_t, uint8_t *);
 
 __attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("row-of")))
 extern void __wasm_import_panels_row_of(int64_t, uint8_t *);
+
+__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("show-table")))
+extern void __wasm_import_panels_show_table(uint8_t *, uint8_t *);
+
+__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("update-table")))
+extern void __wasm_import_panels_update_table(uint8_t *, size_t, uint8_t *, size_t, int32_t, uint8_t *, size_t, uint8_t *);
+
+__attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("selected-rows")))
+extern void __wasm_import_panels_selected_rows(int64_t, uint8_t *);
 
 __attribute__((__import_module__("apex:tool/panels@1.5.0"), __import_name__("on-gutter-click")))
 extern void __wasm_import_panels_on_gutter_click(uint8_t *, size_t, uint8_t *);
@@ -389,6 +401,9 @@ extern void __wasm_import_directories_create_directory(uint8_t *, size_t, uint8_
 
 __attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("trash")))
 extern void __wasm_import_directories_trash(uint8_t *, size_t, uint8_t *);
+
+__attribute__((__import_module__("apex:tool/directories@1.5.0"), __import_name__("copy")))
+extern void __wasm_import_directories_copy(uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
 
 // Imported Functions from `apex:tool/http@1.5.0`
 
@@ -1440,6 +1455,11 @@ void files_query_free(files_query_t *ptr) {
   apex_string_free(&ptr->pattern);
 }
 
+void files_line_edit_free(files_line_edit_t *ptr) {
+  apex_string_free(&ptr->before);
+  apex_string_free(&ptr->after);
+}
+
 void files_result_string_error_free(files_result_string_error_t *ptr) {
   if (!ptr->is_err) {
     apex_string_free(&ptr->val.ok);
@@ -1466,6 +1486,17 @@ void files_result_request_id_error_free(files_result_request_id_error_t *ptr) {
   if (!ptr->is_err) {
   } else {
     files_error_free(&ptr->val.err);
+  }
+}
+
+void files_list_line_edit_free(files_list_line_edit_t *ptr) {
+  size_t list_len = ptr->len;
+  if (list_len > 0) {
+    files_line_edit_t *list_ptr = ptr->ptr;
+    for (size_t i = 0; i < list_len; i++) {
+      files_line_edit_free(&list_ptr[i]);
+    }
+    free(list_ptr);
   }
 }
 
@@ -1737,6 +1768,29 @@ void panels_row_free(panels_row_t *ptr) {
   panels_list_segment_free(&ptr->segments);
 }
 
+void panels_table_free(panels_table_t *ptr) {
+  panels_panel_free(&ptr->panel);
+  apex_string_free(&ptr->on_check);
+  apex_string_free(&ptr->on_drop);
+}
+
+void panels_list_list_segment_free(panels_list_list_segment_t *ptr) {
+  size_t list_len = ptr->len;
+  if (list_len > 0) {
+    panels_list_segment_t *list_ptr = ptr->ptr;
+    for (size_t i = 0; i < list_len; i++) {
+      panels_list_segment_free(&list_ptr[i]);
+    }
+    free(list_ptr);
+  }
+}
+
+void panels_table_row_free(panels_table_row_t *ptr) {
+  panels_row_free(&ptr->row);
+  panels_list_list_segment_free(&ptr->columns);
+  apex_string_free(&ptr->icon);
+}
+
 void panels_list_row_free(panels_list_row_t *ptr) {
   size_t list_len = ptr->len;
   if (list_len > 0) {
@@ -1762,6 +1816,17 @@ void panels_result_void_error_free(panels_result_void_error_t *ptr) {
 
 void panels_option_window_id_free(panels_option_window_id_t *ptr) {
   if (ptr->is_some) {
+  }
+}
+
+void panels_list_table_row_free(panels_list_table_row_t *ptr) {
+  size_t list_len = ptr->len;
+  if (list_len > 0) {
+    panels_table_row_t *list_ptr = ptr->ptr;
+    for (size_t i = 0; i < list_len; i++) {
+      panels_table_row_free(&list_ptr[i]);
+    }
+    free(list_ptr);
   }
 }
 
@@ -4105,6 +4170,37 @@ bool files_delete(apex_string_t *path, files_request_id_t *ret, files_error_t *e
   }
 }
 
+bool files_edit_lines(apex_string_t *path, files_list_line_edit_t *edits, files_request_id_t *ret, files_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(8+4*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_files_edit_lines((uint8_t *) (*path).ptr, (*path).len, (uint8_t *) (*edits).ptr, (*edits).len, ptr);
+  files_result_request_id_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (uint64_t) (*((int64_t*) (ptr + 8)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + 8))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (8+1*sizeof(void*))))), (*((size_t*) (ptr + (8+2*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (8+3*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
 bool editor_is_ui(editor_attachment_id_t client) {
   int32_t ret = __wasm_import_editor_is_ui((int64_t) (client));
   return ret;
@@ -4939,6 +5035,128 @@ bool panels_row_of(panels_call_id_t call, apex_string_t *ret) {
   }
   *ret = option.val;
   return option.is_some;
+}
+
+bool panels_show_table(panels_table_t *options, panels_list_table_row_t *rows, apex_string_t *maybe_current, panels_call_id_t *maybe_focus, panels_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(24+16*sizeof(void*))];
+  apex_option_string_t current;
+  current.is_some = maybe_current != NULL;if (maybe_current) {
+    current.val = *maybe_current;
+  }
+  panels_option_call_id_t focus;
+  focus.is_some = maybe_focus != NULL;if (maybe_focus) {
+    focus.val = *maybe_focus;
+  }
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  *((size_t*)(ptr + sizeof(void*))) = (((*options).panel).name).len;
+  *((uint8_t **)(ptr + 0)) = (uint8_t *) (((*options).panel).name).ptr;
+  *((int32_t*)(ptr + (2*sizeof(void*)))) = (int32_t) (((*options).panel).side);
+  *((int32_t*)(ptr + (4+2*sizeof(void*)))) = (int32_t) (((*options).panel).size);
+  *((size_t*)(ptr + (8+3*sizeof(void*)))) = (((*options).panel).activate).len;
+  *((uint8_t **)(ptr + (8+2*sizeof(void*)))) = (uint8_t *) (((*options).panel).activate).ptr;
+  *((size_t*)(ptr + (8+5*sizeof(void*)))) = (((*options).panel).toggle).len;
+  *((uint8_t **)(ptr + (8+4*sizeof(void*)))) = (uint8_t *) (((*options).panel).toggle).ptr;
+  *((size_t*)(ptr + (8+7*sizeof(void*)))) = ((*options).on_check).len;
+  *((uint8_t **)(ptr + (8+6*sizeof(void*)))) = (uint8_t *) ((*options).on_check).ptr;
+  *((size_t*)(ptr + (8+9*sizeof(void*)))) = ((*options).on_drop).len;
+  *((uint8_t **)(ptr + (8+8*sizeof(void*)))) = (uint8_t *) ((*options).on_drop).ptr;
+  *((int8_t*)(ptr + (8+10*sizeof(void*)))) = (*options).multiple;
+  *((size_t*)(ptr + (8+12*sizeof(void*)))) = (*rows).len;
+  *((uint8_t **)(ptr + (8+11*sizeof(void*)))) = (uint8_t *) (*rows).ptr;
+  if ((current).is_some) {
+    const apex_string_t *payload0 = &(current).val;
+    *((int8_t*)(ptr + (8+13*sizeof(void*)))) = 1;
+    *((size_t*)(ptr + (8+15*sizeof(void*)))) = (*payload0).len;
+    *((uint8_t **)(ptr + (8+14*sizeof(void*)))) = (uint8_t *) (*payload0).ptr;
+  } else {
+    *((int8_t*)(ptr + (8+13*sizeof(void*)))) = 0;
+  }
+  if ((focus).is_some) {
+    const panels_call_id_t *payload2 = &(focus).val;
+    *((int8_t*)(ptr + (8+16*sizeof(void*)))) = 1;
+    *((int64_t*)(ptr + (16+16*sizeof(void*)))) = (int64_t) (*payload2);
+  } else {
+    *((int8_t*)(ptr + (8+16*sizeof(void*)))) = 0;
+  }
+  uint8_t *ptr3 = (uint8_t *) &ret_area;
+  __wasm_import_panels_show_table(ptr, ptr3);
+  panels_result_void_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr3 + 0))) {
+    case 0: {
+      result.is_err = false;
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr3 + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr3 + (2*sizeof(void*))))), (*((size_t*) (ptr3 + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr3 + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool panels_update_table(apex_string_t *name, panels_list_table_row_t *rows, apex_string_t *maybe_current, panels_error_t *err) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(5*sizeof(void*))];
+  apex_option_string_t current;
+  current.is_some = maybe_current != NULL;if (maybe_current) {
+    current.val = *maybe_current;
+  }
+  int32_t option;
+  uint8_t * option1;
+  size_t option2;
+  if ((current).is_some) {
+    const apex_string_t *payload0 = &(current).val;
+    option = 1;
+    option1 = (uint8_t *) (*payload0).ptr;
+    option2 = (*payload0).len;
+  } else {
+    option = 0;
+    option1 = 0;
+    option2 = 0;
+  }
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_panels_update_table((uint8_t *) (*name).ptr, (*name).len, (uint8_t *) (*rows).ptr, (*rows).len, option, option1, option2, ptr);
+  panels_result_void_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (2*sizeof(void*))))), (*((size_t*) (ptr + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+void panels_selected_rows(panels_call_id_t call, apex_list_string_t *ret) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(2*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_panels_selected_rows((int64_t) (call), ptr);
+  *ret = (apex_list_string_t) { (apex_string_t*)(*((uint8_t **) (ptr + 0))), (*((size_t*) (ptr + sizeof(void*)))) };
 }
 
 bool panels_on_gutter_click(apex_string_t *command, panels_error_t *err) {
@@ -5913,6 +6131,37 @@ bool directories_trash(apex_string_t *path, directories_request_id_t *ret, direc
   uint8_t ret_area[(8+4*sizeof(void*))];
   uint8_t *ptr = (uint8_t *) &ret_area;
   __wasm_import_directories_trash((uint8_t *) (*path).ptr, (*path).len, ptr);
+  directories_result_request_id_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      result.val.ok = (uint64_t) (*((int64_t*) (ptr + 8)));
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + 8))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (8+1*sizeof(void*))))), (*((size_t*) (ptr + (8+2*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (8+3*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    *ret = result.val.ok;
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool directories_copy(apex_string_t *path, apex_string_t *new_path, directories_request_id_t *ret, directories_error_t *err) {
+  __attribute__((__aligned__(8)))
+  uint8_t ret_area[(8+4*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_directories_copy((uint8_t *) (*path).ptr, (*path).len, (uint8_t *) (*new_path).ptr, (*new_path).len, ptr);
   directories_result_request_id_error_t result;
   switch ((int32_t) *((uint8_t*) (ptr + 0))) {
     case 0: {

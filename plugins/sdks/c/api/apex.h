@@ -805,9 +805,19 @@ typedef struct files_query_t {
   bool   regex;
   // 0 ignores case unless the pattern has a capital letter, 1 matches case, 2 ignores case.
   uint32_t   case_mode;
-  // The most lines to report, up to 100,000.
+  // The most lines to report, up to 100,000, or 200,000 in `search-in`.
   uint32_t   limit;
 } files_query_t;
+
+// New text for one line. Neither text has the line's ending.
+typedef struct files_line_edit_t {
+  // The line, counted from 0.
+  uint64_t   line;
+  // The text that it must have.
+  apex_string_t   before;
+  // Its new text. A line feed in it becomes the file's line ending.
+  apex_string_t   after;
+} files_line_edit_t;
 
 typedef struct {
   bool is_err;
@@ -840,6 +850,11 @@ typedef struct {
     files_error_t err;
   } val;
 } files_result_request_id_error_t;
+
+typedef struct {
+  files_line_edit_t *ptr;
+  size_t len;
+} files_list_line_edit_t;
 
 typedef types_attachment_id_t editor_attachment_id_t;
 
@@ -1228,6 +1243,51 @@ typedef struct panels_row_t {
   panels_list_segment_t   segments;
 } panels_row_t;
 
+// The options of a panel whose rows have parts.
+typedef struct panels_table_t {
+  // What every panel has.
+  panels_panel_t   panel;
+  // The command line that Space or a click on a check box runs. The tool then updates the rows.
+  // Empty if no row has a box.
+  apex_string_t   on_check;
+  // The command line that runs when the user drops rows on another: `selected-rows` returns
+  // them, and `row-of` the target. If it is empty, rows cannot be dragged.
+  apex_string_t   on_drop;
+  // Whether the user can select several rows. The tool's commands should then use
+  // `selected-rows`, or refuse.
+  bool   multiple;
+} panels_table_t;
+
+// A row's check box.
+typedef uint8_t panels_check_box_t;
+
+// The row has none.
+#define PANELS_CHECK_BOX_ABSENT 0
+// It is off.
+#define PANELS_CHECK_BOX_UNCHECKED 1
+// It is on.
+#define PANELS_CHECK_BOX_CHECKED 2
+// It stands for other rows, of which some are on.
+#define PANELS_CHECK_BOX_MIXED 3
+
+typedef struct {
+  panels_list_segment_t *ptr;
+  size_t len;
+} panels_list_list_segment_t;
+
+// One line of a table. As text, it has `[x]` for its box, and a tab before each further column.
+typedef struct panels_table_row_t {
+  // Its id, its place in the tree and its first column.
+  panels_row_t   row;
+  // Its further columns, which apex aligns with those of the other rows. Up to 15.
+  panels_list_list_segment_t   columns;
+  // Its icon in a browser: the name of a codicon, or "file:" and a file's name for the icon of
+  // that type. May be empty.
+  apex_string_t   icon;
+  // Its check box.
+  panels_check_box_t   check;
+} panels_table_row_t;
+
 typedef struct {
   panels_row_t *ptr;
   size_t len;
@@ -1249,6 +1309,11 @@ typedef struct {
   bool is_some;
   panels_window_id_t val;
 } panels_option_window_id_t;
+
+typedef struct {
+  panels_table_row_t *ptr;
+  size_t len;
+} panels_list_table_row_t;
 
 typedef types_error_t storage_error_t;
 
@@ -2789,6 +2854,11 @@ extern bool files_rename(apex_string_t *old_path, apex_string_t *new_path, files
 // Deletes a file or an empty directory. Fails if the file has unsaved changes. Its windows stay
 // open.
 extern bool files_delete(apex_string_t *path, files_request_id_t *ret, files_error_t *err);
+// Changes lines of a file on disk, for more files than a user can have open. The edits ascend by
+// line, and have up to 4 MiB. It runs in order with `create`, and the timeline can take it back.
+// It changes nothing and fails if a line has another text, or if the file is open, private, not
+// UTF-8 or larger than 64 MiB.
+extern bool files_edit_lines(apex_string_t *path, files_list_line_edit_t *edits, files_request_id_t *ret, files_error_t *err);
 
 // Imported Functions from `apex:tool/editor@1.5.0`
 // Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool.
@@ -2924,6 +2994,14 @@ extern bool panels_window_of(apex_string_t *name, panels_window_id_t *ret);
 // Returns the id of the row that was current when an unfinished command was run. Returns none if
 // the command was not run in one of this tool's panels, or if that row no longer exists.
 extern bool panels_row_of(panels_call_id_t call, apex_string_t *ret);
+// Like `show`, for rows with parts.
+extern bool panels_show_table(panels_table_t *options, panels_list_table_row_t *rows, apex_string_t *maybe_current, panels_call_id_t *maybe_focus, panels_error_t *err);
+// Like `update`, for rows with parts.
+extern bool panels_update_table(apex_string_t *name, panels_list_table_row_t *rows, apex_string_t *maybe_current, panels_error_t *err);
+// Returns the ids of the rows that were selected when an unfinished command was run, from top to
+// bottom and without those that no longer exist. Unless the user has selected several or dragged
+// any, that is the row of `row-of`.
+extern void panels_selected_rows(panels_call_id_t call, apex_list_string_t *ret);
 // Has a click in the gutter run a command line, in every file that the tool may follow. The
 // command's `at` is the clicked line without its line break, at the command's `version`, and the
 // selection does not move. An empty command line stops that. If several tools want the clicks of
@@ -3087,6 +3165,10 @@ extern bool directories_create_directory(apex_string_t *path, directories_reques
 // Moves a file, or a directory with its contents, to the user's trash, from where a file manager
 // can restore it. Fails if one of the files has unsaved changes. Their windows stay open.
 extern bool directories_trash(apex_string_t *path, directories_request_id_t *ret, directories_error_t *err);
+// Copies a file, or a directory with its contents, and creates missing parents. Modes are kept,
+// and symbolic links stay links. Fails, and leaves nothing behind, if `new-path` exists, or if one
+// of the files is private or has unsaved changes.
+extern bool directories_copy(apex_string_t *path, apex_string_t *new_path, directories_request_id_t *ret, directories_error_t *err);
 
 // Imported Functions from `apex:tool/http@1.5.0`
 // Starts a request, whose result arrives in `http-responses.received`. Requires `net.connect` for
@@ -3582,6 +3664,8 @@ void files_error_free(files_error_t *ptr);
 
 void files_query_free(files_query_t *ptr);
 
+void files_line_edit_free(files_line_edit_t *ptr);
+
 void files_result_string_error_free(files_result_string_error_t *ptr);
 
 void files_result_u32_error_free(files_result_u32_error_t *ptr);
@@ -3589,6 +3673,8 @@ void files_result_u32_error_free(files_result_u32_error_t *ptr);
 void files_result_u64_error_free(files_result_u64_error_t *ptr);
 
 void files_result_request_id_error_free(files_result_request_id_error_t *ptr);
+
+void files_list_line_edit_free(files_list_line_edit_t *ptr);
 
 void editor_error_free(editor_error_t *ptr);
 
@@ -3668,6 +3754,12 @@ void panels_list_segment_free(panels_list_segment_t *ptr);
 
 void panels_row_free(panels_row_t *ptr);
 
+void panels_table_free(panels_table_t *ptr);
+
+void panels_list_list_segment_free(panels_list_list_segment_t *ptr);
+
+void panels_table_row_free(panels_table_row_t *ptr);
+
 void panels_list_row_free(panels_list_row_t *ptr);
 
 void panels_option_call_id_free(panels_option_call_id_t *ptr);
@@ -3675,6 +3767,8 @@ void panels_option_call_id_free(panels_option_call_id_t *ptr);
 void panels_result_void_error_free(panels_result_void_error_t *ptr);
 
 void panels_option_window_id_free(panels_option_window_id_t *ptr);
+
+void panels_list_table_row_free(panels_list_table_row_t *ptr);
 
 void storage_error_free(storage_error_t *ptr);
 

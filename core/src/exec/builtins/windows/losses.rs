@@ -14,6 +14,7 @@ use crate::exec::obstacle;
 use crate::ids::{Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::labels;
 use crate::model::term::mode;
 use crate::text::name;
 
@@ -30,7 +31,7 @@ pub(super) struct Closing {
     pub(super) windows: Vec<WindowId>,
 }
 
-/// What closing one window would lose.
+/// Something that closing one window would lose.
 struct Loss {
     kind: LossKind,
     name: String,
@@ -45,6 +46,7 @@ enum LossKind {
     Job,
     Edits,
     UnsentText,
+    UnappliedEdits,
     LastCopy,
 }
 
@@ -55,6 +57,7 @@ impl Loss {
             LossKind::Job => "is running a job",
             LossKind::Edits => "has unsaved changes",
             LossKind::UnsentText => "has unsent text",
+            LossKind::UnappliedEdits => "has edits that were not applied to their files",
             LossKind::LastCopy => "was deleted on disk",
         };
         format!("{} {predicate}", self.name)
@@ -70,7 +73,9 @@ impl Loss {
             LossKind::Edits => {
                 format!("{name} modified; Put to save it, or {command} again to discard it\n")
             }
-            LossKind::UnsentText => format!("{problem}; {command} again to discard it\n"),
+            LossKind::UnsentText | LossKind::UnappliedEdits => {
+                format!("{problem}; {command} again to discard it\n")
+            }
             LossKind::LastCopy => {
                 format!("{problem}; Put to restore it, or {command} again to discard it\n")
             }
@@ -143,9 +148,11 @@ fn check(cx: &mut Context<'_>, closing: &Closing, deleted: &[String]) -> Result 
 
 /// Returns a loss in a view that the user has not been warned about, and notes the warning.
 fn new_loss(cx: &mut Context<'_>, view: ViewId, deleted: &[String]) -> Result<Option<Loss>> {
+    let can_ask = obstacle::can_ask(cx);
     let (id, buffer) = cx.env.buffer(view)?;
     let has = |mode| cx.env.program(view).is_some_and(|(_, term)| term.has(mode));
     let has_unsent_text = cx.env.state().is_field(view) && !buffer.text().is_empty();
+    let has_edits = can_ask && labels::have_edits(buffer);
     let is_deleted = file_of(buffer).is_some_and(|file| deleted.iter().any(|path| path == file));
 
     let candidates = [
@@ -153,6 +160,7 @@ fn new_loss(cx: &mut Context<'_>, view: ViewId, deleted: &[String]) -> Result<Op
         (has(mode::JOBS), LossKind::Job, RUNNING),
         (buffer.is_unsaved(), LossKind::Edits, buffer.version()),
         (has_unsent_text, LossKind::UnsentText, buffer.version()),
+        (has_edits, LossKind::UnappliedEdits, buffer.version()),
         (is_deleted, LossKind::LastCopy, buffer.version()),
     ];
     let mut present = candidates

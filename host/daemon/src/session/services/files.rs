@@ -227,6 +227,13 @@ impl Files {
                 let operation = Operation::Trash(path_of(&path));
                 self.operate(reply, operation);
             }
+            FileRequest::Copy(from, to) => {
+                let (from, to) = (path_of(&from), path_of(&to));
+                self.operate(reply, Operation::Copy { from, to });
+            }
+            FileRequest::EditLines(path, edits) => {
+                self.operate(reply, Operation::EditLines(path_of(&path), edits));
+            }
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Comparison(request) => self.compare(ctx, reply, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {

@@ -727,11 +727,12 @@ impl<'w, 'a> Worker<'w, 'a> {
         let (origin, state) = (self.port.take_origin(exec), &self.feed.state);
         let request = origin.as_ref().map(|it| it.request);
         self.running.begin(exec, origin.as_ref(), state);
-        self.instance.guest().calls.begin(exec, origin, state);
+        let selections = origin.as_ref().and_then(|it| it.selections.as_ref());
+        let guest = self.instance.guest();
+        guest.panels.begin_command(state, exec, selections);
+        guest.calls.begin(exec, origin, state);
         self.serving.begin(call, exec.asked_by);
         self.instance.guest().requests.begin_command(call);
-        let panels = &mut self.instance.guest().panels;
-        panels.begin_command(&self.feed.state, exec);
         if let Some(features) = self.config.link.channel.features(exec.asked_by) {
             let overlays = &mut self.instance.guest().overlays;
             overlays.begin_command(name, exec, request, features);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
 use apex_core::ids::BufferId;
-use apex_core::protocol::request::{FileRequest, Request};
+use apex_core::protocol::request::{FileRequest, LineEdit, Request};
 use apex_daemon::project::path_filter::PathFilter;
 use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
@@ -19,7 +19,7 @@ use apex_daemon::storage::files::{self, Found, name_of};
 use self::jobs::{Job, Work};
 use crate::permissions::capability::Cap;
 use crate::permissions::live::check_unreserved;
-use crate::runtime::bindings::wit::files::{Host, Query};
+use crate::runtime::bindings::wit::files::{Host, LineEdit as GivenEdit, Query};
 use crate::runtime::bindings::{Code, Result, check_limit};
 use crate::runtime::effects::{Action, Effect};
 use crate::runtime::guest::Guest;
@@ -29,6 +29,8 @@ const READ_LEN_MAX: usize = 8 << 20;
 const CREATE_LEN_MAX: usize = 4 << 20;
 const PATTERN_LEN_MAX: usize = 4096;
 const MATCH_COUNT_MAX: usize = 100_000;
+/// The same for `search-in`, which leaves room above the size of a large rename.
+const FILTERED_COUNT_MAX: usize = 200_000;
 
 impl Host for Guest {
     fn root(&mut self, path: String) -> Result<String> {
@@ -92,6 +94,7 @@ impl Host for Guest {
     }
 
     fn search(&mut self, name: String, query: Query) -> Result<u64> {
+        check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
         self.search_in(name, query, Vec::new(), Vec::new())
     }
 
@@ -112,7 +115,7 @@ impl Host for Guest {
             .map_err(|why| Code::OutOfRange.error(why.to_string()))?;
 
         check_limit(query.pattern.len(), PATTERN_LEN_MAX, "bytes in a pattern")?;
-        check_limit(query.limit as usize, MATCH_COUNT_MAX, "matches")?;
+        check_limit(query.limit as usize, FILTERED_COUNT_MAX, "matches")?;
         let case = match query.case_mode {
             0 => search::Case::Smart,
             1 => search::Case::Sensitive,
@@ -170,6 +173,28 @@ impl Host for Guest {
     fn delete(&mut self, path: String) -> Result<u64> {
         let path = writable(self, &path)?;
         operate(self, FileRequest::Delete(name_of(&path)))
+    }
+
+    fn edit_lines(&mut self, path: String, edits: Vec<GivenEdit>) -> Result<u64> {
+        // Unlike the other changes, this one goes through a link.
+        writable(self, &path)?;
+        let path = permitted(self, &path, Cap::WriteDir)?;
+
+        let lens = edits
+            .iter()
+            .map(|edit| edit.before.len() + edit.after.len());
+        check_limit(lens.sum(), CREATE_LEN_MAX, "bytes of edits")?;
+        if !edits.is_sorted_by(|a, b| a.line < b.line) {
+            return Err(Code::OutOfRange.error("the lines of the edits must ascend"));
+        }
+
+        let convert = |edit: GivenEdit| LineEdit {
+            line: edit.line,
+            before: edit.before,
+            after: edit.after,
+        };
+        let edits = edits.into_iter().map(convert).collect();
+        operate(self, FileRequest::EditLines(name_of(&path), edits))
     }
 }
 

@@ -13,7 +13,7 @@ use apex_core::model::records::GUTTER_CLICK;
 use apex_daemon::channels::decorations;
 
 use crate::permissions::capability::Cap;
-use crate::runtime::bindings::wit::panels::{self, Row};
+use crate::runtime::bindings::wit::panels::{self, Row, Table, TableRow};
 use crate::runtime::bindings::{Code, Result, check_limit};
 use crate::runtime::changes::check_name;
 use crate::runtime::effects::Effect;
@@ -32,33 +32,37 @@ impl panels::Host for Guest {
         current: Option<String>,
         focus: Option<u64>,
     ) -> Result {
-        let (name, tool) = (&options.name, Arc::clone(&self.identity.tool));
-        check_access(self, "panel", name)?;
-        check_free(self, name)?;
-        let dock = dock(&tool, &options)?;
-        check_focus(self, focus)?;
-        self.check_proposal()?;
-        let rows = Rows::new(rows)?;
-        let new = || Panel::new(name.clone(), dock);
-        let panel = self.panels.by_name.entry(name.clone()).or_insert_with(new);
-        panel.open(dock);
-        let changes = panel.update(&self.state, rows, current.as_deref(), focus.is_some());
-        if let Some(call) = focus {
-            self.serve(call);
-        }
-        submit(self, name, changes);
-        Ok(())
+        let table = Table {
+            panel: options,
+            on_check: String::new(),
+            on_drop: String::new(),
+            multiple: false,
+        };
+        show(self, &table, Rows::new(rows), current.as_deref(), focus)
+    }
+
+    fn show_table(
+        &mut self,
+        options: Table,
+        rows: Vec<TableRow>,
+        current: Option<String>,
+        focus: Option<u64>,
+    ) -> Result {
+        let rows = Rows::of_table(rows);
+        show(self, &options, rows, current.as_deref(), focus)
     }
 
     fn update(&mut self, name: String, rows: Vec<Row>, current: Option<String>) -> Result {
-        check_access(self, "panel", &name)?;
-        self.check_proposal()?;
-        let (rows, state) = (Rows::new(rows)?, Arc::clone(&self.state));
-        let closed = || Code::NotFound.error(format!("the panel {name} is not open"));
-        let panel = open_panel(self, &name).ok_or_else(closed)?;
-        let changes = panel.update(&state, rows, current.as_deref(), false);
-        submit(self, &name, changes);
-        Ok(())
+        update(self, &name, Rows::new(rows), current.as_deref())
+    }
+
+    fn update_table(
+        &mut self,
+        name: String,
+        rows: Vec<TableRow>,
+        current: Option<String>,
+    ) -> Result {
+        update(self, &name, Rows::of_table(rows), current.as_deref())
     }
 
     fn close(&mut self, name: String) -> Result {
@@ -87,6 +91,13 @@ impl panels::Host for Guest {
         self.panels.row_of(call).map(String::from)
     }
 
+    fn selected_rows(&mut self, call: u64) -> Vec<String> {
+        if !self.requests.output_lens.contains_key(&call) {
+            return Vec::new();
+        }
+        self.panels.selected_rows(call).unwrap_or_default()
+    }
+
     fn on_gutter_click(&mut self, command: String) -> Result {
         self.check_any(Cap::Follow)?;
         check_command(&command)?;
@@ -97,6 +108,46 @@ impl panels::Host for Guest {
         let setting = GUTTER_CLICK.at(&self.identity.tool).replace(value);
         self.request(Effect::Set(setting))
     }
+}
+
+/// A missing permission is reported before a fault in the rows.
+fn show(
+    guest: &mut Guest,
+    options: &Table,
+    rows: Result<Rows>,
+    current: Option<&str>,
+    focus: Option<u64>,
+) -> Result {
+    let (name, tool) = (&options.panel.name, Arc::clone(&guest.identity.tool));
+    check_access(guest, "panel", name)?;
+    check_free(guest, name)?;
+    let dock = dock(&tool, options)?;
+    check_focus(guest, focus)?;
+    guest.check_proposal()?;
+    let rows = rows?;
+
+    let new = || Panel::new(name.clone(), dock);
+    let panel = guest.panels.by_name.entry(name.clone()).or_insert_with(new);
+    panel.open(dock);
+    let changes = panel.update(&guest.state, rows, current, focus.is_some());
+
+    if let Some(call) = focus {
+        guest.serve(call);
+    }
+    submit(guest, name, changes);
+    Ok(())
+}
+
+fn update(guest: &mut Guest, name: &str, rows: Result<Rows>, current: Option<&str>) -> Result {
+    check_access(guest, "panel", name)?;
+    guest.check_proposal()?;
+    let (rows, state) = (rows?, Arc::clone(&guest.state));
+
+    let closed = || Code::NotFound.error(format!("the panel {name} is not open"));
+    let panel = open_panel(guest, name).ok_or_else(closed)?;
+    let changes = panel.update(&state, rows, current, false);
+    submit(guest, name, changes);
+    Ok(())
 }
 
 /// Lets the panels follow the session. The effects must be committed afterwards.
@@ -202,11 +253,17 @@ fn check_free(guest: &Guest, name: &str) -> Result {
     check_limit(names.len(), PANEL_COUNT_MAX, "panels of one tool")
 }
 
-fn dock<'a>(tool: &'a str, options: &'a panels::Panel) -> Result<Dock<'a>> {
-    let mut dock = placed(tool, options.side, options.size)?;
-    check_command(&options.activate)?;
-    check_command(&options.toggle)?;
-    (dock.activate, dock.toggle) = (&options.activate, &options.toggle);
+fn dock<'a>(tool: &'a str, options: &'a Table) -> Result<Dock<'a>> {
+    let mut dock = placed(tool, options.panel.side, options.panel.size)?;
+    dock.activate = &options.panel.activate;
+    dock.toggle = &options.panel.toggle;
+    dock.on_check = &options.on_check;
+    dock.on_drop = &options.on_drop;
+    dock.selects_several = options.multiple;
+
+    for line in [dock.activate, dock.toggle, dock.on_check, dock.on_drop] {
+        check_command(line)?;
+    }
     Ok(dock)
 }
 

@@ -5,17 +5,17 @@ use std::ops::Range;
 
 use apex_core::ids::Version;
 use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::model::panel::{self, Expander};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 use apex_daemon::channels::decorations::ITEM_COUNT_MAX;
 
-use crate::runtime::bindings::wit::panels::{Row, Segment};
+use super::table::{self, Laid};
+use crate::runtime::bindings::wit::panels::{Row, Segment, TableRow};
 use crate::runtime::bindings::{Code, Result, check_limit};
 
 const ROW_COUNT_MAX: usize = 50_000;
-const DEPTH_MAX: usize = 256;
-/// With a splice for each row, this still fits into one proposal.
+const TABLE_ROW_COUNT_MAX: usize = 100_000;
+/// With a splice for each of [`ROW_COUNT_MAX`] rows, this still fits into one proposal.
 const TEXT_LEN_MAX: usize = 2 << 20;
 const IDS_LEN_MAX: usize = 4 << 20;
 const STYLE_COUNT_MAX: usize = 128;
@@ -46,6 +46,16 @@ impl Rows {
     /// Checks and renders a tool's rows.
     pub(in crate::runtime) fn new(rows: Vec<Row>) -> Result<Self> {
         check_limit(rows.len(), ROW_COUNT_MAX, "rows in a panel")?;
+        Self::render(table::plain_rows(rows)?)
+    }
+
+    /// The same for rows with parts.
+    pub(in crate::runtime) fn of_table(rows: Vec<TableRow>) -> Result<Self> {
+        check_limit(rows.len(), TABLE_ROW_COUNT_MAX, "rows in a table")?;
+        Self::render(table::table_rows(rows)?)
+    }
+
+    fn render(rows: Vec<Laid>) -> Result<Self> {
         let ids_len = rows.iter().map(|row| row.id.len()).sum();
         check_limit(ids_len, IDS_LEN_MAX, "bytes of ids in a panel")?;
         let mut ids = BTreeSet::new();
@@ -53,13 +63,13 @@ impl Rows {
             let message = format!("row {index} has the id of an earlier row; ids must be unique");
             return Err(Code::OutOfRange.error(message));
         }
-        let is_tree = rows.iter().any(|row| row.state != 0);
+
         let mut this = Self {
             ids_len,
             ..Self::default()
         };
         for row in rows {
-            this.push(row, is_tree)?;
+            this.push(row)?;
         }
         Ok(this)
     }
@@ -75,34 +85,31 @@ impl Rows {
         this
     }
 
-    fn push(&mut self, row: Row, is_tree: bool) -> Result {
-        let (depth, state) = (row.depth as usize, row.state);
-        check_limit(depth, DEPTH_MAX, "levels in a tree")?;
-        let unknown = || Code::Unsupported.error(format!("unknown state {state} of a row"));
-        let expander = *Expander::ALL.get(state as usize).ok_or_else(unknown)?;
+    fn push(&mut self, row: Laid) -> Result {
         let (id, offset, start) = (Some(row.id), self.text.len(), self.count);
-        let mut chars = row.segments.iter().flat_map(|it| it.text.chars());
-        let first = chars.next().map(plain);
-        self.write(panel::prefix(depth, expander, is_tree, first).chars());
-        for segment in row.segments {
-            self.push_segment(segment)?;
+        self.add_style(Span::new(start, start + 1), row.icon)?;
+
+        for Segment { text, style } in row.segments {
+            check_text(self.text.len() + text.len())?;
+            let start = self.count;
+            self.write(text.chars());
+            self.add_style(Span::new(start, self.count), style)?;
         }
+
         self.write("\n".chars());
         self.lines.push(Line { id, offset, start });
         check_text(self.text.len())
     }
 
-    fn push_segment(&mut self, Segment { text, style }: Segment) -> Result {
-        check_text(self.text.len() + text.len())?;
+    fn add_style(&mut self, at: Span, style: String) -> Result {
         check_limit(style.len(), STYLE_LEN_MAX, "bytes in a style's name")?;
-        let start = self.count;
-        self.write(text.chars().map(plain));
-        if style.is_empty() || text.is_empty() || self.items.len() == ITEM_COUNT_MAX {
+        if style.is_empty() || at.is_empty() || self.items.len() == ITEM_COUNT_MAX {
             return Ok(());
         }
+
         let known = self.styles.iter().position(|other| *other == style);
         self.items.push(Item {
-            at: Span::new(start, self.count),
+            at,
             kind: Kind::Style,
             style: known.unwrap_or(self.styles.len()),
             text: String::new(),
@@ -137,7 +144,7 @@ impl Rows {
         Layer::new(version, self.styles.clone(), self.items.clone())
     }
 
-    /// Returns the index of the row at a position, as [`panel::row_at`] does.
+    /// Returns the index of the row at a position, as [`apex_core::model::panel::row_at`] does.
     pub(super) fn index_at(&self, q: u64) -> Option<usize> {
         let after = self.lines.partition_point(|line| line.start <= q);
         after.checked_sub(1)
@@ -145,6 +152,16 @@ impl Rows {
 
     pub(super) fn id_at(&self, q: u64) -> Option<&str> {
         self.lines[self.index_at(q)?].id.as_deref()
+    }
+
+    /// Returns the id of the row that starts exactly at a position.
+    pub(super) fn id_starting_at(&self, q: u64) -> Option<&str> {
+        let line = &self.lines[self.index_at(q)?];
+        line.id.as_deref().filter(|_| line.start == q)
+    }
+
+    pub(super) fn ids(&self) -> impl Iterator<Item = &str> {
+        self.lines.iter().filter_map(|line| line.id.as_deref())
     }
 
     pub(super) fn index_of(&self, id: &str) -> Option<usize> {
@@ -176,6 +193,10 @@ impl Rows {
                 splice.at = Span::new(to + splice.at.q0, to + splice.at.q1);
                 splices.push(splice);
             }
+        }
+
+        if splices.len() > ROW_COUNT_MAX {
+            return vec![Splice::new(Span::new(0, self.count), new.text())];
         }
         splices
     }
@@ -216,17 +237,6 @@ impl Rows {
 
 fn check_text(len: usize) -> Result {
     check_limit(len, TEXT_LEN_MAX, "bytes of text in a panel")
-}
-
-/// Replaces a character that would break the line or control a terminal.
-pub(in crate::runtime) fn plain(c: char) -> char {
-    const CONTROL_PICTURES: u32 = 0x2400;
-    match c {
-        '\t' => ' ',
-        '\0'..' ' => char::from_u32(CONTROL_PICTURES + u32::from(c)).unwrap_or(' '),
-        '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' => char::REPLACEMENT_CHARACTER,
-        c => c,
-    }
 }
 
 /// Returns a longest subsequence in which the first numbers ascend, in O(N log N).

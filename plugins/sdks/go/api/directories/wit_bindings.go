@@ -191,3 +191,33 @@ func Trash(path string) witTypes.Result[uint64, apex_tool_types.Error] {
 	return result0
 
 }
+
+//go:wasmimport apex:tool/directories@1.5.0 copy
+func wasm_import_copy(arg0 uintptr, arg1 uint32, arg2 uintptr, arg3 uint32, arg4 uintptr)
+
+func Copy(path string, newPath string) witTypes.Result[uint64, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (8 + 4*4), 8))
+	utf8 := unsafe.Pointer(unsafe.StringData(path))
+	pinner.Pin(utf8)
+	utf80 := unsafe.Pointer(unsafe.StringData(newPath))
+	pinner.Pin(utf80)
+	wasm_import_copy(uintptr(utf8), uint32(len(path)), uintptr(utf80), uint32(len(newPath)), returnArea)
+	var result witTypes.Result[uint64, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result = witTypes.Ok[uint64, apex_tool_types.Error](uint64(*(*int64)(unsafe.Add(unsafe.Pointer(returnArea), 8))))
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 1*4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 2*4))))
+
+		result = witTypes.Err[uint64, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 8))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 3*4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result1 := result
+	return result1
+
+}

@@ -27,8 +27,18 @@ type Query struct {
 	Regex bool
 	// 0 ignores case unless the pattern has a capital letter, 1 matches case, 2 ignores case.
 	CaseMode uint32
-	// The most lines to report, up to 100,000.
+	// The most lines to report, up to 100,000, or 200,000 in `search-in`.
 	Limit uint32
+}
+
+// New text for one line. Neither text has the line's ending.
+type LineEdit struct {
+	// The line, counted from 0.
+	Line uint64
+	// The text that it must have.
+	Before string
+	// Its new text. A line feed in it becomes the file's line ending.
+	After string
 }
 
 //go:wasmimport apex:tool/files@1.5.0 root
@@ -428,5 +438,50 @@ func Delete(path string) witTypes.Result[uint64, apex_tool_types.Error] {
 	}
 	result0 := result
 	return result0
+
+}
+
+//go:wasmimport apex:tool/files@1.5.0 edit-lines
+func wasm_import_edit_lines(arg0 uintptr, arg1 uint32, arg2 uintptr, arg3 uint32, arg4 uintptr)
+
+func EditLines(path string, edits []LineEdit) witTypes.Result[uint64, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (8 + 4*4), 8))
+	utf8 := unsafe.Pointer(unsafe.StringData(path))
+	pinner.Pin(utf8)
+	slice := edits
+	length := uint32(len(slice))
+	result := witRuntime.Allocate(pinner, uintptr(length*(8+4*4)), 8)
+	for index, element := range slice {
+		base := unsafe.Add(result, index*(8+4*4))
+		*(*int64)(unsafe.Add(unsafe.Pointer(base), 0)) = int64((element).Line)
+		utf80 := unsafe.Pointer(unsafe.StringData((element).Before))
+		pinner.Pin(utf80)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 1*4))) = uint32(uint32(len((element).Before)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 8)) = uint32(uintptr(uintptr(utf80)))
+		utf81 := unsafe.Pointer(unsafe.StringData((element).After))
+		pinner.Pin(utf81)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 3*4))) = uint32(uint32(len((element).After)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 2*4))) = uint32(uintptr(uintptr(utf81)))
+
+	}
+
+	wasm_import_edit_lines(uintptr(utf8), uint32(len(path)), uintptr(result), length, returnArea)
+	var result2 witTypes.Result[uint64, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result2 = witTypes.Ok[uint64, apex_tool_types.Error](uint64(*(*int64)(unsafe.Add(unsafe.Pointer(returnArea), 8))))
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 1*4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 2*4))))
+
+		result2 = witTypes.Err[uint64, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 8))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 3*4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result3 := result2
+	return result3
 
 }

@@ -55,6 +55,48 @@ type Row struct {
 	Segments []Segment
 }
 
+// The options of a panel whose rows have parts.
+type Table struct {
+	// What every panel has.
+	Panel Panel
+	// The command line that Space or a click on a check box runs. The tool then updates the rows.
+	// Empty if no row has a box.
+	OnCheck string
+	// The command line that runs when the user drops rows on another: `selected-rows` returns
+	// them, and `row-of` the target. If it is empty, rows cannot be dragged.
+	OnDrop string
+	// Whether the user can select several rows. The tool's commands should then use
+	// `selected-rows`, or refuse.
+	Multiple bool
+}
+
+const (
+	// The row has none.
+	CheckBox_Absent uint8 = 0
+	// It is off.
+	CheckBox_Unchecked uint8 = 1
+	// It is on.
+	CheckBox_Checked uint8 = 2
+	// It stands for other rows, of which some are on.
+	CheckBox_Mixed uint8 = 3
+)
+
+// A row's check box.
+type CheckBox = uint8
+
+// One line of a table. As text, it has `[x]` for its box, and a tab before each further column.
+type TableRow struct {
+	// Its id, its place in the tree and its first column.
+	Row Row
+	// Its further columns, which apex aligns with those of the other rows. Up to 15.
+	Columns [][]Segment
+	// Its icon in a browser: the name of a codicon, or "file:" and a file's name for the icon of
+	// that type. May be empty.
+	Icon string
+	// Its check box.
+	Check CheckBox
+}
+
 //go:wasmimport apex:tool/panels@1.5.0 show
 func wasm_import_show(arg0 uintptr, arg1 uint32, arg2 int32, arg3 int32, arg4 uintptr, arg5 uint32, arg6 uintptr, arg7 uint32, arg8 uintptr, arg9 uint32, arg10 int32, arg11 uintptr, arg12 uint32, arg13 int32, arg14 int64, arg15 uintptr)
 
@@ -312,6 +354,292 @@ func RowOf(call uint64) witTypes.Option[string] {
 	}
 	result := option
 	return result
+
+}
+
+//go:wasmimport apex:tool/panels@1.5.0 show-table
+func wasm_import_show_table(arg0 uintptr, arg1 uintptr)
+
+func ShowTable(options Table, rows []TableRow, current witTypes.Option[string], focus witTypes.Option[uint64]) witTypes.Result[witTypes.Unit, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (24 + 16*4), 8))
+	utf8 := unsafe.Pointer(unsafe.StringData(((options).Panel).Name))
+	pinner.Pin(utf8)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 4)) = uint32(uint32(len(((options).Panel).Name)))
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0)) = uint32(uintptr(uintptr(utf8)))
+	*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), (2 * 4))) = int32(((options).Panel).Side)
+	*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), (4 + 2*4))) = int32(((options).Panel).Size)
+	utf80 := unsafe.Pointer(unsafe.StringData(((options).Panel).Activate))
+	pinner.Pin(utf80)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 3*4))) = uint32(uint32(len(((options).Panel).Activate)))
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 2*4))) = uint32(uintptr(uintptr(utf80)))
+	utf81 := unsafe.Pointer(unsafe.StringData(((options).Panel).Toggle))
+	pinner.Pin(utf81)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 5*4))) = uint32(uint32(len(((options).Panel).Toggle)))
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 4*4))) = uint32(uintptr(uintptr(utf81)))
+	utf82 := unsafe.Pointer(unsafe.StringData((options).OnCheck))
+	pinner.Pin(utf82)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 7*4))) = uint32(uint32(len((options).OnCheck)))
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 6*4))) = uint32(uintptr(uintptr(utf82)))
+	utf83 := unsafe.Pointer(unsafe.StringData((options).OnDrop))
+	pinner.Pin(utf83)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 9*4))) = uint32(uint32(len((options).OnDrop)))
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 8*4))) = uint32(uintptr(uintptr(utf83)))
+	var result int32
+	if (options).Multiple {
+		result = 1
+	} else {
+		result = 0
+	}
+	*(*int8)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 10*4))) = int8(result)
+	slice17 := rows
+	length19 := uint32(len(slice17))
+	result18 := witRuntime.Allocate(pinner, uintptr(length19*(8+9*4)), 4)
+	for index, element := range slice17 {
+		base := unsafe.Add(result18, index*(8+9*4))
+		utf84 := unsafe.Pointer(unsafe.StringData(((element).Row).Id))
+		pinner.Pin(utf84)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len(((element).Row).Id)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf84)))
+		*(*int32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = int32(((element).Row).Depth)
+		*(*int32)(unsafe.Add(unsafe.Pointer(base), (4 + 2*4))) = int32(((element).Row).State)
+		slice := ((element).Row).Segments
+		length := uint32(len(slice))
+		result7 := witRuntime.Allocate(pinner, uintptr(length*(4*4)), 4)
+		for index, element := range slice {
+			base := unsafe.Add(result7, index*(4*4))
+			utf85 := unsafe.Pointer(unsafe.StringData((element).Text))
+			pinner.Pin(utf85)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len((element).Text)))
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf85)))
+			utf86 := unsafe.Pointer(unsafe.StringData((element).Style))
+			pinner.Pin(utf86)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), (3 * 4))) = uint32(uint32(len((element).Style)))
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = uint32(uintptr(uintptr(utf86)))
+
+		}
+
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 3*4))) = uint32(length)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 2*4))) = uint32(uintptr(uintptr(result7)))
+		slice13 := (element).Columns
+		length15 := uint32(len(slice13))
+		result14 := witRuntime.Allocate(pinner, uintptr(length15*(2*4)), 4)
+		for index, element := range slice13 {
+			base := unsafe.Add(result14, index*(2*4))
+			slice10 := element
+			length12 := uint32(len(slice10))
+			result11 := witRuntime.Allocate(pinner, uintptr(length12*(4*4)), 4)
+			for index, element := range slice10 {
+				base := unsafe.Add(result11, index*(4*4))
+				utf88 := unsafe.Pointer(unsafe.StringData((element).Text))
+				pinner.Pin(utf88)
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len((element).Text)))
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf88)))
+				utf89 := unsafe.Pointer(unsafe.StringData((element).Style))
+				pinner.Pin(utf89)
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), (3 * 4))) = uint32(uint32(len((element).Style)))
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = uint32(uintptr(uintptr(utf89)))
+
+			}
+
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(length12)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(result11)))
+
+		}
+
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 5*4))) = uint32(length15)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 4*4))) = uint32(uintptr(uintptr(result14)))
+		utf816 := unsafe.Pointer(unsafe.StringData((element).Icon))
+		pinner.Pin(utf816)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 7*4))) = uint32(uint32(len((element).Icon)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 6*4))) = uint32(uintptr(uintptr(utf816)))
+		*(*int8)(unsafe.Add(unsafe.Pointer(base), (8 + 8*4))) = int8(int32((element).Check))
+
+	}
+
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 12*4))) = uint32(length19)
+	*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 11*4))) = uint32(uintptr(uintptr(result18)))
+
+	switch current.Tag() {
+	case witTypes.OptionNone:
+		*(*int8)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 13*4))) = int8(int32(0))
+
+	case witTypes.OptionSome:
+		payload := current.Some()
+		*(*int8)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 13*4))) = int8(int32(1))
+		utf820 := unsafe.Pointer(unsafe.StringData(payload))
+		pinner.Pin(utf820)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 15*4))) = uint32(uint32(len(payload)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 14*4))) = uint32(uintptr(uintptr(utf820)))
+
+	default:
+		panic("unreachable")
+	}
+
+	switch focus.Tag() {
+	case witTypes.OptionNone:
+		*(*int8)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 16*4))) = int8(int32(0))
+
+	case witTypes.OptionSome:
+		payload := focus.Some()
+		*(*int8)(unsafe.Add(unsafe.Pointer(returnArea), (8 + 16*4))) = int8(int32(1))
+		*(*int64)(unsafe.Add(unsafe.Pointer(returnArea), (16 + 16*4))) = int64(payload)
+
+	default:
+		panic("unreachable")
+	}
+	wasm_import_show_table(returnArea, returnArea)
+	var result21 witTypes.Result[witTypes.Unit, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result21 = witTypes.Ok[witTypes.Unit, apex_tool_types.Error](witTypes.Unit{})
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (2 * 4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (3 * 4))))
+
+		result21 = witTypes.Err[witTypes.Unit, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 4))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (4 * 4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result22 := result21
+	return result22
+
+}
+
+//go:wasmimport apex:tool/panels@1.5.0 update-table
+func wasm_import_update_table(arg0 uintptr, arg1 uint32, arg2 uintptr, arg3 uint32, arg4 int32, arg5 uintptr, arg6 uint32, arg7 uintptr)
+
+func UpdateTable(name string, rows []TableRow, current witTypes.Option[string]) witTypes.Result[witTypes.Unit, apex_tool_types.Error] {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (5 * 4), 4))
+	utf8 := unsafe.Pointer(unsafe.StringData(name))
+	pinner.Pin(utf8)
+	slice12 := rows
+	length14 := uint32(len(slice12))
+	result13 := witRuntime.Allocate(pinner, uintptr(length14*(8+9*4)), 4)
+	for index, element := range slice12 {
+		base := unsafe.Add(result13, index*(8+9*4))
+		utf80 := unsafe.Pointer(unsafe.StringData(((element).Row).Id))
+		pinner.Pin(utf80)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len(((element).Row).Id)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf80)))
+		*(*int32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = int32(((element).Row).Depth)
+		*(*int32)(unsafe.Add(unsafe.Pointer(base), (4 + 2*4))) = int32(((element).Row).State)
+		slice := ((element).Row).Segments
+		length := uint32(len(slice))
+		result := witRuntime.Allocate(pinner, uintptr(length*(4*4)), 4)
+		for index, element := range slice {
+			base := unsafe.Add(result, index*(4*4))
+			utf81 := unsafe.Pointer(unsafe.StringData((element).Text))
+			pinner.Pin(utf81)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len((element).Text)))
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf81)))
+			utf82 := unsafe.Pointer(unsafe.StringData((element).Style))
+			pinner.Pin(utf82)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), (3 * 4))) = uint32(uint32(len((element).Style)))
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = uint32(uintptr(uintptr(utf82)))
+
+		}
+
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 3*4))) = uint32(length)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 2*4))) = uint32(uintptr(uintptr(result)))
+		slice8 := (element).Columns
+		length10 := uint32(len(slice8))
+		result9 := witRuntime.Allocate(pinner, uintptr(length10*(2*4)), 4)
+		for index, element := range slice8 {
+			base := unsafe.Add(result9, index*(2*4))
+			slice5 := element
+			length7 := uint32(len(slice5))
+			result6 := witRuntime.Allocate(pinner, uintptr(length7*(4*4)), 4)
+			for index, element := range slice5 {
+				base := unsafe.Add(result6, index*(4*4))
+				utf83 := unsafe.Pointer(unsafe.StringData((element).Text))
+				pinner.Pin(utf83)
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(uint32(len((element).Text)))
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(utf83)))
+				utf84 := unsafe.Pointer(unsafe.StringData((element).Style))
+				pinner.Pin(utf84)
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), (3 * 4))) = uint32(uint32(len((element).Style)))
+				*(*uint32)(unsafe.Add(unsafe.Pointer(base), (2 * 4))) = uint32(uintptr(uintptr(utf84)))
+
+			}
+
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)) = uint32(length7)
+			*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0)) = uint32(uintptr(uintptr(result6)))
+
+		}
+
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 5*4))) = uint32(length10)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 4*4))) = uint32(uintptr(uintptr(result9)))
+		utf811 := unsafe.Pointer(unsafe.StringData((element).Icon))
+		pinner.Pin(utf811)
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 7*4))) = uint32(uint32(len((element).Icon)))
+		*(*uint32)(unsafe.Add(unsafe.Pointer(base), (8 + 6*4))) = uint32(uintptr(uintptr(utf811)))
+		*(*int8)(unsafe.Add(unsafe.Pointer(base), (8 + 8*4))) = int8(int32((element).Check))
+
+	}
+
+	var option int32
+	var option16 uintptr
+	var option17 uint32
+	switch current.Tag() {
+	case witTypes.OptionNone:
+
+		option = int32(0)
+		option16 = 0
+		option17 = 0
+	case witTypes.OptionSome:
+		payload := current.Some()
+		utf815 := unsafe.Pointer(unsafe.StringData(payload))
+		pinner.Pin(utf815)
+
+		option = int32(1)
+		option16 = uintptr(utf815)
+		option17 = uint32(len(payload))
+	default:
+		panic("unreachable")
+	}
+	wasm_import_update_table(uintptr(utf8), uint32(len(name)), uintptr(result13), length14, option, option16, option17, returnArea)
+	var result18 witTypes.Result[witTypes.Unit, apex_tool_types.Error]
+	switch uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0))) {
+	case 0:
+
+		result18 = witTypes.Ok[witTypes.Unit, apex_tool_types.Error](witTypes.Unit{})
+	case 1:
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (2 * 4)))))), *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (3 * 4))))
+
+		result18 = witTypes.Err[witTypes.Unit, apex_tool_types.Error](apex_tool_types.Error{Code: uint32(*(*int32)(unsafe.Add(unsafe.Pointer(returnArea), 4))), Message: value, Retry: (uint8(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), (4 * 4)))) != 0)})
+	default:
+		panic("unreachable")
+	}
+	result19 := result18
+	return result19
+
+}
+
+//go:wasmimport apex:tool/panels@1.5.0 selected-rows
+func wasm_import_selected_rows(arg0 int64, arg1 uintptr)
+
+func SelectedRows(call uint64) []string {
+	pinner := &runtime.Pinner{}
+	defer pinner.Unpin()
+
+	returnArea := uintptr(witRuntime.Allocate(pinner, (2 * 4), 4))
+	wasm_import_selected_rows(int64(call), returnArea)
+	result := make([]string, 0, *(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 4)))
+	for index := 0; index < int(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 4))); index++ {
+		base := unsafe.Add(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(returnArea), 0)))), index*(2*4))
+		value := unsafe.String((*uint8)(unsafe.Pointer(uintptr(*(*uint32)(unsafe.Add(unsafe.Pointer(base), 0))))), *(*uint32)(unsafe.Add(unsafe.Pointer(base), 4)))
+
+		result = append(result, value)
+	}
+
+	result0 := result
+	return result0
 
 }
 

@@ -1,10 +1,15 @@
-//! Creates, renames and deletes files for tools. Nothing is ever overwritten. It all blocks.
+//! Creates, copies, edits, renames and deletes files for tools. No file ever takes the place of
+//! another. It all blocks.
+
+mod copying;
+mod lines;
 
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::state::State;
+use apex_core::protocol::request::LineEdit;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_history::service::History;
 use apex_history::timeline::{FileAction, Scope};
@@ -12,11 +17,17 @@ use apex_sys::case;
 
 use super::history_host::with_project;
 use super::rebasing::{self, Names, buffers_under, new_names};
+use super::saving::job::wait_for_turn;
 use super::worker::Session;
 use crate::channels::session::Move;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
+use crate::storage::disk::DiskError;
+use crate::storage::disk::save::save;
 use crate::storage::files::name_of;
+
+/// The largest file whose lines are edited.
+const EDITED_LEN_MAX: u64 = 64 << 20;
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -27,12 +38,21 @@ pub(super) enum Operation {
     Delete(PathBuf),
     CreateDirectory(PathBuf),
     Trash(PathBuf),
+    Copy {
+        from: PathBuf,
+        to: PathBuf,
+    },
+    EditLines(PathBuf, Vec<LineEdit>),
 }
 
 impl Operation {
     /// Spells an existing entry as the disk does, so that its buffers are found. Blocks.
     fn respell(&mut self) {
-        if let Self::Rename(Move { from: path, .. }) | Self::Delete(path) | Self::Trash(path) = self
+        if let Self::Rename(Move { from: path, .. })
+        | Self::Delete(path)
+        | Self::Trash(path)
+        | Self::Copy { from: path, .. }
+        | Self::EditLines(path, _) = self
         {
             *path = case::stored(std::mem::take(path));
         }
@@ -51,13 +71,24 @@ enum OperationError {
     Open,
     #[error("the trash cannot take it ({0}); delete it in a shell instead")]
     Trash(String),
+    #[error("a directory cannot go into itself; choose another place")]
+    IntoItself,
+    #[error("it is open; edit it there")]
+    Loaded,
+    #[error(transparent)]
+    Lines(#[from] lines::Mismatch),
+    #[error(transparent)]
+    Disk(#[from] DiskError),
 }
 
 /// Performs an operation and records it, unless it is part of one that the tool has begun.
 pub(super) fn perform(session: &Session, mut operation: Operation) -> Result<(), ErrorMessage> {
     operation.respell();
     let action = match &operation {
-        Operation::Create(path, _) | Operation::CreateDirectory(path) => FileAction::Create(path),
+        Operation::Create(path, _)
+        | Operation::CreateDirectory(path)
+        | Operation::Copy { to: path, .. } => FileAction::Create(path),
+        Operation::EditLines(path, _) => FileAction::Edit(path),
         Operation::Rename(Move { from, to }) => FileAction::Rename { from, to },
         Operation::Delete(path) | Operation::Trash(path) => FileAction::Delete(path),
         Operation::Follow(_) => return apply(session, &operation),
@@ -74,12 +105,15 @@ fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
     let Session {
         history, requester, ..
     } = session;
-    let names = run(&session.state()?, history, operation)?;
+    let names = run(session, &session.state()?, operation)?;
     match operation {
         Operation::Create(path, _) => history.created(path, *requester),
         Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
-        Operation::Delete(path) | Operation::Trash(path) => history.changed(path, *requester),
-        Operation::CreateDirectory(_) => {}
+        Operation::Delete(path) | Operation::Trash(path) | Operation::EditLines(path, _) => {
+            history.changed(path, *requester);
+        }
+        Operation::Copy { to, .. } if to.is_file() => history.created(to, *requester),
+        Operation::CreateDirectory(_) | Operation::Copy { .. } => {}
     }
     if let Operation::Rename(moved) = operation {
         session.announce(moved.clone());
@@ -91,7 +125,8 @@ fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
 }
 
 /// Returns the new names of buffers.
-fn run(state: &State, history: &History, operation: &Operation) -> Result<Names, ErrorMessage> {
+fn run(session: &Session, state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
+    let history = &session.history;
     let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
         Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
@@ -102,13 +137,21 @@ fn run(state: &State, history: &History, operation: &Operation) -> Result<Names,
             ("create", path, create_directory(state, path).map(no_names))
         }
         Operation::Trash(path) => ("delete", path, trash(state, history, path).map(no_names)),
+        Operation::Copy { from, to } => ("copy", from, copy(state, from, to).map(no_names)),
+        Operation::EditLines(path, edits) => {
+            let result = edit_lines(session, state, path, edits);
+            ("edit", path, result.map(no_names))
+        }
     };
     result.map_err(|error| {
         let code = match &error {
             OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
                 ErrorCode::NotFound
             }
-            OperationError::System(_) | OperationError::Trash(_) => ErrorCode::System,
+            OperationError::System(_) | OperationError::Trash(_) | OperationError::Disk(_) => {
+                ErrorCode::System
+            }
+            OperationError::Lines(_) => ErrorCode::ChangedOnDisk,
             _ => ErrorCode::Denied,
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
@@ -143,6 +186,35 @@ fn rename(state: &State, moved: &Move) -> Result<Names, OperationError> {
     Ok(names)
 }
 
+fn copy(state: &State, from: &Path, to: &Path) -> Result<(), OperationError> {
+    check_unprotected(state, from)?;
+    check_saved(state, from)?;
+    if to != from && to.starts_with(from) {
+        return Err(OperationError::IntoItself);
+    }
+
+    prepare_target(state, to)?;
+    Ok(copying::copy_new(from, to)?)
+}
+
+fn edit_lines(
+    session: &Session,
+    state: &State,
+    path: &Path,
+    edits: &[LineEdit],
+) -> Result<(), OperationError> {
+    check_unprotected(state, path)?;
+    if buffers_under(state, path).next().is_some() {
+        return Err(OperationError::Loaded);
+    }
+
+    let _turn = wait_for_turn(path);
+    let old = apex_sys::file::read_bounded(path, EDITED_LEN_MAX)?;
+    let new = std::iter::once(lines::edit(&old, edits)?.into_bytes());
+    save(path, None, new, Some(&session.backups))?;
+    Ok(())
+}
+
 fn delete(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
     if path.symlink_metadata()?.is_dir() {
         return Ok(fs::remove_dir(path)?);
@@ -171,10 +243,15 @@ fn trash(state: &State, history: &History, path: &Path) -> Result<(), OperationE
 
 fn prepare_removal(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
     check_unprotected(state, path)?;
+    check_saved(state, path)?;
+    history.preserve(path, "before deleting");
+    Ok(())
+}
+
+fn check_saved(state: &State, path: &Path) -> Result<(), OperationError> {
     if buffers_under(state, path).any(|(_, buffer, _)| buffer.is_modified()) {
         return Err(OperationError::Unsaved);
     }
-    history.preserve(path, "before deleting");
     Ok(())
 }
 

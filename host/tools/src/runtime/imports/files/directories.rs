@@ -11,6 +11,7 @@ use apex_daemon::storage::files::name_of;
 use super::jobs::Work;
 use super::{access, directory, operate, readable, recorded, start, writable};
 use crate::permissions::capability::Cap;
+use crate::permissions::live::check_unreserved;
 use crate::runtime::bindings::wit::directories::{DirectoryEntry, Host, Listing};
 use crate::runtime::bindings::wit::files::Host as _;
 use crate::runtime::bindings::{Code, Result, check_limit};
@@ -62,6 +63,13 @@ impl Host for Guest {
     fn trash(&mut self, path: String) -> Result<u64> {
         let path = writable(self, &path)?;
         operate(self, FileRequest::Trash(name_of(&path)))
+    }
+
+    fn copy(&mut self, path: String, new_path: String) -> Result<u64> {
+        check_unreserved(&new_path)?;
+        let from = readable(self, &path)?;
+        let to = writable(self, &new_path)?;
+        operate(self, FileRequest::Copy(name_of(&from), name_of(&to)))
     }
 }
 
