@@ -9,6 +9,7 @@ use apex_core::replica::windows;
 use super::home;
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::intent::Intent;
+use crate::app::screen::habits;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Direction;
 use crate::layout::Rect;
@@ -16,6 +17,8 @@ use crate::layout::tree::{Axis, Border, PANE_COUNT_MAX, Tree};
 use crate::view;
 
 pub(crate) const NO_PANES: &str = "this needs panes; set layout to panes in the palette";
+const NO_OTHER_FILE: &str = "no other file is open";
+const NO_PANE: &str = "there is no pane in that direction";
 
 /// Splits the active pane. A file is shown twice; any other window gets the last file beside it.
 pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
@@ -277,7 +280,17 @@ pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result 
     match window.map(|window| neighbour(ws, window, direction)) {
         Some(Some(neighbour)) => focus(ws, neighbour),
         Some(None) if has_tabs => next_panel(ws)?,
-        Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down))?,
+        Some(None) => {
+            let advice = habits::instead_of_focusing(ws, direction);
+            let stepped = step(ws, matches!(direction, Direction::Right | Direction::Down));
+            match (advice, stepped) {
+                (Some(advice), Err(_)) => return miss(format!("{NO_OTHER_FILE}; {advice}")),
+                (Some(advice), Ok(())) if direction != Direction::Left => {
+                    ws.mention(format!("went to another file; {advice}"));
+                }
+                (_, stepped) => stepped?,
+            }
+        }
         None => ws.focus_active_pane(),
     }
     Ok(())
@@ -303,7 +316,7 @@ pub(crate) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
     let shown: Vec<_> = uncovered.map(buffer).collect();
     match windows.into_iter().find(|id| !shown.contains(&buffer(*id))) {
         Some(window) => focus(ws, window),
-        None => return miss("no other file is open"),
+        None => return miss(NO_OTHER_FILE),
     }
     Ok(())
 }
@@ -316,7 +329,10 @@ pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) -> Result {
     let other = other.filter(|other| shown.in_pane(*other) && shown.in_pane(window));
     match shown.tree.as_mut().zip(other) {
         Some((tree, other)) => tree.swap(window, other),
-        None => ws.info("there is no pane in that direction"),
+        None => match habits::instead_of_swapping(ws, direction) {
+            Some(advice) => ws.info(format!("{NO_PANE}; {advice}")),
+            None => ws.info(NO_PANE),
+        },
     }
     Ok(())
 }

@@ -74,3 +74,17 @@ fn more_commands_than_letters_and_any_size_of_screen_are_usable() {
         assert!(!world.uis[0].app.router.overlays.has_keyboard());
     }
 }
+
+#[test]
+fn an_alt_arrow_without_a_pane_names_what_it_does_elsewhere() {
+    for (key, label) in [
+        ("Alt-Up", "Move lines up"),
+        ("Alt-Down", "Move lines down"),
+        ("Alt-Shift-Down", "Duplicate lines"),
+        ("Alt-Left", "Go back"),
+    ] {
+        let mut world = project(120, 24, &["a.rs"]);
+        world.keys(key);
+        assert!(world.status(0).contains(label), "{}", world.status(0));
+    }
+}
