@@ -196,3 +196,12 @@ fn an_argument_names_the_project_of_the_terminal() {
         pty.wait_for(&format!("in {project}."));
     }
 }
+
+#[test]
+fn a_selection_in_the_projects_terminal_says_how_to_copy_it() {
+    let home = Home::new();
+    let mut pty = Pty::apex(&home, &["."]);
+    pty.keys("\x1b$echo $((1230 + 4))\r");
+    pty.sweep(Button::B1, "1234");
+    pty.wait_for("to copy, choose “Copy” (");
+}

@@ -194,6 +194,11 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 fn focus_status(ws: &Workspace, advisor: &mut Advisor<'_>) -> Option<String> {
     let view = ws.focus.filter(|_| !ws.session.is_viewer())?;
     if let Some((_, term)) = ws.terminal(view) {
+        let has_selection = || !ws.selections(view).primary().is_empty();
+        if ws.has_panes() && terminal::has_focus(ws) && has_selection() {
+            return Some(advisor.reword("Ctrl-C would interrupt; to copy, choose `Snarf`"));
+        }
+
         // While the program runs, this is the title that it has chosen.
         let text = terminal::status(ws, term);
         return Some(if term.is_running() {
