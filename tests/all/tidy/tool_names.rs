@@ -39,6 +39,7 @@ const HOMONYMS: &[(&str, &[&str])] = &[
             "src/replay.rs",
             "src/config.rs",
             "src/assets.rs",
+            "src/icons.rs",
         ],
     ),
     (
@@ -47,6 +48,7 @@ const HOMONYMS: &[(&str, &[&str])] = &[
             "language/table.rs",
             "project/formatter.rs",
             "media/formats.rs",
+            "src/icons.rs",
         ],
     ),
     (

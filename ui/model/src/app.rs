@@ -49,6 +49,8 @@ mod vim;
 
 mod commands;
 
+mod dragging;
+
 mod browser;
 
 mod contents;

@@ -21,6 +21,8 @@ pub enum BrowserEvent {
     /// Files were dropped at a column and a row, and perhaps on a control. The page keeps them
     /// under the number.
     Dropped(u16, u16, Option<Token>, u32),
+    /// A link that is not for the web was clicked in the preview of the window with this id.
+    Followed(String, String),
 }
 
 /// Something that the page must do.

@@ -26,7 +26,7 @@ const BELL_MS = 120;
 const session = new Session(present);
 const { report } = session;
 const screen = new Screen();
-const media = new MediaLayer(screen, openUrl);
+const media = new MediaLayer(screen, followLink);
 const keyboard = new Keyboard(report);
 const clipboard = new Clipboard(report);
 const mouse = new Mouse(screen, keyboard, report);
@@ -97,6 +97,12 @@ function carryOut(effect: BrowserEffect): void {
     const [place, drop] = effect.upload;
     files.take(drop, (sources) => upload(place, sources));
   }
+}
+
+/** A link without a scheme is for a file of the project. */
+function followLink(window: string, url: string): void {
+  if (/^[^/?#]*:/.test(url)) openUrl(url);
+  else report({ browser: { followed: [window, url] } });
 }
 
 /** Any other scheme, such as `javascript:`, could act in this page's name. */

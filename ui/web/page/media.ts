@@ -19,7 +19,7 @@ export class MediaLayer {
 
   constructor(
     private readonly screen: Screen,
-    private readonly openUrl: (url: string) => void,
+    private readonly follow: (window: string, url: string) => void,
   ) {
     screen.onPaint(() => {
       this.place();
@@ -37,7 +37,8 @@ export class MediaLayer {
       const [url, type] = change.linkedPicture;
       if (pane.content instanceof Preview) pane.content.addPicture(url, type, bytes);
     } else if ("markdown" in change) {
-      const preview = pane.content instanceof Preview ? pane.content : new Preview(this.openUrl);
+      const follow = (url: string) => this.follow(window, url);
+      const preview = pane.content instanceof Preview ? pane.content : new Preview(follow);
       replace(pane, preview);
       preview.splice(change.markdown);
     } else if ("picture" in change) {

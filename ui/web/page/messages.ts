@@ -22,7 +22,8 @@ export type BrowserEvent =
   | { pressed: [control: Token, gesture: ControlGesture] }
   | { composing: string }
   | { scrolled: [list: string, first: number, count: number] }
-  | { dropped: [x: number, y: number, control: Token | null, serial: number] };
+  | { dropped: [x: number, y: number, control: Token | null, serial: number] }
+  | { followed: [window: string, url: string] };
 
 /** An event for the model. */
 export type Report =

@@ -26,6 +26,20 @@ scenario("a picture is shown, also to viewers, and typing cannot damage it", asy
   assert.equal(await tab.page.getByText(caption).count(), 0);
 });
 
+scenario("a preview opens from a button, and its links lead within the project", async (user) => {
+  await user.run("git", "init", "-q");
+  user.write("docs/b c.md", "the linked file\n");
+  user.write("a.md", "[inside](docs/b%20c.md#top) [outside](../secret)\n");
+  const tab = await user.open("a.md");
+  await tab.page.getByRole("button", { name: "Preview" }).click();
+  const preview = tab.page.frameLocator("#media iframe");
+
+  await preview.getByText("outside").click();
+  await tab.waitFor("opens only the project's files");
+  await preview.getByText("inside").click();
+  await tab.waitFor("the linked file");
+});
+
 scenario("Preview follows the source as it is typed and scrolled", async (user) => {
   user.write("img/a dot.gif", GIF);
   const filler = Array.from({ length: 100 }, (_, it) => `Paragraph ${String(it)}\n\n`).join("");

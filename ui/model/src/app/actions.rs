@@ -25,6 +25,7 @@ use self::row::{Row, ask, call, change, command, edit, extend, motion, select, s
 use super::connection;
 use super::settings;
 use super::sync::awaited;
+use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS};
 use crate::app::browser::menu::{self, Opener, Subject};
 use crate::app::browser::transfer;
 use crate::app::comparison::actions::{self as comparison, Taking};
@@ -39,6 +40,7 @@ use crate::app::router::{Function, Router};
 use crate::app::screen::hints;
 use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::terminal;
+use crate::app::tools::rows;
 use crate::app::windows::{self, panes, scroll};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
@@ -73,6 +75,12 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Help", "manual, documentation, cheat sheet").menu("h", "Show").listed(MAIN),
         call("show-keys", "", "list the keys of the panel or comparison", show_keys)
             .label("Keys here", "").menu(".", "Show").when("panel|comparison"),
+        call(FILTER_ROWS, "", "find a row of the panel by typing a part of it",
+            |ui, ws| ui.overlays.dialogs.show_rows(ws))
+            .label("Filter rows", "find in list, type to filter").when("panel").hint("filter"),
+        ask(CLOSE_PANEL, "", "close the panel, and its preview",
+            |_, ws| Ok(Some(Intent::Run(built_in(rows::focused_list(ws)?, "Del")))))
+            .label("Close panel", "hide sidebar").when("panel").hint("close"),
         command("save", "Ctrl-S", "save the file", "Put")
             .label("Save", "write").menu("F s", "Save").when("text")
             .listed(&[Palette, Help, TabMenu, Toolbar]).icon("save"),

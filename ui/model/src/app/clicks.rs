@@ -8,6 +8,7 @@ use super::bindings::Bindings;
 use super::browser::menu::{self, Opener, Subject};
 use super::comparison;
 use super::contents::Contents;
+use super::dragging::{Drag, Handle};
 use super::editor::mouse::Pointer;
 use super::failure::Result;
 use super::intent::{Intent, Outcome};
@@ -28,6 +29,8 @@ pub(super) struct Clicks {
     pub(super) hotspots: Hotspots,
     /// The presses that have yet to be routed. The screen can change meanwhile.
     arrived: VecDeque<(Mouse, Hit)>,
+    /// The last press.
+    pressed: Option<Mouse>,
 }
 
 #[derive(Debug)]
@@ -41,6 +44,14 @@ pub(super) enum Hit {
 }
 
 impl Hit {
+    fn handle(&self, ws: &Workspace) -> Option<Handle> {
+        match self {
+            Self::Row(click) => Some(Handle::Row(click.view(), click.row(ws)?)),
+            Self::Spot(Hotspot::Tab(window)) => Some(Handle::Tab(*window)),
+            _ => None,
+        }
+    }
+
     /// Returns the window that was clicked, if it has moved or scrolled from under the pointer.
     pub(super) fn missed_target(&self, ws: &Workspace, mouse: Mouse) -> Option<target::Target> {
         let Self::Window(id, origin) = self else {
@@ -88,6 +99,7 @@ impl Clicks {
 
     /// Returns the target of a press whose turn has come.
     pub(super) fn take(&mut self, mouse: Mouse) -> Hit {
+        self.pressed = Some(mouse);
         let index = self.arrived.iter().position(|(press, _)| *press == mouse);
         match index.and_then(|index| self.arrived.drain(..=index).next_back()) {
             Some((_, hit)) => hit,
@@ -96,6 +108,20 @@ impl Clicks {
                 .at(mouse)
                 .cloned()
                 .map_or(Hit::Layout, Hit::Spot),
+        }
+    }
+
+    /// Returns the row or the tab on which the first button is released after a drag.
+    pub(super) fn drop_target(&self, ws: &Workspace, mouse: Mouse) -> Option<Handle> {
+        // What lies under a pointer that has not moved may have changed with the press.
+        let pressed = self.pressed?;
+        match self.hotspots.at(mouse) {
+            Some(&Hotspot::Tab(window)) => (mouse.x != pressed.x).then_some(Handle::Tab(window)),
+            Some(Hotspot::Window(_)) | None if mouse.y != pressed.y => {
+                let click = rows::Click::at(ws, mouse)?;
+                Some(Handle::Row(click.view(), click.row(ws)?))
+            }
+            _ => None,
         }
     }
 
@@ -111,6 +137,11 @@ impl Clicks {
             && !ws.session.is_acme()
             && !mouse.is_marked
             && mouse.kind == MouseKind::Down(Button::Third);
+        let handle = hit
+            .handle(ws)
+            .filter(|_| mouse.kind == MouseKind::Down(Button::First));
+        contents.drag = handle.map_or(Drag::Nothing, |handle| Drag::of(ws, handle));
+
         match hit {
             Hit::Window(..) | Hit::Spot(Hotspot::Window(_)) | Hit::Layout => {
                 comparison::actions::aim(ws, mouse);
@@ -124,7 +155,7 @@ impl Clicks {
                     _ => Ok(Outcome::Left(())),
                 }
             }
-            Hit::Row(click) => Ok(Outcome::Used(contents.rows.click(ws, click, mouse))),
+            Hit::Row(click) => Ok(Outcome::Used(contents.rows.click(ws, click, mouse)?)),
             Hit::Spot(spot) => Ok(Outcome::Used(activate(ws, spot, mouse))),
         }
     }

@@ -2,6 +2,7 @@
 
 use apex_core::ids::ViewId;
 
+use super::dragging::Drag;
 use super::editor::folding;
 use super::failure::Result;
 use super::intent::{Intent, Outcome};
@@ -18,6 +19,7 @@ use crate::input::{Edit, Input, Mouse};
 pub(super) struct Contents {
     pub(super) terminal: TerminalInput,
     pub(super) rows: Rows,
+    pub(super) drag: Drag,
     consoles: Consoles,
 }
 

@@ -563,6 +563,14 @@ impl Router {
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, raw);
         let mouse = self.pointer.resolve_alt_click(ws, mouse);
+        if mouse.kind == MouseKind::Up(Button::First) {
+            let drag = std::mem::take(&mut self.contents.drag);
+            let target = self.clicks.drop_target(ws, mouse);
+            if let Some(target) = target.filter(|_| self.pointer.is_idle()) {
+                let intent = drag.drop_on(ws, target)?;
+                return self.route(ws, intent);
+            }
+        }
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
@@ -591,8 +599,11 @@ impl Router {
         self.editor.reset();
         self.must_settle = true;
         let queue = &mut self.gate.queue;
-        let row_focus = &mut self.contents.rows.focus;
-        let intent = presses::handle(ws, &self.bindings, queue, row_focus, (control, gesture))?;
+        let Contents { rows, drag, .. } = &mut self.contents;
+        let intent = match gesture {
+            Gesture::Drag | Gesture::Drop => presses::drag(ws, drag, control, gesture)?,
+            _ => presses::handle(ws, &self.bindings, queue, rows, (control, gesture))?,
+        };
         self.route(ws, intent)
     }
 

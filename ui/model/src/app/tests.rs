@@ -59,6 +59,7 @@ mod sides;
 mod slow;
 mod snippets;
 mod starting;
+mod tables;
 mod terminals;
 mod themes;
 mod timing;

@@ -7,6 +7,7 @@ pub(super) mod highlighting;
 pub(super) mod pins;
 pub(super) mod questions;
 pub(super) mod row_focus;
+pub(super) mod row_marks;
 pub(super) mod rows;
 pub(super) mod segments;
 pub(super) mod suggestions;

@@ -10,6 +10,7 @@ pub(super) mod delivery;
 pub(super) mod geometry;
 pub(super) mod hierarchy;
 pub(super) mod kind;
+pub(super) mod marked_rows;
 pub(super) mod moved_lines;
 pub(super) mod outlines;
 pub(super) mod pan;
@@ -56,6 +57,7 @@ use self::geometry::Geometry;
 use self::geometry::recent::RecentWindows;
 use self::hierarchy::{Hierarchies, Hierarchy};
 use self::kind::WindowKind;
+use self::marked_rows::MarkedRows;
 use self::outlines::Outlines;
 use self::peers::Peers;
 use self::placement::History;
@@ -122,6 +124,7 @@ pub(super) struct Workspace {
     pub(super) selected: Option<ViewId>,
     /// The selections of all views, and the input that waits to act on them.
     pub(super) pending: Pending<Task>,
+    pub(super) marked_rows: MarkedRows,
     /// Terminal views that are scrolled back and do not follow new output.
     pub(super) scrolled_back: BTreeSet<ViewId>,
     /// The first visible column of each view that is scrolled sideways. It is not shared.
@@ -187,6 +190,7 @@ impl Workspace {
             last_window: None,
             selected: None,
             pending: Pending::default(),
+            marked_rows: MarkedRows::default(),
             pointed_tag: None,
             copying: None,
             scrolled_back: BTreeSet::new(),

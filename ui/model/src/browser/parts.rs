@@ -1,6 +1,8 @@
 //! The parts of the screen that a page draws as elements. `ui/web/page/controls/parts.ts` has the
 //! same types. A `style` is a number that the front end has given to a role.
 
+use std::borrow::Cow;
+
 use serde::Serialize;
 
 use crate::input::Token;
@@ -130,11 +132,34 @@ pub struct List {
     pub(crate) label: String,
     pub(crate) is_tree: bool,
     pub(crate) has_menu: bool,
+    pub(crate) abilities: Abilities,
     pub(crate) count: usize,
     pub(crate) current: Option<usize>,
     /// When this changes, the page scrolls to the current row.
     pub(crate) reveal: String,
     pub(crate) rows: Vec<Row>,
+}
+
+/// What the user can do with the rows of a list, besides choosing one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Abilities {
+    pub(crate) selects_several: bool,
+    pub(crate) can_drag: bool,
+}
+
+/// The parts that only the rows of a panel can have.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Table {
+    /// The state of its check box, as a value of `aria-checked`.
+    pub(crate) check: Option<&'static str>,
+    /// Whether it is selected together with others.
+    pub(crate) is_marked: bool,
+    /// The columns after the row's text.
+    pub(crate) columns: Vec<Vec<Span>>,
+    /// The width in characters of all columns but the last. The first includes the indentation.
+    pub(crate) widths: Vec<usize>,
 }
 
 /// A row of a list.
@@ -144,9 +169,10 @@ pub struct Row {
     pub(crate) index: usize,
     pub(crate) control: Token,
     pub(crate) style: usize,
-    pub(crate) icon: &'static str,
+    pub(crate) icon: Cow<'static, str>,
     pub(crate) text: Vec<Span>,
     pub(crate) detail: Vec<Span>,
+    pub(crate) table: Table,
     /// In a tree: its level, its position among its siblings, and their number.
     pub(crate) place: Option<[u32; 3]>,
     pub(crate) is_expanded: Option<bool>,

@@ -21,6 +21,16 @@ pub(crate) enum Gesture {
     Close,
     /// A click on a row's expander.
     Toggle,
+    /// A click on a row's check box.
+    Check,
+    /// A click that adds a row to the selected ones, or takes it out.
+    Mark,
+    /// A click that selects all rows up to this one.
+    Extend,
+    /// The row or tab where a finished drag began. [`Self::Drop`] follows.
+    Drag,
+    /// The one where it ended.
+    Drop,
     /// The second half of a double click on a row.
     Enter,
     /// A drag to a cell or to a part of a scroll bar.

@@ -183,6 +183,7 @@ impl Painter<'_> {
             caret: extras.modal_in(id).map(|modal| modal.caret),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
             has_several: selections.is_some()
+                || !extras.marked_rows_in(id).is_empty()
                 || extras.peers.iter().any(|it| it.buffer == buffer_id),
             expected: expected.map(Expected::extent),
         };
@@ -229,6 +230,7 @@ impl Painter<'_> {
                 self.scene,
                 key,
                 view.buffer.text(),
+                self.extras.marked_rows_in(key.id),
             ));
             painted.cursor = None;
         }

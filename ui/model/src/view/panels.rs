@@ -1,4 +1,4 @@
-//! Paints what a tool's panel has besides its text: the current row, or that the tool has stopped.
+//! Paints what a tool's panel has besides its text: the selected rows, or that the tool stopped.
 
 use std::ops::Range;
 
@@ -22,24 +22,38 @@ pub(super) fn stale(scene: &Scene<'_>) -> Vec<ViewId> {
 }
 
 /// Styles the cells of a panel that has just been painted. Returns the rows that it has changed.
-pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) -> Range<u16> {
+pub(super) fn paint(
+    grid: &mut Grid,
+    scene: &Scene<'_>,
+    key: &Key,
+    text: &Text,
+    marked: &[u64],
+) -> Range<u16> {
     let mut changed = Rect::default();
     if is_stale(scene, key.id) {
         add_style(grid, key.area, "ui.virtual");
         changed = key.area;
     }
+
     let first = text.line_of(key.view.origin);
-    let row = panel::row_at(text, key.view.dot.q0).and_then(|row| row.checked_sub(first));
-    if let Some(row) = row.and_then(|row| u16::try_from(row).ok()) {
+    let area_of = |row: u64| {
+        let y = u16::try_from(row.checked_sub(first)?).ok()?;
+        Some(key.area.lowered(y).first_rows(1))
+    };
+    for area in marked.iter().copied().filter_map(area_of) {
+        add_style(grid, area, "ui.selection");
+        changed = key.area;
+    }
+
+    if let Some(area) = panel::row_at(text, key.view.dot.q0).and_then(area_of) {
         let style = if key.has_focus {
             "ui.popup.selected"
         } else {
             "ui.selection"
         };
-        let row = key.area.lowered(row).first_rows(1);
-        add_style(grid, row, style);
+        add_style(grid, area, style);
         if changed.height == 0 {
-            changed = row;
+            changed = area;
         }
     }
     changed.y..changed.bottom()

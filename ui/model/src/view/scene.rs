@@ -118,6 +118,8 @@ pub(crate) struct Extras<'a> {
     pub(crate) copying: Option<ViewId>,
     /// The selections of the views that have several.
     pub(crate) selections: BTreeMap<ViewId, Selections>,
+    /// The rows of a panel that are selected together.
+    pub(crate) marked_rows: Option<(ViewId, Vec<u64>)>,
     /// The columns that views are scrolled to, where that is not 0.
     pub(crate) lefts: BTreeMap<ViewId, u64>,
     /// The search matches in one view, sorted and disjoint.
@@ -128,6 +130,13 @@ pub(crate) struct Extras<'a> {
 }
 
 impl Extras<'_> {
+    pub(super) fn marked_rows_in(&self, view: ViewId) -> &[u64] {
+        match &self.marked_rows {
+            Some((own, rows)) if *own == view => rows,
+            _ => &[],
+        }
+    }
+
     pub(super) fn modal_in(&self, view: ViewId) -> Option<&Modal> {
         self.modal.filter(|modal| modal.view == view)
     }

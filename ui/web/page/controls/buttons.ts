@@ -58,7 +58,8 @@ function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): v
   const { control, label, text, key, isCurrent, isModified, canClose } = button;
   const { role, state } = KINDS[kind];
   const isTab = kind === "tab";
-  bind(element, control === null ? null : { control, hasMenu: isTab, canClose });
+  const dragGroup = isTab && canClose ? "tabs" : undefined;
+  bind(element, control === null ? null : { control, hasMenu: isTab, canClose, dragGroup });
   element.role = role;
   element.ariaLabel = control !== null || role ? nameOf(button) : null;
   element.ariaDescription = key || null;

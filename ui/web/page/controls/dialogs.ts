@@ -71,6 +71,7 @@ export class DialogView implements View<Dialog> {
     box.className = `box ${dialog.cell ? "popup" : dialog.seat} ${this.context.name}-box`;
     box.classList.toggle("wide", dialog.preview !== null);
     box.role = dialog.seat === "question" ? "alertdialog" : dialog.cell ? "group" : "dialog";
+    box.ariaModal = dialog.seat === "question" || dialog.seat === "top" ? "true" : null;
     box.ariaLabel = dialog.title || (dialog.cell ? "Popup" : "Command");
     this.header.hidden = !dialog.title && !dialog.origin;
     this.title.hidden = !dialog.title;

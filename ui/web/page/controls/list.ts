@@ -3,11 +3,9 @@
 
 import { create, px } from "../dom";
 import type { Reporter } from "../messages";
-import { styleClass } from "../styles";
-import { showButtons } from "./buttons";
-import type { List, Row } from "./parts";
-import { bind } from "./presses";
-import { add, icon, isOutdated, styled, textOf } from "./view";
+import type { List } from "./parts";
+import { fill } from "./row";
+import { add, isOutdated } from "./view";
 
 /** Browsers limit the height of an element. A longer list scrolls faster than its scroll bar. */
 const EXTENT_MAX = 8_000_000;
@@ -39,6 +37,8 @@ export class ListView {
     Object.assign(this.element, { id: list.name, ariaLabel: list.label });
     // An empty tree or list is an error to a screen reader.
     this.element.role = list.count === 0 ? "group" : list.isTree ? "tree" : "listbox";
+    const isMultiple = list.count > 0 && list.abilities.selectsSeveral;
+    this.element.ariaMultiSelectable = isMultiple ? "true" : null;
     // The observer first reports at the next display frame, and the rows need their places now.
     if (!old) this.measureRow();
     this.showRows(list);
@@ -60,8 +60,8 @@ export class ListView {
       if (!element) continue;
       if (element === next) next = element.nextElementSibling;
       else this.extent.insertBefore(element, next);
-      const { count, isTree } = list;
-      const contents = [row, row.index === list.current, isTree, !isTree && count];
+      const { count, isTree, abilities } = list;
+      const contents = [row, row.index === list.current, isTree, !isTree && count, abilities];
       if (isOutdated(element, contents)) fill(element, row, list);
     }
     this.position();
@@ -123,45 +123,4 @@ export class ListView {
     this.reported = String(range);
     this.report({ browser: { scrolled: range } });
   }
-}
-
-function fill(element: HTMLElement, row: Row, list: List): void {
-  const { control, isExpanded } = row;
-  const isCurrent = row.index === list.current;
-  const [level, position, size] = (list.isTree && row.place) || [1, row.index + 1, list.count];
-  element.className = `entry ${styleClass(row.style)}${isCurrent ? " current" : ""}`;
-  // Only the rows of a panel have a menu, and are still there after a click.
-  const second = list.hasMenu ? "enter" : undefined;
-  bind(element, { control, hasMenu: list.hasMenu, repeats: "never", second });
-  Object.assign(element, {
-    id: `${list.name}-${String(row.index)}`,
-    role: list.isTree ? "treeitem" : "option",
-    ariaLabel: `${textOf(row.text)} ${textOf(row.detail)}`.trim() || "blank",
-    ariaSelected: String(isCurrent),
-    ariaLevel: list.isTree ? String(level) : null,
-    ariaPosInSet: String(position),
-    ariaSetSize: String(size),
-    ariaExpanded: isExpanded === null ? null : String(isExpanded),
-  });
-  element.style.setProperty("--level", String(level - 1));
-  // The buttons stay in place, so that a click on one survives a frame.
-  const buttons = element.querySelector<HTMLElement>(".buttons") ?? add(element, "span", "buttons");
-  while (element.firstChild !== buttons) element.firstChild?.remove();
-  const text = create("span", "", "text");
-  text.append(...styled(row.text));
-  const detail = create("span", "", "detail");
-  detail.append(...styled(row.detail));
-  element.title = element.ariaLabel ?? "";
-  element.prepend(...marks(row), text, detail);
-  showButtons(buttons, row.buttons);
-  // The keyboard reaches the same commands in the context menu.
-  for (const button of buttons.children) button.setAttribute("tabindex", "-1");
-}
-
-/** Returns a row's expander or its icon. */
-function marks({ control, isExpanded, icon: name }: Row): HTMLElement[] {
-  if (isExpanded === null) return name ? [icon(name)] : [];
-  const expander = icon(isExpanded ? "chevron-down" : "chevron-right");
-  bind(expander, { control, gesture: "toggle", hasMenu: true, repeats: "always" });
-  return [expander];
 }

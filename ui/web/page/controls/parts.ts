@@ -10,6 +10,11 @@ export type Gesture =
   | "menu"
   | "close"
   | "toggle"
+  | "check"
+  | "mark"
+  | "extend"
+  | "drag"
+  | "drop"
   | "enter"
   | { to: number }
   | { select: [anchor: number, head: number] }
@@ -36,6 +41,13 @@ export interface Group {
   buttons: Button[];
 }
 
+export interface Table {
+  check: "true" | "false" | "mixed" | null;
+  isMarked: boolean;
+  columns: Span[][];
+  widths: number[];
+}
+
 export interface Row {
   index: number;
   control: Token;
@@ -43,6 +55,7 @@ export interface Row {
   icon: string;
   text: Span[];
   detail: Span[];
+  table: Table;
   place: [level: number, position: number, size: number] | null;
   isExpanded: boolean | null;
   buttons: Button[];
@@ -53,6 +66,7 @@ export interface List {
   label: string;
   isTree: boolean;
   hasMenu: boolean;
+  abilities: { selectsSeveral: boolean; canDrag: boolean };
   count: number;
   current: number | null;
   reveal: string;

@@ -1,4 +1,4 @@
-// Reports clicks and taps on controls. The textarea keeps the focus, so keys go on as before.
+// Reports clicks, taps and drops on controls. The textarea keeps the focus, so keys go on.
 
 import type { Keyboard } from "../keyboard";
 import type { Report, Reporter } from "../messages";
@@ -14,6 +14,10 @@ export interface Target {
   repeats?: "always" | "never";
   /** What that half means instead. */
   second?: Gesture | undefined;
+  /** Whether a click with Ctrl or Shift selects it together with others. */
+  selectsSeveral?: boolean;
+  /** A mouse can drag it onto another control of this group. */
+  dragGroup?: string | undefined;
 }
 
 const targets = new WeakMap<Element, Target>();
@@ -30,6 +34,21 @@ export function targetAt(element: EventTarget | null | undefined): Target | unde
   return control ? targets.get(control) : undefined;
 }
 
+/** Returns the control of a group that contains an element, even within another control. */
+function memberAt(element: EventTarget | null, group: string): Element | undefined {
+  let found = element instanceof Element ? element.closest(".control") : null;
+  while (found && targets.get(found)?.dragGroup !== group) {
+    found = found.parentElement?.closest(".control") ?? null;
+  }
+  return found ?? undefined;
+}
+
+function gestureOf({ gesture, selectsSeveral }: Target, event: MouseEvent): Gesture {
+  if (selectsSeveral && event.shiftKey) return "extend";
+  if (selectsSeveral && (event.ctrlKey || event.metaKey)) return "mark";
+  return gesture ?? "click";
+}
+
 export function pressed(control: Token, gesture: Gesture = "click"): Report {
   return { browser: { pressed: [control, gesture] } };
 }
@@ -39,19 +58,19 @@ export class Presses {
   private down: { target: Target; event: PointerEvent } | undefined;
   private lastClick: Target | undefined;
   private longPress = 0;
+  /** The control that would take a drop now. */
+  private hovered: Element | undefined;
 
   constructor(
     private readonly keyboard: Keyboard,
     private readonly report: Reporter,
   ) {
     addEventListener("pointerdown", this.onDown);
-    addEventListener("pointermove", ({ clientX, clientY }) => {
-      const { clientX: x = 0, clientY: y = 0 } = this.down?.event ?? {};
-      if (Math.hypot(clientX - x, clientY - y) > SLOP) clearTimeout(this.longPress);
-    });
-    for (const type of ["pointerup", "pointercancel"]) {
-      addEventListener(type, () => clearTimeout(this.longPress));
-    }
+    addEventListener("pointermove", this.onMove);
+    addEventListener("pointerup", this.onUp);
+    addEventListener("pointercancel", () => this.endDrag());
+    // Esc gives up a drag, and must not reach the editor then.
+    addEventListener("keydown", this.onKey, { capture: true });
     addEventListener("mousedown", (event) => {
       const { target } = event;
       if (!(target instanceof Element) || !target.closest(".controls")) return;
@@ -75,6 +94,47 @@ export class Presses {
     }, LONG_PRESS_MS);
   };
 
+  private readonly onMove = (event: PointerEvent) => {
+    if (!this.down) return;
+    const { target, event: start } = this.down;
+    if (Math.hypot(event.clientX - start.clientX, event.clientY - start.clientY) <= SLOP) return;
+    clearTimeout(this.longPress);
+
+    // A finger scrolls instead.
+    const isHeld = event.pointerType === "mouse" && event.buttons === 1;
+    if (!isHeld || target.dragGroup === undefined) return;
+    const member = memberAt(event.target, target.dragGroup);
+    const isOther = member && targets.get(member)?.control !== target.control;
+    this.hover(isOther ? member : undefined);
+  };
+
+  private readonly onUp = () => {
+    const [dragged, target] = [this.down?.target, this.hovered && targets.get(this.hovered)];
+    this.endDrag();
+    if (!dragged || !target) return;
+    this.down = undefined;
+    this.send(dragged, "drag");
+    this.send(target, "drop");
+  };
+
+  private readonly onKey = (event: KeyboardEvent) => {
+    if (event.key !== "Escape" || !this.hovered) return;
+    event.stopImmediatePropagation();
+    this.down = undefined;
+    this.endDrag();
+  };
+
+  private endDrag(): void {
+    clearTimeout(this.longPress);
+    this.hover(undefined);
+  }
+
+  private hover(element: Element | undefined): void {
+    this.hovered?.removeAttribute("data-takes-drop");
+    element?.setAttribute("data-takes-drop", "");
+    this.hovered = element;
+  }
+
   private readonly onClick = (event: MouseEvent) => {
     // A key or a screen reader clicks without a pointer.
     const target = event.detail === 0 ? targetAt(event.target) : this.down?.target;
@@ -83,7 +143,7 @@ export class Presses {
     if (!target || !targetAt(event.target)) return;
     const hasMoved = last?.control !== target.control;
     const repeats = target.repeats ? target.repeats === "always" : !hasMoved;
-    if (event.detail <= 1 || repeats) this.send(target, target.gesture ?? "click");
+    if (event.detail <= 1 || repeats) this.send(target, gestureOf(target, event));
     else if (target.second && event.detail === 2) this.send(last ?? target, target.second);
     else this.lastClick = last;
   };

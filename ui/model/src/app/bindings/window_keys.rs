@@ -11,6 +11,8 @@ use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
 
 const SHOW_KEYS: &str = "show-keys";
+pub(crate) const CLOSE_PANEL: &str = "close-panel";
+pub(crate) const FILTER_ROWS: &str = "filter-rows";
 
 /// The layers for the focused view.
 #[derive(Debug, Default)]
@@ -53,6 +55,9 @@ impl WindowKeys {
             new.standard
                 .extend(keys.map(|keys| Binding::new(keys, Input::action(SHOW_KEYS))));
         }
+        if is_list {
+            new.add_list_keys(ws, keymap);
+        }
         let list = ws.comparisons.shown().and_then(|open| open.list(state));
         let is_in_list = list.map(ViewId::Body) == Some(view);
         for action in keymap.actions() {
@@ -76,6 +81,23 @@ impl WindowKeys {
             new.add_vim_keys(vim_keys, action.name, action.help);
         }
         new
+    }
+
+    /// Adds the keys that all lists have, unless their tool binds them.
+    fn add_list_keys(&mut self, ws: &Workspace, keymap: &Keymap) {
+        let mut keys = vec![("q", CLOSE_PANEL)];
+        if ws.has_vim_keys() {
+            // `/` searches, and `j` and `k` are motions anyway.
+            self.add_vim_keys("g/", FILTER_ROWS, "filter the rows");
+        } else {
+            keys.extend([("/", FILTER_ROWS), ("j", "cursor-down"), ("k", "cursor-up")]);
+        }
+
+        for (key, name) in keys {
+            let found = Sequence::parse(key).ok().zip(keymap.action(name));
+            let binding = found.map(|(keys, action)| Binding::new(keys, action.input.clone()));
+            self.standard.extend(binding);
+        }
     }
 
     fn add_vim_keys(&mut self, keys: &str, action: &'static str, help: &str) {

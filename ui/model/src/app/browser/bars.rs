@@ -1,9 +1,11 @@
 //! The bars around the windows: the tabs, the toolbar, the launcher and the status.
 
 use apex_config::actions::Place;
+use apex_config::icons;
 use apex_core::editing::roles;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::decoration::Severity;
+use apex_core::model::entry::BufferKind;
 use apex_core::model::released_tools;
 use apex_core::model::tool::ToolRole;
 use apex_core::sort::Sort;
@@ -14,6 +16,7 @@ use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::sheet::Sheet;
 use crate::app::table::Row;
 use crate::app::tools::segments;
+use crate::app::windows::media;
 use crate::app::windows::panel::running_commands;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
@@ -113,6 +116,10 @@ fn top(offers: Offers<'_>, sheet: &mut Sheet<'_>, row: &[Segment]) {
         }
     }
     tabs.extend(covered_panels(ws));
+    if offers.can_act && media::has_markdown(ws) {
+        let preview = Control::run(Command::Line("Preview".into()));
+        toolbar.push(Button::new("Preview", preview).only_icon("open-preview"));
+    }
     let rows = offers
         .listed_in(Place::Toolbar)
         .filter(|row| row.applies(ws));
@@ -156,7 +163,10 @@ fn file_tab(offers: Offers<'_>, segment: &Segment) -> Option<Button> {
     let icon = match ws.kind(ViewId::Body(window)) {
         _ if ws.state().is_side(window) => "diff",
         WindowKind::Terminal => "terminal",
-        _ => "",
+        _ => match ws.buffer(ViewId::Body(window)) {
+            Some(file) if file.kind() == BufferKind::File => icons::of_file(file.name()),
+            _ => "",
+        },
     };
     let tab = tab(segment)?.with_icon(icon);
     // While a panel has the focus, the file that it acts on stays in front.

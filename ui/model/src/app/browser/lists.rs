@@ -1,10 +1,12 @@
 //! A tool's panel, as a list or a tree of elements.
 
+use std::borrow::Cow;
+
 use apex_config::actions::Place as Listed;
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Kind;
-use apex_core::model::panel::{self, Expander};
+use apex_core::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Expander, ICON_STYLE};
 use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::sort::Sort;
 use apex_core::text::Span;
@@ -14,10 +16,10 @@ use super::transfer;
 use crate::app::screen::regions;
 use crate::app::screen::sheet::{Sheet, wanted_rows};
 use crate::app::table;
-use crate::app::tools::rows::{list_name, own_text};
+use crate::app::tools::rows::{self, list_name};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::hierarchy::Hierarchy;
-use crate::browser::parts::{List, Part, Row};
+use crate::browser::parts::{Abilities, List, Part, Row, Table};
 use crate::input::control::{Control, Place};
 use crate::layout::WindowArea;
 use crate::layout::wrap::spelled;
@@ -31,8 +33,10 @@ struct Panel<'a> {
     window: WindowId,
     id: BufferId,
     buffer: &'a Buffer,
+    dock: Dock<'a>,
     hierarchy: &'a Hierarchy,
     current: Option<u64>,
+    marked: Vec<u64>,
     lists_files: bool,
     /// The rows of the table that may be buttons.
     commands: Vec<&'a table::Row>,
@@ -60,6 +64,8 @@ pub(super) fn describe(offers: Offers<'_>, sheet: &mut Sheet<'_>, window: &Windo
         window: window.id,
         id,
         buffer,
+        dock,
+        marked: ws.marked_rows.rows(ws.node(), view),
         hierarchy: &hierarchy,
         current: panel::row_at(text, shown.dot.q0),
         lists_files: transfer::in_row(ws, view, 0).is_some(),
@@ -78,11 +84,14 @@ pub(super) fn describe(offers: Offers<'_>, sheet: &mut Sheet<'_>, window: &Windo
         label: spelled(&regions::label(ws, window.id)),
         is_tree: hierarchy.has_branches || !panel.commands.is_empty(),
         has_menu: true,
+        abilities: Abilities {
+            selects_several: dock.selects_several,
+            can_drag: rows::can_drag(ws, view),
+        },
         count,
         current,
-        reveal: panel
-            .current
-            .map_or_else(String::new, |row| text.slice(own_text(text, row))),
+        reveal: (panel.current.and_then(|row| rows::label(ws, view, row)))
+            .map_or_else(String::new, |label| text.slice(label)),
     };
     let (place, is_focused) = (Place::Window(window.id), ws.focus == Some(view));
     let part = Part::Panel {
@@ -106,13 +115,30 @@ impl Panel<'_> {
         let (text, row) = (self.buffer.text(), index as u64);
         let node = self.hierarchy.row(row)?;
         let place = Place::Row(self.window, self.buffer.version(), text.line_start(row));
-        let role = sheet.role(match (self.current == Some(row), ws.focus == Some(view)) {
-            (false, _) => &["ui.popup"],
-            (true, false) => &["ui.popup", "ui.selection"],
-            (true, true) => &["ui.popup", "ui.popup.selected"],
+        let (is_current, is_marked) = (self.current == Some(row), self.marked.contains(&row));
+        let role = sheet.role(if is_current && ws.focus == Some(view) {
+            &["ui.popup", "ui.popup.selected"]
+        } else if is_current || is_marked {
+            &["ui.popup", "ui.selection"]
+        } else {
+            &["ui.popup"]
         });
-        let own = own_text(text, row);
-        let own = Span::new(own.q0, own.q1.min(own.q0 + ROW_COUNT_MAX));
+
+        let (cells, widths) = self.cells(row)?;
+        let spans = |at: Span| sheet.spans(&text.slice(at), role, &[], &styles(ws, self.id, at));
+        let mut columns = Vec::from_iter(cells.into_iter().map(spans));
+        let first = columns.remove(0);
+        let table = Table {
+            check: Check::of(self.dock, text, row).map(|check| match check {
+                Check::Off => "false",
+                Check::On => "true",
+                Check::Mixed => "mixed",
+            }),
+            is_marked,
+            columns,
+            widths,
+        };
+
         let expander = panel::outline(text, row).0;
         let applying = self.commands.iter();
         let applying = applying.filter(|command| command.applies_in(ws, view, Some(row)));
@@ -120,12 +146,9 @@ impl Panel<'_> {
             index,
             control: Control::Place(place).into(),
             style: sheet.style(role),
-            icon: if self.lists_files && expander == Expander::Leaf {
-                "file"
-            } else {
-                ""
-            },
-            text: sheet.spans(&text.slice(own), role, &[], &styles(ws, self.id, own)),
+            icon: self.icon(row, expander),
+            text: first,
+            table,
             detail: Vec::new(),
             place: Some([node.level, node.position, self.hierarchy.set_size(node)]),
             is_expanded: (expander != Expander::Leaf).then_some(expander == Expander::Expanded),
@@ -133,6 +156,40 @@ impl Panel<'_> {
                 .filter_map(|it| self.offers.button(it, Some(place)))
                 .collect(),
         })
+    }
+
+    /// Returns a row's columns without their padding, and the widths of all but the last.
+    fn cells(&self, row: u64) -> Option<(Vec<Span>, Vec<usize>)> {
+        let text = self.buffer.text();
+        let label = rows::label(self.offers.ws, ViewId::Body(self.window), row)?;
+        let shown = text.slice(Span::new(label.q0, label.q1.min(label.q0 + ROW_COUNT_MAX)));
+
+        let (mut cells, mut widths) = (Vec::new(), Vec::new());
+        let mut start = label.q0;
+        for cell in shown.split(COLUMN_SEPARATOR) {
+            let count = |text: &str| text.chars().count() as u64;
+            cells.push(Span::new(start, start + count(cell.trim_end_matches(' '))));
+            widths.push(panel::width(cell));
+            start += count(cell) + 1;
+        }
+
+        widths[0] += usize::try_from(label.q0 - text.line_start(row)).ok()?;
+        widths.pop();
+        Some((cells, widths))
+    }
+
+    fn icon(&self, row: u64, expander: Expander) -> Cow<'static, str> {
+        let start = self.buffer.text().line_start(row);
+        let first = styles(self.offers.ws, self.id, Span::new(start, start + 1));
+
+        let mut names = first
+            .iter()
+            .filter_map(|(_, it)| it.strip_prefix(ICON_STYLE));
+        match names.next() {
+            Some(name) => Cow::Owned(name.into()),
+            None if self.lists_files && expander == Expander::Leaf => "file".into(),
+            None => "".into(),
+        }
     }
 }
 

@@ -5,12 +5,12 @@ use apex_core::model::buffer::Buffer;
 
 use super::menu::{self, Opener, Subject};
 use crate::app::bindings::Bindings;
+use crate::app::dragging::{Drag, Handle};
 use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Queue;
 use crate::app::intent::Intent;
 use crate::app::screen::file_row;
-use crate::app::tools::row_focus::RowFocus;
-use crate::app::tools::rows;
+use crate::app::tools::rows::{self, Aim, Rows};
 use crate::app::windows::{panes, scroll};
 use crate::app::workspace::Workspace;
 use crate::browser::parts::WHOLE;
@@ -23,7 +23,7 @@ pub(crate) fn handle(
     ws: &mut Workspace,
     bindings: &Bindings,
     queue: &mut Queue,
-    row_focus: &mut RowFocus,
+    list: &mut Rows,
     (control, gesture): (&Control, Gesture),
 ) -> Result<Option<Intent>> {
     let open_menu =
@@ -37,17 +37,17 @@ pub(crate) fn handle(
             place.map_or(Ok(()), |place| go_to(ws, place))?;
             queue.cause(inputs);
         }
-        (_, Gesture::Enter) => row_focus.on_second_click(ws),
-        (Control::Place(place), _) => {
+        (_, Gesture::Enter) => list.focus.on_second_click(ws),
+        (Control::Place(place), Gesture::Menu) => {
             go_to(ws, *place)?;
-            if gesture == Gesture::Menu {
-                open_menu(ws, Subject::Contents)?;
-            } else if matches!(place, Place::Row(..)) && !ws.session.is_viewer() {
-                let list = ViewId::Body(place.window());
-                row_focus.on_click(ws, list);
-                return Ok(rows::run(ws, list, gesture == Gesture::Toggle));
-            }
+            open_menu(ws, Subject::Contents)?;
         }
+        (&Control::Place(Place::Row(window, version, start)), _) => {
+            let view = body(ws, window)?;
+            let row = rows::find(ws, view, version, start)?;
+            return list.act(ws, view, row, aim(gesture));
+        }
+        (Control::Place(place), _) => go_to(ws, *place)?,
         (Control::Close(window), _) | (Control::Tab(window), Gesture::Close) => {
             let view = body(ws, *window)?;
             // The question about unsaved changes should have them behind it.
@@ -80,6 +80,40 @@ pub(crate) fn handle(
         _ => return miss(CLOSED),
     }
     Ok(None)
+}
+
+/// Takes either end of a drag.
+pub(crate) fn drag(
+    ws: &mut Workspace,
+    drag: &mut Drag,
+    control: &Control,
+    gesture: Gesture,
+) -> Result<Option<Intent>> {
+    let held = std::mem::take(drag);
+    let handle = match *control {
+        Control::Tab(window) => Handle::Tab(window),
+        Control::Place(Place::Row(window, version, start)) => {
+            let view = body(ws, window)?;
+            Handle::Row(view, rows::find(ws, view, version, start)?)
+        }
+        _ => return miss(CLOSED),
+    };
+
+    if gesture == Gesture::Drop {
+        return held.drop_on(ws, handle);
+    }
+    *drag = Drag::of(ws, handle);
+    Ok(None)
+}
+
+const fn aim(gesture: Gesture) -> Aim {
+    match gesture {
+        Gesture::Toggle => Aim::Toggle,
+        Gesture::Check => Aim::Check,
+        Gesture::Mark => Aim::Mark,
+        Gesture::Extend => Aim::Extend,
+        _ => Aim::Activate,
+    }
 }
 
 fn go_to(ws: &mut Workspace, place: Place) -> Result {

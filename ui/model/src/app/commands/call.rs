@@ -114,8 +114,10 @@ impl Call {
         };
         let body = body.filter(|(view, _)| tools::is_open_to(ws, *view, tool));
         let before = ws.selections(view.unwrap_or(exec.view));
-        let selections =
-            body.and_then(|(_, (id, buffer, _))| SelectionList::new(id, buffer.version(), &before));
+        let selections = body.and_then(|(view, (id, buffer, _))| {
+            let rows = ws.marked_rows.as_selections(ws.node(), view);
+            SelectionList::new(id, buffer.version(), rows.as_ref().unwrap_or(&before))
+        });
         let body = body.map(|(view, (id, ..))| (view, id));
         let origin = Origin::new(request, exec, selections);
         channel::send_ahead(ws, ToTool::Origin(tool, origin));

@@ -3,7 +3,7 @@
 use crate::app::screen::sheet::Sheet;
 use crate::app::table::capitalized;
 use crate::app::workspace::Workspace;
-use crate::browser::parts::{Button, Dialog, Field, Group, Part, Row, Seat};
+use crate::browser::parts::{Button, Dialog, Field, Group, Part, Row, Seat, Table};
 use crate::input::control::{Command, Control};
 use crate::input::key::Key;
 use crate::layout::wrap::spelled;
@@ -205,9 +205,10 @@ pub(super) fn row(
         index,
         control: Control::Item(item, row.label.into()).into(),
         style: sheet.style(role),
-        icon: "",
+        icon: "".into(),
         text: sheet.spans(row.label, role, &row.matches, &[]),
         detail: sheet.spans(row.detail, dim, &[], &[]),
+        table: Table::default(),
         place: None,
         is_expanded: None,
         buttons: Vec::new(),

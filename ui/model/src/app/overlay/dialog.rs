@@ -43,7 +43,7 @@ use crate::app::screen::themes;
 use crate::app::settings;
 use crate::app::table::{Answers, ArgumentPrompt, Purpose};
 use crate::app::target::{self, Secrecy};
-use crate::app::tools::{self, ToolCommand};
+use crate::app::tools::{self, ToolCommand, rows};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::task::Task;
@@ -146,6 +146,14 @@ impl Dialogs {
         let entries = sources::windows(ws, ws.recent.all());
         self.show(ws, "Windows", Shape::List, Owner::Lost)
             .fill(entries);
+    }
+
+    /// Lets the user find a row of the focused panel.
+    pub(crate) fn show_rows(&mut self, ws: &mut Workspace) -> Result {
+        let entries = sources::rows(ws, rows::focused_list(ws)?);
+        self.show(ws, "Filter rows", Shape::List, Owner::Lost)
+            .fill(entries);
+        Ok(())
     }
 
     pub(crate) fn show_projects(&mut self, ws: &mut Workspace) {
@@ -602,6 +610,10 @@ impl Dialogs {
             }
             Some(Target::Window(_)) => {
                 return Err(Failure::Nowhere("that window has been closed".into()));
+            }
+            Some(&Target::Row(view, version, start)) => {
+                let row = rows::find(ws, view, version, start)?;
+                rows::select(ws, view, row);
             }
             Some(Target::Run(command)) => return Ok(Some(Intent::Run(command.clone()))),
             Some(Target::Project(root)) => windows::show_project(ws, root),

@@ -88,6 +88,7 @@ impl Router {
                 let result = transfer::drop_at(ws, (x, y), control, serial);
                 self.gate.conclude(ws, result, false);
             }
+            Event::Browser(BrowserEvent::Followed(id, url)) => self.follow_link(ws, &id, &url),
             Event::Login(LoginEvent::Question { text, is_echoed }) => {
                 let prompt = &mut self.overlays.protected.secret;
                 prompt.on_login_question(text, is_echoed);
@@ -151,6 +152,19 @@ impl Router {
         self.overdue.update(ws, &self.commands.engine);
         ws.follow_decorations();
         self.comparison.link.update(ws);
+    }
+
+    /// Opens a preview's link as a click, which keeps its place among the user's keys.
+    fn follow_link(&mut self, ws: &mut Workspace, id: &str, url: &str) {
+        let mut visible = ws.geometry.visible_windows();
+        let window = visible.find(|window| window.raw().to_string() == id);
+        drop(visible);
+
+        match window.map(|window| self.media.linked_file(ws, window, url)) {
+            Some(Ok(path)) => self.handle(ws, Event::Input(Control::File(path).click())),
+            Some(Err(failure)) => self.gate.conclude(ws, Err(failure), false),
+            None => ws.info(presses::CLOSED),
+        }
     }
 
     pub(crate) fn hover(&self, ws: &mut Workspace, report: MouseReport) {

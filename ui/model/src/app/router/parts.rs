@@ -81,8 +81,14 @@ impl Router {
         }
     }
 
-    /// Returns whether a clicked row's list has taken the focus back, before any later key.
+    /// Gives a clicked row's list the focus back, and then closes the last preview, before any
+    /// later key. Returns whether it has done either.
     fn return_to_list(&mut self, ws: &mut Workspace) -> bool {
+        if let Some(closing) = self.contents.rows.focus.take_closing(ws) {
+            self.route_late(ws, Some(closing));
+            return true;
+        }
+
         let has_ended = self.contents.rows.focus.is_clicked() && self.wait(ws, None).is_none();
         has_ended && self.contents.rows.focus.restore(ws)
     }

@@ -8,14 +8,14 @@ use apex_core::model::keymap::Scope;
 use apex_core::sort::Sort;
 
 use super::hotspots::{Hotspot, Hotspots, width};
-use crate::app::bindings::window_keys::WindowKeys;
+use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS, WindowKeys};
 use crate::app::bindings::{Bindings, is_plain, menu};
 use crate::app::table::{self, Row, capitalized};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::names::words_of;
 use crate::input::Input;
 use crate::input::key::{Code, Key};
-use crate::input::keymap::Binding;
+use crate::input::keymap::{Binding, Layer};
 use crate::input::vim::notation;
 use crate::layout::Rect;
 use crate::layout::wrap::spelled;
@@ -231,7 +231,10 @@ pub(crate) fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
         if applies && is_new && *input != SHOW_KEYS && !matches!(input, Input::Edit(_)) {
             let mut offer = offer(input);
             // A list hints at its own keys, and a comparison at the commands that its owner chose.
-            if is_side == matches!(input, Input::Tool { .. }) {
+            if is_of_all_lists(input) {
+                offer.heading = "Panel".into();
+                offer.rank = usize::MAX;
+            } else if is_side == matches!(input, Input::Tool { .. }) {
                 offer.hint.clear();
             }
             offers.push(offer);
@@ -241,7 +244,13 @@ pub(crate) fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
     offers
 }
 
-/// Returns the bindings that only the focused window has, with that of Enter in a list.
+fn is_of_all_lists(input: &Input) -> bool {
+    [CLOSE_PANEL, FILTER_ROWS]
+        .map(Input::action)
+        .contains(input)
+}
+
+/// Returns the bindings that only the focused window has, with those of a list's commands.
 fn local_bindings(ws: &Workspace, bindings: &Bindings) -> Vec<Binding> {
     let view = ws.command_view();
     let mut all = Vec::new();
@@ -252,14 +261,24 @@ fn local_bindings(ws: &Workspace, bindings: &Bindings) -> Vec<Binding> {
     }
     // The focus may have moved since the last update.
     let own = WindowKeys::new(ws, &bindings.keymap);
-    all.extend(own.layers(ws, None).flat_map(|layer| layer.iter().cloned()));
-    if let Some(dock) = ws
-        .state()
-        .dock_of(view)
-        .filter(|dock| !dock.activate.is_empty())
-    {
-        let enter = vec![Key::new(Code::Enter)].into();
-        all.insert(0, Binding::new(enter, tool_input(dock.tool, dock.activate)));
+    let is_free = |all: &[Binding], new: &Binding| all.iter().all(|known| known.keys != new.keys);
+    for binding in own.layers(ws, None).flat_map(Layer::iter) {
+        if is_free(&all, binding) {
+            all.push(binding.clone());
+        }
+    }
+
+    let Some(dock) = ws.state().dock_of(view) else {
+        return all;
+    };
+    for (code, line) in [
+        (Code::Char(' '), dock.on_check),
+        (Code::Enter, dock.activate),
+    ] {
+        let binding = Binding::new(vec![Key::new(code)].into(), tool_input(dock.tool, line));
+        if !line.is_empty() && is_free(&all, &binding) {
+            all.insert(0, binding);
+        }
     }
     all
 }

@@ -80,6 +80,7 @@ impl Renderer {
             decors: decors(ws, layers.is_in_tool_mode),
             lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
+            marked_rows: marked_rows(ws),
             peers: presence::cursors(ws),
             modal: layers.modal.as_ref(),
         };
@@ -102,6 +103,11 @@ impl Renderer {
         }
         grid
     }
+}
+
+fn marked_rows(ws: &Workspace) -> Option<(ViewId, Vec<u64>)> {
+    let (view, node) = ws.marked_rows.view().zip(ws.session.client.node())?;
+    Some((view, ws.marked_rows.rows(node, view)))
 }
 
 fn decors(ws: &Workspace, shows_labels: bool) -> BTreeMap<ViewId, Decor<'_>> {

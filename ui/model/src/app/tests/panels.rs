@@ -133,7 +133,7 @@ fn a_panel_is_a_sidebar_without_a_tab() {
         "█ ▾ src                   │   1 A.RS",
         "█   ▸ deep                │   2",
         "█     xxxxxxxxxxxxxxxxxxx›│",
-        " ? more                   │",
+        " q close  / filter  ? more│",
         "                                                                    Ctrl-K menu",
     ];
     assert_eq!(screen(&world, 0), expected);

@@ -209,7 +209,7 @@ fn unsupported_syntax_is_named() {
         ["a{", "", "a count looks like {2}", "aab"],
         ["(a{999}){999}", "", "too large", "aab"],
         ["(a)", r"\2", r"\2: the pattern has no such group", "aab"],
-        ["(b)", "$1", "warning: $1 is literal", "aa$1"],
+        ["(b)", r"$1\$1$2", "warning: $2 is literal", "aab$1$2"],
         ["a++", "", "not possessive", "b"],
     ] {
         let (mut world, _) = run("|aab", "");

@@ -1,19 +1,38 @@
-//! Keeps the focus in a list whose row was clicked.
+//! Keeps the focus in a list whose row was clicked, and only previews the row's file.
 //!
-//! The row's command may show a file, often with a match selected. The next keys are still meant
-//! for the list, and would replace that match. Enter or a double click goes to the file.
+//! 1. The row's command may show a file, often with a match selected. The next keys are still meant
+//!    for the list, and would replace that match. Enter or a double click goes to the file.
+//! 2. A file that a click has opened closes when a click opens the next one, unless the user has
+//!    been in it. Looking through a list therefore leaves one tab.
 
-use apex_core::ids::ViewId;
+use std::collections::BTreeSet;
 
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
+
+use crate::app::intent::{Intent, built_in};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) enum RowFocus {
+#[derive(Debug, Default)]
+pub(crate) struct RowFocus {
+    stage: Stage,
+    /// The window that a click has opened, until the user goes there.
+    preview: Option<WindowId>,
+    /// The preview before it, until it has been closed.
+    replaced: Option<WindowId>,
+}
+
+#[derive(Debug, Default)]
+enum Stage {
     #[default]
     Free,
-    /// The command of a row in this list is running.
-    Clicked(ViewId),
+    /// The command of a row in a list is running.
+    Clicked {
+        list: ViewId,
+        /// The files that were open at the click.
+        open: BTreeSet<WindowId>,
+    },
     /// It has shown this view, and the list has taken the focus back.
     Showed(ViewId),
 }
@@ -21,13 +40,14 @@ pub(crate) enum RowFocus {
 impl RowFocus {
     pub(crate) fn on_click(&mut self, ws: &Workspace, list: ViewId) {
         if !ws.session.is_acme() {
-            *self = Self::Clicked(list);
+            let open = ws.geometry.panes.catalog.documents.clone();
+            self.stage = Stage::Clicked { list, open };
         }
     }
 
     /// Goes to what the first click has shown, or lets its command do so.
     pub(crate) fn on_second_click(&mut self, ws: &mut Workspace) {
-        if let Self::Showed(view) = std::mem::take(self)
+        if let Stage::Showed(view) = std::mem::take(&mut self.stage)
             && ws.text(view).is_some()
         {
             ws.set_focus(view);
@@ -35,31 +55,54 @@ impl RowFocus {
     }
 
     /// Call this when other input takes effect, which may move the focus itself.
-    pub(crate) const fn on_input(&mut self) {
+    pub(crate) fn on_input(&mut self) {
         if self.is_clicked() {
-            *self = Self::Free;
+            self.stage = Stage::Free;
         }
     }
 
-    pub(crate) const fn is_clicked(self) -> bool {
-        matches!(self, Self::Clicked(_))
+    pub(crate) const fn is_clicked(&self) -> bool {
+        matches!(self.stage, Stage::Clicked { .. })
+    }
+
+    /// Makes the preview an ordinary window once the user is in it.
+    pub(super) fn settle(&mut self, ws: &Workspace) {
+        if !self.is_clicked() && ws.focused_window() == self.preview {
+            self.preview = None;
+        }
     }
 
     /// Call this when the row's command has ended. Returns whether it has moved the focus back.
     pub(crate) fn restore(&mut self, ws: &mut Workspace) -> bool {
-        let Self::Clicked(list) = std::mem::take(self) else {
+        let Stage::Clicked { list, open } = std::mem::take(&mut self.stage) else {
             return false;
         };
 
         // On a small screen, the file takes the list's place.
         let is_list_visible = ws.geometry.visible_bodies().any(|view| view == list);
         let shown = ws.command_view();
-        let is_text = matches!(ws.kind(shown), WindowKind::File | WindowKind::Side);
-        if !is_list_visible || !is_text {
+        let kind = ws.kind(shown);
+        if !is_list_visible || !matches!(kind, WindowKind::File | WindowKind::Side) {
             return false;
         }
-        *self = Self::Showed(shown);
+
+        let opened = shown.window().filter(|window| !open.contains(window));
+        if opened.is_some() && kind == WindowKind::File && ws.has_panes() {
+            self.replaced = std::mem::replace(&mut self.preview, opened);
+        }
+        self.stage = Stage::Showed(shown);
         ws.set_focus(list);
         true
+    }
+
+    /// Returns the command that closes the earlier preview, unless somebody may still want it.
+    pub(crate) fn take_closing(&mut self, ws: &Workspace) -> Option<Intent> {
+        let view = ViewId::Body(self.replaced.take()?);
+        let buffer = ws.buffer(view)?;
+
+        let is_untouched = buffer.kind() == BufferKind::File && !buffer.is_unsaved();
+        let is_visible = ws.geometry.visible_bodies().any(|other| other == view);
+        let is_alone = ws.peers.others.is_empty() && ws.session.is_leading();
+        (is_untouched && is_alone && !is_visible).then(|| Intent::Run(built_in(view, "Del")))
     }
 }

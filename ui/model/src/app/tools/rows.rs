@@ -1,16 +1,17 @@
 //! The rows of tools' panels: keys and clicks on them, and keeping the current one in view.
 //!
-//! Moving among the rows is local. Everything else runs one of the tool's commands.
+//! Moving and selecting are local. Everything else runs one of the tool's commands.
 
 use std::collections::BTreeMap;
 
 use apex_core::ids::{Millis, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
+use apex_core::model::panel::{self, Check, Expander, INDENT_WIDTH};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::{Span, Text};
 
 use super::row_focus::RowFocus;
+use super::row_marks;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, Outcome};
 use crate::app::part::Part;
@@ -44,7 +45,21 @@ pub(crate) struct Click {
     view: ViewId,
     /// The row's first character, which exists as long as the row does.
     row: Anchor<Span>,
-    is_on_expander: bool,
+    aim: Aim,
+}
+
+/// What a click on a row asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Aim {
+    Activate,
+    /// It is on the expander.
+    Toggle,
+    /// It is on the check box.
+    Check,
+    /// It adds the row to the selected ones, or takes it out.
+    Mark,
+    /// It selects all rows up to this one.
+    Extend,
 }
 
 #[derive(Debug)]
@@ -91,24 +106,25 @@ impl Rows {
         Some(Intent::tool(ws, view, ws.state().dock_of(view)?.tool, line))
     }
 
+    /// Takes a press in a terminal.
     pub(crate) fn click(
         &mut self,
         ws: &mut Workspace,
         click: Click,
         mouse: Mouse,
-    ) -> Option<Intent> {
-        let view = click.view;
-        let at = click.row.exact(ws.node());
-        let Some(at) = at.filter(|at| !at.is_empty()) else {
+    ) -> Result<Option<Intent>> {
+        let (view, aim) = (click.view, click.aim);
+        let Some(row) = click.row(ws) else {
             ws.info(GONE);
-            return None;
+            return Ok(None);
         };
+
         // The second half of a double click would undo the first, or hit a row that has moved
-        // under the pointer. Only an expander takes quick clicks.
+        // under the pointer. Only the row's own controls take quick clicks.
         let is_second = self.last_click.take().is_some_and(|last| {
-            let is_same_row = (last.view, last.row.get(ws.node())) == (view, at);
+            let is_same_row = (last.view, last.row(ws)) == (view, Some(row));
             let is_repeat = if is_same_row {
-                !click.is_on_expander
+                aim == Aim::Activate
             } else {
                 last.cell == click.cell
             };
@@ -116,23 +132,60 @@ impl Rows {
         });
         if is_second {
             self.focus.on_second_click(ws);
-            return None;
+            return Ok(None);
         }
-        let row = panel::row_at(text(ws, view)?, at.q0)?;
-        select(ws, view, row);
-        if mouse.kind != MouseKind::Down(Button::First) {
-            return None;
+
+        let is_other_button = mouse.kind != MouseKind::Down(Button::First);
+        let may_begin_drag = aim == Aim::Activate
+            && can_drag(ws, view)
+            && row_marks::is_among_several(ws, view, row);
+        if is_other_button || may_begin_drag {
+            select(ws, view, row);
+            return Ok(None);
         }
-        let is_toggle = click.is_on_expander;
+
         self.last_click = Some(click);
+        self.act(ws, view, row, aim)
+    }
+
+    /// Does what a click on a row asks for.
+    pub(crate) fn act(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        row: u64,
+        aim: Aim,
+    ) -> Result<Option<Intent>> {
+        let selects_several = row_marks::is_supported(ws, view);
+        match aim {
+            Aim::Mark if selects_several => {
+                let current = row_marks::toggle(ws, view, row)?;
+                select(ws, view, current);
+                return Ok(None);
+            }
+            Aim::Extend if selects_several => {
+                row_marks::extend_to(ws, view, row)?;
+                select(ws, view, row);
+                return Ok(None);
+            }
+            _ => {}
+        }
+
+        row_marks::clear(ws);
+        select(ws, view, row);
+        if ws.session.is_viewer() {
+            return Ok(None);
+        }
         self.focus.on_click(ws, view);
-        run(ws, view, is_toggle)
+        Ok(run(ws, view, aim))
     }
 }
 
 impl Part for Rows {
     /// Scrolls the visible panels after their rows, current row or size have changed.
     fn settle(&mut self, ws: &mut Workspace) {
+        row_marks::settle(ws);
+        self.focus.settle(ws);
         self.watch_row(ws);
         let views = ws.geometry.visible_bodies();
         let panels = views.filter(|view| ws.kind(*view) == WindowKind::List);
@@ -148,26 +201,56 @@ impl Part for Rows {
 }
 
 impl Click {
-    pub(crate) fn at(ws: &Workspace, Mouse { x, y, .. }: Mouse) -> Option<Self> {
+    pub(crate) fn at(ws: &Workspace, mouse: Mouse) -> Option<Self> {
+        let Mouse { x, y, .. } = mouse;
         let Target::Text(view) = ws.geometry.target(x, y) else {
             return None;
         };
-        ws.state().dock_of(view)?;
+        let dock = ws.state().dock_of(view)?;
         let ((_, buffer, shown), area) = ws.text(view).zip(ws.geometry.text_area(view))?;
         let text = buffer.text();
         let row = text.line_of(shown.origin) + u64::from(y.checked_sub(area.y)?);
         let start = (row < panel::row_count(text)).then(|| text.line_start(row))?;
         let column = ws.flow(view)?.0.left + u64::from(x.saturating_sub(area.x));
         let (expander, end) = panel::outline(text, row);
+
+        let expander_cells = end.saturating_sub(INDENT_WIDTH)..end;
+        let box_cells = end..end + Check::WIDTH - 1;
+        let aim = if mouse.is_marked && dock.selects_several {
+            Aim::Mark
+        } else if mouse.is_shifted && dock.selects_several {
+            Aim::Extend
+        } else if expander != Expander::Leaf && expander_cells.contains(&column) {
+            Aim::Toggle
+        } else if Check::of(dock, text, row).is_some() && box_cells.contains(&column) {
+            Aim::Check
+        } else {
+            Aim::Activate
+        };
+
         Some(Self {
             cell: (x, y),
             time: ws.now,
             view,
             row: ws.anchor(view, Span::new(start, start + 1), Gravity::Inward)?,
-            is_on_expander: expander != Expander::Leaf
-                && (end - INDENT_WIDTH..end).contains(&column),
+            aim,
         })
     }
+
+    pub(crate) const fn view(&self) -> ViewId {
+        self.view
+    }
+
+    /// Returns the present index of its row, if that remains.
+    pub(crate) fn row(&self, ws: &Workspace) -> Option<u64> {
+        let at = self.row.exact(ws.node()).filter(|at| !at.is_empty())?;
+        panel::row_at(text(ws, self.view)?, at.q0)
+    }
+}
+
+pub(crate) fn can_drag(ws: &Workspace, view: ViewId) -> bool {
+    let dock = ws.state().dock_of(view);
+    dock.is_some_and(|dock| !dock.on_drop.is_empty()) && !ws.session.is_viewer()
 }
 
 /// Returns the name under which a page reports the rows that it shows of a panel.
@@ -181,6 +264,14 @@ pub(crate) fn own_text(text: &Text, row: u64) -> Span {
     let start = (line.q0 + panel::outline(text, row).1).min(line.q1);
     let is_padded = text.char_at(start) == Some('\u{a0}');
     Span::new(start + u64::from(is_padded), line.q1)
+}
+
+/// Returns the same without the row's check box.
+pub(crate) fn label(ws: &Workspace, view: ViewId, row: u64) -> Option<Span> {
+    let (dock, text) = ws.state().dock_of(view).zip(text(ws, view))?;
+    let own = own_text(text, row);
+    let skipped = Check::of(dock, text, row).map_or(0, |_| Check::WIDTH);
+    Some(Span::new(own.q0 + skipped, own.q1))
 }
 
 /// Returns the index of the row that started at a position in an earlier version, if it remains.
@@ -208,13 +299,37 @@ pub(crate) fn on_edit(
 ) -> Result<Outcome<(ViewId, Edit)>> {
     let expander = current(ws, view).map(|(text, row)| panel::outline(text, row).0);
     let is_branch = expander.is_some_and(|it| it != Expander::Leaf);
+    let selects_several = row_marks::is_supported(ws, view);
+
     Ok(Outcome::Used(match edit {
-        Edit::Newline => expander.and_then(|_| run(ws, view, false)),
-        Edit::Type(typed) if typed == " " && is_branch => run(ws, view, true),
-        Edit::Move(Motion::Right) if expander == Some(Expander::Collapsed) => run(ws, view, true),
-        Edit::Move(Motion::Left) if expander == Some(Expander::Expanded) => run(ws, view, true),
+        Edit::Newline => run(ws, view, Aim::Activate),
+        Edit::Type(typed) if typed == " " && has_check(ws, view) => run(ws, view, Aim::Check),
+        Edit::Type(typed) if typed == " " && is_branch => run(ws, view, Aim::Toggle),
+        Edit::Move(Motion::Right) if expander == Some(Expander::Collapsed) => {
+            run(ws, view, Aim::Toggle)
+        }
+        Edit::Move(Motion::Left) if expander == Some(Expander::Expanded) => {
+            run(ws, view, Aim::Toggle)
+        }
+        Edit::Extend(motion) if selects_several => {
+            if let Some(row) = destination(ws, view, motion) {
+                row_marks::extend_to(ws, view, row)?;
+                step(ws, view, motion);
+            }
+            None
+        }
         Edit::Move(motion) | Edit::Extend(motion) => {
+            row_marks::clear(ws);
             step(ws, view, motion);
+            None
+        }
+        Edit::SelectAll if selects_several => {
+            let count = text(ws, view).map_or(0, panel::row_count);
+            row_marks::set(ws, view, &Vec::from_iter(0..count))?;
+            None
+        }
+        Edit::Escape if row_marks::selected(ws, view).len() > 1 => {
+            row_marks::clear(ws);
             None
         }
         Edit::Tab if ws.has_panes() => {
@@ -236,6 +351,15 @@ pub(crate) fn on_edit(
 }
 
 fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
+    let row = destination(ws, view, motion)?;
+    if matches!(motion, Motion::PageUp | Motion::PageDown) {
+        scroll_page(ws, view, motion == Motion::PageDown);
+    }
+    go_to(ws, view, row, Reveal::Cursor);
+    Some(())
+}
+
+fn destination(ws: &Workspace, view: ViewId, motion: Motion) -> Option<u64> {
     let (text, row) = current(ws, view)?;
     let last = panel::row_count(text) - 1;
     let shown = ws.geometry.shown_row_count(&list_name(view.window()?));
@@ -254,18 +378,17 @@ fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
             row + u64::from(is_expanded && panel::is_deeper(text, row + 1, row))
         }
     };
-    if matches!(motion, Motion::PageUp | Motion::PageDown) {
-        scroll_page(ws, view, motion == Motion::PageDown);
-    }
-    go_to(ws, view, target.min(last), Reveal::Cursor);
-    Some(())
+    Some(target.min(last))
 }
 
-/// Goes to the next or previous row that has no expander, if there is one. The rows that are
-/// indented below such a row are details of it.
+/// Goes to the next or previous row that is not a heading, if there is one. A heading has an
+/// expander and no check box. The rows that are indented below another row are details of it.
 pub(crate) fn step_to_leaf(ws: &mut Workspace, view: ViewId, is_forward: bool) -> Option<()> {
     let (text, row) = current(ws, view)?;
-    let is_leaf = |row: &u64| panel::outline(text, *row).0 == Expander::Leaf;
+    let dock = ws.state().dock_of(view)?;
+    let is_leaf = |row: &u64| {
+        panel::outline(text, *row).0 == Expander::Leaf || Check::of(dock, text, *row).is_some()
+    };
     let owner = |row: u64| {
         let above = (0..row).rfind(|other| panel::is_deeper(text, row, *other));
         above.filter(is_leaf).unwrap_or(row)
@@ -294,13 +417,37 @@ fn go_to(ws: &mut Workspace, view: ViewId, row: u64, how: Reveal) {
     }
 }
 
-/// Returns the panel's command for the current row. Each of the two stands in for the other.
-pub(crate) fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
+/// Returns the panel's command for the current row. Without one for this aim, another stands in.
+fn run(ws: &Workspace, view: ViewId, aim: Aim) -> Option<Intent> {
     let (dock, (text, row)) = ws.state().dock_of(view).zip(current(ws, view))?;
     let is_branch = panel::outline(text, row).0 != Expander::Leaf;
-    let toggles = is_branch && !dock.toggle.is_empty() && (is_toggle || dock.activate.is_empty());
-    let line = if toggles { dock.toggle } else { dock.activate };
-    (!line.is_empty()).then(|| Intent::tool(ws, view, dock.tool, line))
+    let toggle = if is_branch { dock.toggle } else { "" };
+    let check = if has_check(ws, view) {
+        dock.on_check
+    } else {
+        ""
+    };
+
+    let lines = match aim {
+        Aim::Check => [check, dock.activate, toggle],
+        Aim::Toggle => [toggle, dock.activate, check],
+        Aim::Activate | Aim::Mark | Aim::Extend => [dock.activate, toggle, check],
+    };
+    let line = lines.into_iter().find(|line| !line.is_empty())?;
+    Some(Intent::tool(ws, view, dock.tool, line))
+}
+
+fn has_check(ws: &Workspace, view: ViewId) -> bool {
+    let found = ws.state().dock_of(view).zip(current(ws, view));
+    found.is_some_and(|(dock, (text, row))| Check::of(dock, text, row).is_some())
+}
+
+/// Returns the focused panel, for an action that needs one.
+pub(crate) fn focused_list(ws: &Workspace) -> Result<ViewId> {
+    match ws.focused_body() {
+        Some(view) if ws.kind(view) == WindowKind::List => Ok(view),
+        _ => miss("this is not a list; go to a panel first"),
+    }
 }
 
 /// Returns the focus to the text that had it last.

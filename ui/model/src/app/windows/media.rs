@@ -13,12 +13,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use apex_core::exec::Invocation;
+use apex_core::exec::path::directory_of;
 use apex_core::ids::{BufferId, RequestId, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::rewriting;
 use apex_core::replica::windows::{self, Placement};
+use apex_core::text::name::one_line;
 
 use self::formats::{PICTURE_LEN_MAX, is_markdown, is_previewable, picture_type};
 use self::linked::LinkedPictures;
@@ -102,6 +104,32 @@ impl MediaWindows {
         }?;
         ws.refresh();
         Ok(())
+    }
+
+    /// Returns the file for a link that the user has clicked in a window's preview.
+    pub(crate) fn linked_file(
+        &self,
+        ws: &Workspace,
+        window: WindowId,
+        url: &str,
+    ) -> Result<String> {
+        let source = self
+            .source(ws, window)
+            .map_or("", |(_, buffer)| buffer.name());
+        let has_source = |root: &&str| {
+            let rest = source.strip_prefix(root.trim_end_matches('/'));
+            rest.is_some_and(|rest| rest.starts_with('/'))
+        };
+        let project = ws.project().filter(has_source);
+
+        let root = project.unwrap_or(directory_of(source));
+        match linked::linked_file(root, source, url) {
+            Some(path) if !source.is_empty() => Ok(path),
+            _ => fail(format!(
+                "a preview opens only the project's files and http, https and mailto links, not {}",
+                one_line(url)
+            )),
+        }
     }
 
     /// Says how to see the focused file, if it is a picture of which only the bytes are shown.
@@ -261,6 +289,12 @@ impl Revision {
             version: (!is_loading_picture(buffer)).then(|| buffer.version()),
         }
     }
+}
+
+/// Returns whether the focused window is a Markdown file.
+pub(crate) fn has_markdown(ws: &Workspace) -> bool {
+    let file = ws.focused_body().and_then(|view| ws.buffer(view));
+    file.is_some_and(|file| is_markdown(file.name()))
 }
 
 fn is_markdown_preview(name: &str) -> bool {

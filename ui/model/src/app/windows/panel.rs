@@ -144,6 +144,9 @@ impl Panel {
             self.message =
                 output.and_then(|(buffer, from)| Some((window, as_message(ws, buffer, from)?)));
             announce(ws, window, from, self.command == Progress::Failed);
+            // A tool's answer is in apex's own words, even if it does not name its author.
+            ws.topic
+                .take_if(|topic| awaits_tool && *topic == Topic::Output);
         }
         self.uncover_explanation(ws);
         self.fit(ws);

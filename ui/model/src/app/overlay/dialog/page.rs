@@ -1,5 +1,7 @@
 //! A picker or a prompt as a page shows it.
 
+use apex_config::icons;
+
 use super::list::List;
 use super::preview::Preview;
 use crate::app::overlay::canvas::{self, add_dialog, answers};
@@ -67,8 +69,10 @@ fn rows(
     for range in wanted_rows(ws, LIST, count, current) {
         for (index, (item, row)) in range.clone().zip(list.rows_in(range)) {
             let mut row = canvas::row(sheet, index, item, &row);
-            if list.items[item].location.is_some() {
-                row.icon = "file";
+            if let Some(location) = &list.items[item].location {
+                // An empty path stands for the label.
+                let path = Some(&location.path).filter(|path| !path.is_empty());
+                row.icon = icons::of_file(path.unwrap_or(&list.items[item].label)).into();
             }
             rows.push(row);
         }

@@ -1,11 +1,12 @@
-//! The items of the built-in pickers: windows, projects and sessions.
+//! The items of the built-in pickers: windows, rows, projects and sessions.
 
 use std::collections::BTreeSet;
 
 use apex_config::settings::Setting;
 use apex_core::exec;
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::{Version, ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::model::panel::{self, COLUMN_SEPARATOR};
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
@@ -16,6 +17,7 @@ use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::presence;
 use crate::app::table::ArgumentPrompt;
 use crate::app::terminal::attention;
+use crate::app::tools::rows;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
@@ -36,6 +38,8 @@ pub(super) enum Target {
     /// Gives a setting its next choice, or prompts for a value.
     Setting(&'static Setting),
     Window(WindowId),
+    /// The row of a panel that starts at this position in a version of its text.
+    Row(ViewId, Version, u64),
     /// The project with this root.
     Project(String),
     Session(String),
@@ -52,6 +56,27 @@ pub(super) fn tool_commands(all: Vec<exec::Invocation>) -> Entries {
         Some((item(text.clone(), tool.clone()), Target::Run(command)))
     };
     all.into_iter().filter_map(entry).collect()
+}
+
+/// Lists the rows of a panel, each with the outermost branch that contains it.
+pub(super) fn rows(ws: &Workspace, view: ViewId) -> Entries {
+    let Some((buffer, hierarchy)) = ws.buffer(view).zip(ws.hierarchy(view)) else {
+        return Vec::new();
+    };
+    let text = buffer.text();
+    let label = |row| {
+        let whole = text.slice(rows::label(ws, view, row)?);
+        let cells = whole.split(COLUMN_SEPARATOR).map(str::trim);
+        Some(Vec::from_iter(cells).join("  "))
+    };
+
+    let entry = |row| {
+        let root = hierarchy.row(row)?.root;
+        let detail = (root != row).then(|| label(root)).flatten();
+        let target = Target::Row(view, buffer.version(), text.line_start(row));
+        Some((item(label(row)?, detail.unwrap_or_default()), target))
+    };
+    (0..panel::row_count(text)).filter_map(entry).collect()
 }
 
 /// Lists the windows with the most recently used first and the current one last. Those of other

@@ -61,7 +61,11 @@ fn key_hint(ws: &Workspace, bar: &Bar, switches: Switches) -> String {
         Some(format!("{}: {name}, ", key_of(ws, bar, switch)?))
     };
     let hints = String::from_iter(Switch::ALL.into_iter().filter_map(hint));
-    format!("   ({hints}Esc: close)")
+    let next = match bar.stage {
+        Stage::Find if bar.is_stepping => "Enter: next, ",
+        _ => "",
+    };
+    format!("   ({next}{hints}Esc: close)")
 }
 
 pub(super) fn paint(ws: &Workspace, bar: &Bar, switches: Switches, canvas: &mut Canvas<'_, '_>) {

@@ -249,7 +249,7 @@ impl Pattern {
 
     /// Returns a match's replacement. After a regular expression, the template may have escapes.
     pub(crate) fn expand(&self, text: &Text, found: Span, template: &str) -> String {
-        if self.syntax == Syntax::Literal || !template.contains(['\\', '&']) {
+        if self.syntax == Syntax::Literal || !template.contains(['\\', '&', '$']) {
             return template.into();
         }
         let groups = match &self.engine {
@@ -267,10 +267,12 @@ impl Pattern {
             });
         }
         let mut result = String::new();
-        let mut chars = template.chars();
+        let mut chars = template.chars().peekable();
         while let Some(c) = chars.next() {
-            match if c == '\\' { chars.next() } else { None } {
+            let is_escape = |next: &char| c == '\\' || c == '$' && self.has_dollar_group(*next);
+            match chars.next_if(is_escape) {
                 None | Some('\\') => result.push(c),
+                Some('$') if self.syntax == Syntax::Grep => result.push('$'),
                 Some('n') => result.push('\n'),
                 Some('t') => result.push('\t'),
                 Some('0') => result += &text.slice(found),
@@ -281,6 +283,16 @@ impl Pattern {
             }
         }
         result
+    }
+
+    /// Returns whether `$` and a digit stand for a group. Without that group, they are more likely
+    /// a price or a shell's argument.
+    fn has_dollar_group(&self, digit: char) -> bool {
+        let (Engine::Grep(matcher), Syntax::Grep) = (&self.engine, self.syntax) else {
+            return false;
+        };
+        let number = digit.to_digit(10).unwrap_or(0) as usize;
+        (1..=matcher.group_count()).contains(&number)
     }
 
     /// Drops the matches whose replacement would change a label in a tool's results.
@@ -314,12 +326,12 @@ impl Pattern {
                 {
                     return Err(format!("\\{digit}: the pattern has no such group"));
                 }
-                ('\\', Some('\\')) => _ = chars.next(),
+                ('\\', Some('\\' | '$')) => _ = chars.next(),
                 ('\\', Some(letter)) if letter.is_alphabetic() && !"nt".contains(letter) => {
                     warning = Some(format!("warning: \\{letter} is inserted literally"));
                 }
-                ('$', Some(next @ ('0'..='9' | '{' | '&'))) => {
-                    warning = Some(format!("warning: ${next} is literal; \\1 is a group"));
+                ('$', Some(next @ ('0'..='9' | '{' | '&'))) if !self.has_dollar_group(next) => {
+                    warning = Some(format!("warning: ${next} is literal, as it names no group"));
                 }
                 _ => {}
             }

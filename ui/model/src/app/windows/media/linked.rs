@@ -165,6 +165,29 @@ impl Pictures {
     }
 }
 
+/// Returns the file that a link in `source` leads to, unless that is outside `root`. As on a
+/// forge, a link that starts with a slash starts at the root.
+pub(super) fn linked_file(root: &str, source: &str, url: &str) -> Option<String> {
+    let (start, url) = match url.strip_prefix('/') {
+        Some(rest) => (root, rest),
+        None => (directory_of(source), url),
+    };
+    let path = relative_path(url)?;
+
+    let mut parts = Vec::new();
+    for part in start.split('/').chain(path.split('/')) {
+        match part {
+            "" | "." => {}
+            ".." => _ = parts.pop(),
+            name => parts.push(name),
+        }
+    }
+
+    let root = Vec::from_iter(root.split('/').filter(|part| !part.is_empty()));
+    let is_plain = !path.contains(char::is_control);
+    (is_plain && parts.starts_with(&root)).then(|| format!("/{}", parts.join("/")))
+}
+
 /// Returns the path in a relative URL, or `None` for an absolute or remote one.
 fn relative_path(url: &str) -> Option<String> {
     let path = url.split(['?', '#']).next()?;
@@ -186,6 +209,22 @@ fn relative_path(url: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_link_leads_only_to_the_files_of_the_project() {
+        for (url, path) in [
+            ("b%20c.md#top", Some("/p/docs/b c.md")),
+            ("../src/./a.rs", Some("/p/src/a.rs")),
+            ("/README.md", Some("/p/README.md")),
+            ("../../p2/a", None),
+            ("%2e%2e/%2e%2e/etc/passwd", None),
+            ("//example.org/a", None),
+            ("javascript:alert(1)", None),
+        ] {
+            let found = linked_file("/p/", "/p/docs/a.md", url);
+            assert_eq!(found.as_deref(), path, "{url}");
+        }
+    }
 
     #[test]
     fn only_relative_urls_name_files() {

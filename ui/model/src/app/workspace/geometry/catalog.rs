@@ -50,7 +50,7 @@ pub(crate) struct Catalog {
     pub(crate) outputs_elsewhere: BTreeSet<WindowId>,
     /// The panels of tools. They have no tabs.
     pub(crate) docked: BTreeSet<WindowId>,
-    /// One for each buffer: the documents in the order of their opening, then the outputs.
+    /// One for each buffer: the documents, then the outputs. A new one comes last among them.
     pub(crate) tabs: Vec<Tab>,
     window_ranks: BTreeMap<WindowId, Rank>,
     buffer_ranks: BTreeMap<BufferId, Rank>,
@@ -69,6 +69,33 @@ impl Catalog {
     /// Returns whether another tab's name ends in the same component.
     pub(crate) fn is_ambiguous(&self, tab: &Tab) -> bool {
         self.names.get(&tab.name) > 1
+    }
+
+    /// Gives a tab the place of another of its kind, and shifts those in between.
+    pub(crate) fn move_tab(&mut self, moved: WindowId, place: WindowId) -> Option<()> {
+        let ranks = [
+            self.window_ranks.get(&moved)?,
+            self.window_ranks.get(&place)?,
+        ];
+        if ranks[0].is_output != ranks[1].is_output {
+            return None;
+        }
+        let [from, to] = ranks.map(|rank| self.index_of(*rank));
+
+        let shifted = &mut self.tabs[from.min(to)..=from.max(to)];
+        let ranks = Vec::from_iter(shifted.iter().map(|tab| tab.rank));
+        if from < to {
+            shifted.rotate_left(1);
+        } else {
+            shifted.rotate_right(1);
+        }
+
+        for (tab, rank) in shifted.iter_mut().zip(ranks) {
+            tab.rank = rank;
+            self.window_ranks.insert(tab.window, rank);
+            self.buffer_ranks.insert(tab.buffer, rank);
+        }
+        Some(())
     }
 
     /// Follows the session. `changed` are the windows that have joined or left `elsewhere`.
