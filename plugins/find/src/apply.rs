@@ -1,17 +1,30 @@
 //! The `Apply` command: loads the files of the edited results and changes them in one proposal.
+//!
+//! Nobody can look through thousands of unsaved files. A larger replacement therefore changes the
+//! closed ones on disk, after a question, and only once the timeline can take all of them back.
 
-use std::collections::BTreeMap;
+mod disk;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_sdk::positions::{self, LineColumn};
 use apex_sdk::proposals::{self, Change};
+use apex_sdk::questions::{self, Question};
 use apex_sdk::timeline::{self, Plan};
-use apex_sdk::{BufferId, Call, Error, Event, RequestEvent, Result, Span, Splice, files, session};
+use apex_sdk::{
+    BufferId, BufferInfo, Call, Error, Event, OverlayEvent, RequestEvent, Result, Span, Splice,
+    answers, directories, files, session, tasks,
+};
 
+use self::disk::DiskEdits;
 use crate::lines::{content, with_endings};
 use crate::results::{Edit, HEADER_MARK, label};
-use crate::windows::Windows;
+use crate::windows::{Windows, mark_as_applied};
 
-pub const FILE_COUNT_MAX: usize = 1000;
+/// The most files that are changed in their windows.
+const FILE_COUNT_MAX: usize = 1000;
+/// The most lines of output about what was skipped.
+const REPORT_COUNT_MAX: usize = 2000;
 
 /// Where the user has prepared the edits.
 pub enum Source {
@@ -43,10 +56,14 @@ impl Request {
 }
 
 enum Stage {
+    /// The user has yet to agree to changing files on disk.
+    Asking(u64),
+    Cancelled,
     Loading,
     /// The timeline is taking its first snapshot.
     Beginning(u64),
-    Ready,
+    /// The closed files are being changed, if there are any.
+    Writing,
     Proposed(u64),
     Decided(Result),
 }
@@ -61,6 +78,7 @@ pub struct Apply {
     /// The edits of each file, by request.
     loading: BTreeMap<u64, Vec<Edit>>,
     loaded: BTreeMap<BufferId, Vec<Edit>>,
+    on_disk: DiskEdits,
     proposed: Vec<Edit>,
     /// The first change in each file.
     starts: Vec<(BufferId, u64)>,
@@ -82,16 +100,28 @@ impl Apply {
                 .or_default()
                 .push(edit);
         }
+        let plan = Plan::new(&request.root, "replace").only(by_file.keys().map(String::as_str));
+
+        let (mut stage, mut on_disk) = (Stage::Loading, DiskEdits::default());
+        if by_file.len() > FILE_COUNT_MAX && matches!(request.source, Source::Review(_)) {
+            let closed = take_closed(&request.root, &mut by_file);
+            if by_file.len() <= FILE_COUNT_MAX {
+                stage = Stage::Asking(ask_to_write(&call, &request.root, closed.len())?);
+                on_disk = DiskEdits::new(&request.root, closed);
+            }
+        }
         if by_file.len() > FILE_COUNT_MAX {
             return Err(Error::failed(format!(
                 "Apply changes at most {FILE_COUNT_MAX} files; delete some results"
             )));
         }
+
         let mut apply = Self {
             call,
             source: request.source,
-            stage: Stage::Loading,
-            plan: Plan::new(&request.root, "replace").only(by_file.keys().map(String::as_str)),
+            stage,
+            plan,
+            on_disk,
             begun: None,
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
@@ -113,14 +143,22 @@ impl Apply {
 
     pub fn handle(&mut self, event: &Event) {
         match (event, &self.stage) {
-            // Without the history, Undo can still take the edits back.
+            (Event::Overlay(id, answer), Stage::Asking(question)) if id == question => {
+                self.stage = match answer {
+                    OverlayEvent::Picked(_) => Stage::Loading,
+                    _ => Stage::Cancelled,
+                };
+            }
             (Event::Request(id, RequestEvent::Finished(result)), Stage::Beginning(begun))
                 if id == begun =>
             {
                 self.begun = result.is_ok().then_some(*id);
-                self.stage = Stage::Ready;
+                self.stage = self.after_snapshot(result.clone().map(|_| *id));
             }
             (Event::Request(id, RequestEvent::Finished(result)), _) => {
+                if self.on_disk.finish(*id, result.as_ref().err()) {
+                    return;
+                }
                 let Some(edits) = self.loading.remove(id) else {
                     return;
                 };
@@ -145,26 +183,67 @@ impl Apply {
     /// Returns the decision once there is one.
     pub fn advance(&mut self) -> Option<Result> {
         if matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
-            self.stage = timeline::begin(&self.plan).map_or(Stage::Ready, Stage::Beginning);
+            self.stage = match timeline::begin(&self.plan) {
+                Ok(request) => Stage::Beginning(request),
+                Err(error) => self.after_snapshot(Err(error)),
+            };
         }
-        if matches!(self.stage, Stage::Ready) {
+        if matches!(self.stage, Stage::Writing) && self.on_disk.advance() {
             self.stage = self
                 .propose()
                 .unwrap_or_else(|error| Stage::Decided(Err(error)));
         }
         match &self.stage {
             Stage::Decided(result) => Some(result.clone()),
+            Stage::Cancelled if self.loading.is_empty() => Some(Ok(())),
             _ => None,
         }
     }
 
+    pub const fn is_cancelled(&self) -> bool {
+        matches!(self.stage, Stage::Cancelled)
+    }
+
+    /// Without the history, Undo can still take back the edits in windows, but none on disk.
+    fn after_snapshot(&self, begun: Result<u64>) -> Stage {
+        if self.on_disk.is_empty() {
+            return Stage::Writing;
+        }
+
+        let problem = match begun.and_then(answers::snapshot) {
+            Ok(snapshot) => snapshot.skipped.first().map(|file| {
+                let (path, reason) = (&file.path, &file.reason);
+                format!("the history cannot keep {path} ({reason}); leave that file out")
+            }),
+            Err(error) => Some(format!(
+                "the history cannot keep the files: {}",
+                error.message
+            )),
+        };
+        if let Some(problem) = problem {
+            return Stage::Decided(Err(Error::failed(problem)));
+        }
+
+        let files = count(self.on_disk.total_count, "file");
+        tasks::logged(self.call.print(&format!("replacing in {files}…\n")));
+        self.call.release_keys();
+        Stage::Writing
+    }
+
     pub fn finish(mut self, decision: Result, windows: &mut Windows) {
         if let Some(begun) = self.begun {
-            let summary = format!("replace {}", count(self.proposed.len(), "line"));
+            let summary = format!("replace {}", count(self.line_count(), "line"));
             timeline::end(begun, &summary, "").ok();
         }
         let result = match decision {
+            Ok(()) if self.is_cancelled() => Ok(()),
             Ok(()) => self.conclude(windows),
+            Err(error) if self.on_disk.file_count > 0 => Err(Error::failed(format!(
+                "Apply changed {} on disk, but not the open ones: {}; `History timeline` takes it \
+                 back",
+                count(self.on_disk.file_count, "file"),
+                error.message
+            ))),
             Err(error) => Err(Error::failed(format!("Apply failed: {}", error.message))),
         };
         self.loaded.keys().copied().for_each(files::unload);
@@ -221,14 +300,40 @@ impl Apply {
         )
     }
 
+    fn summary_on_disk(&self) -> String {
+        let file_count = self.on_disk.file_count + self.starts.len();
+        let saving = match self.starts.len() {
+            0 => String::new(),
+            open => format!("`Putall` saves the {open} open, and "),
+        };
+        format!(
+            "Changed {} in {}; {saving}`History timeline` takes it back\n",
+            count(self.line_count(), "line"),
+            count(file_count, "file"),
+        )
+    }
+
+    const fn line_count(&self) -> usize {
+        self.proposed.len() + self.on_disk.line_count
+    }
+
     fn conclude(&mut self, windows: &mut Windows) -> Result {
-        let changed = count(self.proposed.len(), "line");
+        let changed = count(self.line_count(), "line");
+        self.skipped.append(&mut self.on_disk.skipped);
+
         if let Source::Window(buffer) = self.source {
             if let Ok(results) = windows.results(buffer) {
                 self.proposed
                     .drain(..)
                     .for_each(|edit| results.record(edit));
+
+                let window = session::buffer(buffer)?;
+                if results.is_applied(&window.text()?) {
+                    mark_as_applied(buffer, window.version)?;
+                }
             }
+        } else if !self.on_disk.is_empty() {
+            self.call.print(&self.summary_on_disk())?;
         } else if let Some(&(buffer, start)) = self.starts.first() {
             // Undo works in a file that has changed.
             proposals::propose(&[Change::Show((buffer, format!("#{start}")))])?;
@@ -239,6 +344,7 @@ impl Apply {
             return Ok(());
         }
         self.skipped.sort();
+        self.skipped.truncate(REPORT_COUNT_MAX);
         self.call.print(&self.skipped.concat())?;
         Err(Error::failed(format!("changed {changed}{shortfall}")))
     }
@@ -254,6 +360,38 @@ impl Apply {
         }
         text
     }
+}
+
+/// Removes and returns the edits of the files that have no buffer.
+fn take_closed(
+    root: &str,
+    by_file: &mut BTreeMap<String, Vec<Edit>>,
+) -> BTreeMap<String, Vec<Edit>> {
+    // The root has its links resolved, and a buffer's name may not.
+    let path = |buffer: BufferInfo| {
+        let resolved = buffer
+            .settings()
+            .ok()
+            .and_then(|mut all| all.remove("project.file"));
+        resolved.unwrap_or(buffer.name)
+    };
+    let open = BTreeSet::from_iter(session::buffers().into_iter().map(path));
+
+    let is_closed = |path: &String, _: &mut _| !open.contains(&format!("{root}/{path}"));
+    by_file.extract_if(.., is_closed).collect()
+}
+
+fn ask_to_write(call: &Call, root: &str, file_count: usize) -> Result<u64> {
+    directories::check_writable(root)?;
+
+    let question = Question {
+        title: format!("Replace in {} on disk?", count(file_count, "closed file")),
+        detail: "That is too many to open, so they are saved at once. Undo does not reach them, \
+                 but History and then Timeline in the menu takes the whole replacement back."
+            .into(),
+        choices: vec!["Replace and save".into()],
+    };
+    questions::offer(call.call, &question)
 }
 
 /// Returns the splice for an edit, or none if the line already has the wanted text.

@@ -23,8 +23,8 @@ pub struct Filters {
     pub case: Case,
     pub is_whole_word: bool,
     /// Globs or folders, as they were typed.
-    included: Vec<String>,
-    excluded: Vec<String>,
+    pub included: Vec<String>,
+    pub excluded: Vec<String>,
 }
 
 impl Filters {

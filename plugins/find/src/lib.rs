@@ -5,11 +5,13 @@ mod filters;
 mod lines;
 mod listing;
 mod pattern;
-mod replace;
 mod results;
+mod review;
 mod roots;
 mod search;
 mod windows;
+
+use std::rc::Rc;
 
 use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays};
 
@@ -19,7 +21,7 @@ struct Find {
     listings: listing::Listings,
     searches: search::Searches,
     windows: windows::Windows,
-    replacements: replace::Replacements,
+    reviews: Rc<review::Reviews>,
     apply: Option<apply::Apply>,
 }
 
@@ -31,7 +33,9 @@ impl Tool for Find {
             "GrepEdit",
             "open the lines that match a pattern for editing",
         ),
+        ("GrepList", "search the project in a panel"),
         ("GrepReplace", "replace in the project"),
+        ("GrepRow", "act on the current row of a search's panel"),
         ("LeaveOut", "leave a change out, or include it again"),
         (
             "Apply",
@@ -40,21 +44,32 @@ impl Tool for Find {
     ];
 
     fn start(&mut self) -> Result {
-        overlays::declare_commands(&["Files", "Grep", "GrepReplace"].map(String::from))
+        let prompts = ["Files", "Grep", "GrepList", "GrepReplace"];
+        overlays::declare_commands(&prompts.map(String::from))
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
+        let reviews = Rc::clone(&self.reviews);
         match call.name() {
             "Files" => self.listings.start(self.roots.of(&call)?, call),
             "Apply" if self.apply.is_some() => Err(Error::failed("another Apply is still running")),
             "Apply" => {
-                let request = self.replacements.request(&call);
+                let request = reviews.request(&call);
                 let request =
                     request.unwrap_or_else(|| apply::Request::of_window(&call, &mut self.windows));
                 self.apply = Some(apply::Apply::new(call, request?)?);
                 Ok(Progress::Pending)
             }
-            "GrepReplace" | "LeaveOut" => self.replacements.command(call, &mut self.roots),
+            "GrepList" => {
+                let root = self.roots.of(&call)?;
+                let picked = self.searches.take_query(&call, &root);
+                Ok(reviews.list(call, root, picked))
+            }
+            "GrepReplace" if !matches!(call.arguments(), "--show" | "--cancel") => {
+                let root = self.roots.of(&call)?;
+                Ok(reviews.replace(call, root))
+            }
+            "GrepReplace" | "GrepRow" | "LeaveOut" => Ok(reviews.command(call)),
             _ => self.searches.start(self.roots.of(&call)?, call),
         }
     }
@@ -63,7 +78,6 @@ impl Tool for Find {
         if let Some(apply) = &mut self.apply {
             apply.handle(&event);
         }
-        self.replacements.handle(&event);
         match event {
             Event::Request(id, event) if self.listings.owns(id) => {
                 self.listings.receive(id, event, &mut self.roots)
@@ -85,12 +99,16 @@ impl Tool for Find {
     }
 
     fn flush(&mut self) -> Result {
+        self.reviews.forget_closed()?;
+
         let Some(mut result) = self.apply.as_mut().and_then(apply::Apply::advance) else {
             return Ok(());
         };
         if let Some(apply) = self.apply.take() {
-            if let apply::Source::Review(name) = &apply.source {
-                result = result.and_then(|()| self.replacements.close(name));
+            if let apply::Source::Review(name) = &apply.source
+                && !apply.is_cancelled()
+            {
+                result = result.and_then(|()| self.reviews.close(name));
             }
             apply.finish(result, &mut self.windows);
         }

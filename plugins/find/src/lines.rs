@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use apex_sdk::{Error, Result, files, session};
+use apex_sdk::{Error, LineMatch, Result, files, session};
 
 /// The most characters of a buffer that are read whole. `files::read` has that limit in bytes.
 const TEXT_LEN_MAX: u64 = 8 << 20;
@@ -31,6 +31,24 @@ pub fn content(line: &str, number: u64) -> Range<usize> {
     };
     let line = line.trim_end_matches('\n');
     start..line.strip_suffix('\r').unwrap_or(line).len()
+}
+
+/// Returns the characters of a text that some bytes of a found line have become. If lines have come
+/// or gone since the search, the nearest equal one counts.
+pub fn locate(text: &str, found: &LineMatch, bytes: Range<usize>) -> Option<Range<usize>> {
+    let mut start = 0;
+    let equal = (0..)
+        .zip(text.split_inclusive('\n'))
+        .filter_map(|(number, line)| {
+            let own = content(line, number);
+            let own_start = start + own.start;
+            start += line.len();
+            (line[own] == found.text).then_some((number, own_start))
+        });
+    let (_, start) = equal.min_by_key(|(number, _)| number.abs_diff(found.line))?;
+
+    let position = |byte| text[..start + byte].chars().count();
+    Some(position(bytes.start)..position(bytes.end))
 }
 
 /// Gives new text the ending of the line that it replaces, or else of the previous line.

@@ -98,10 +98,12 @@ impl Target {
     }
 }
 
+pub const TOO_MANY: &str = "too many results; some are left out";
+
 /// Fails if a list or search has left anything out.
 pub fn check_complete(response: &Response) -> Result {
     match response.output.as_str() {
-        _ if response.truncated => Err(Error::failed("too many results; some are left out")),
+        _ if response.truncated => Err(Error::failed(TOO_MANY)),
         "" => Ok(()),
         problem => Err(Error::failed(format!("skipped {problem}"))),
     }

@@ -8,7 +8,7 @@ use regex::{Captures, Regex, RegexBuilder};
 
 use crate::filters::{Case, Filters};
 
-/// The most lines that a search reports.
+/// The most lines that a search reports to a picker, a window or a script.
 pub const MATCH_COUNT_MAX: u32 = 10_000;
 
 #[derive(Clone)]
@@ -16,7 +16,7 @@ pub struct Pattern {
     regex: Regex,
     /// The search for the lines that it matches.
     pub query: Query,
-    /// Whether what the user typed is not a regular expression.
+    /// Whether what the user typed is taken as plain text.
     pub is_plain: bool,
     pub filters: Filters,
 }
@@ -32,7 +32,14 @@ enum Piece {
 impl Pattern {
     /// Reads a regular expression, or plain text if it is not one.
     pub fn new(text: &str, filters: Filters) -> Result<Self> {
-        let is_plain = Regex::new(text).is_err();
+        Self::read(text, Regex::new(text).is_err(), filters)
+    }
+
+    pub fn plain(text: &str, filters: Filters) -> Result<Self> {
+        Self::read(text, true, filters)
+    }
+
+    fn read(text: &str, is_plain: bool, filters: Filters) -> Result<Self> {
         let mut query = query(text, !is_plain, &filters);
         if filters.case == Case::Smart {
             query.case_mode = 1 + u32::from(ignores_case(&source(text, !is_plain)));
@@ -76,14 +83,19 @@ impl Pattern {
         let mut pieces = Vec::new();
         let mut chars = text.chars().peekable();
         while let Some(c) = chars.next() {
-            let is_escape = |next: &char| {
-                !self.is_plain && c == '\\' && matches!(next, '\\' | 'n' | 't' | '0'..='9')
+            let is_escape = |next: &char| match (c, next) {
+                _ if self.is_plain => false,
+                ('\\', '\\' | '$' | 'n' | 't' | '0'..='9') => true,
+                // Without that group, it is more likely a price or a shell's argument.
+                ('$', '1'..='9') => number_of(*next) < self.regex.captures_len(),
+                _ => false,
             };
             pieces.push(match chars.next_if(is_escape) {
-                None | Some('\\') => Piece::Char(c),
+                None => Piece::Char(c),
+                Some(quoted @ ('\\' | '$')) => Piece::Char(quoted),
                 Some('n') => Piece::Char('\n'),
                 Some('t') => Piece::Char('\t'),
-                Some(digit) => self.group(digit as usize - '0' as usize)?,
+                Some(digit) => self.group(number_of(digit))?,
             });
         }
         Ok(Template(pieces))
@@ -100,12 +112,6 @@ impl Pattern {
 }
 
 impl Template {
-    pub fn has_dollar_group(&self) -> bool {
-        self.0
-            .windows(2)
-            .any(|it| matches!(it, [Piece::Char('$'), Piece::Char('0'..='9')]))
-    }
-
     fn expand(&self, groups: &Captures<'_>) -> String {
         let mut text = String::new();
         for piece in &self.0 {
@@ -137,6 +143,10 @@ pub fn query(text: &str, is_regex: bool, filters: &Filters) -> Query {
         query.regex = true;
     }
     query
+}
+
+const fn number_of(digit: char) -> usize {
+    digit as usize - '0' as usize
 }
 
 fn source(text: &str, is_regex: bool) -> String {
@@ -203,8 +213,8 @@ mod tests {
         assert_eq!(replace(r"É\S", r"\0", "Éa éb"), ["Éa"]);
         assert_eq!(replace(r"\p{Lu}", r"\0", "Éa"), ["É"]);
         assert_eq!(
-            replace("(a)(x)?(b)", r"\3\2\1$1\\n\n\d\", "ab"),
-            ["ba$1\\n\n\\d\\"]
+            replace("(a)(x)?(b)", r"\3\2\1$1\$1$4\\n\n\d\", "ab"),
+            ["baa$1$4\\n\n\\d\\"]
         );
         assert_eq!(replace("f(", r"\1\n", "f(x)"), [r"\1\n"]);
         let pattern = Pattern::new("(a)", Filters::default()).unwrap();

@@ -15,6 +15,8 @@ use crate::results::{Results, label};
 use crate::roots::Roots;
 use crate::windows::Windows;
 
+const PANEL_HINT: &str = "Alt-?: keep in a panel";
+
 enum Target {
     Picker { id: u64, generation: u64 },
     Script(Call),
@@ -46,6 +48,8 @@ pub struct Searches {
     pickers: BTreeMap<u64, (String, Call)>,
     /// The searches that end once their windows have the focus, by proposal.
     opening: BTreeMap<u64, (Search, Result)>,
+    /// The UI, the root and the query of the latest picker, until a panel takes them over.
+    latest: Option<(u64, String, String)>,
 }
 
 impl Searches {
@@ -61,6 +65,7 @@ impl Searches {
             };
             let id = overlays::pick(call.call, &options)?;
             self.search(root.clone(), &pattern, Target::Picker { id, generation: 0 })?;
+            self.latest = Some((call.asked_by, root.clone(), pattern));
             self.pickers.insert(id, (root, call));
             return Ok(Progress::Pending);
         }
@@ -71,6 +76,13 @@ impl Searches {
         };
         self.search(root, &pattern, target)
             .map(|()| Progress::Pending)
+    }
+
+    /// Returns what the user has last searched for in a picker, once.
+    pub fn take_query(&mut self, call: &Call, root: &str) -> Option<String> {
+        let is_own = |(ui, own, _): &mut (u64, String, _)| *ui == call.asked_by && own == root;
+        let (_, _, query) = self.latest.take_if(is_own)?;
+        (!query.is_empty()).then_some(query)
     }
 
     pub fn picker_event(&mut self, picker: u64, event: OverlayEvent) -> Result {
@@ -84,6 +96,7 @@ impl Searches {
         outdated.for_each(|(request, _)| files::cancel(request));
         match event {
             OverlayEvent::QueryChanged { generation, query } => {
+                self.latest = Some((call.asked_by, root.clone(), query.clone()));
                 self.pickers.insert(picker, (root.clone(), call));
                 self.search(
                     root,
@@ -236,8 +249,8 @@ impl Search {
             Target::Picker { id, .. } => {
                 // The user may have added a folder's name to the pattern.
                 let has_status = self.notice.is_some() || self.filters.describe().is_some();
-                if !self.has_match && !has_status {
-                    overlays::set_status(*id, USAGE)?;
+                if !has_status {
+                    overlays::set_status(*id, if self.has_match { PANEL_HINT } else { USAGE })?;
                 }
             }
             _ if matches.is_empty() => {

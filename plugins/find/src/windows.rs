@@ -56,7 +56,7 @@ impl Windows {
             ..
         } = outcome?[0];
         self.shown.insert(buffer, results);
-        editor::set_buffer_setting(buffer, &own_key("find", "labelled-lines"), Some("on"))?;
+        mark_as_applied(buffer, version)?;
         let tag = Change::TagSegment((window, "apply".into(), "Apply".into()));
         proposals::propose(&[tag, Change::Show((buffer, "1+#0".into()))])?;
         marks.show(buffer, version, "matches")
@@ -69,6 +69,12 @@ impl Windows {
             )
         })
     }
+}
+
+/// Tells apex that a window has labelled lines, and that closing it at this version loses nothing.
+pub fn mark_as_applied(buffer: BufferId, version: u64) -> Result {
+    let key = own_key("find", "labelled-lines");
+    editor::set_buffer_setting(buffer, &key, Some(&version.to_string())).map(drop)
 }
 
 /// Returns a name, with the lowest number after it that makes it unused.

@@ -1,8 +1,10 @@
 //! The bundled tool `find`.
 
+mod panel;
 mod project;
 mod random;
 mod replace;
+mod ripgrep;
 
 use std::fs;
 

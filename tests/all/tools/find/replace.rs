@@ -84,6 +84,24 @@ fn replacing_by_keyboard_leaves_the_labels_alone() {
 }
 
 #[test]
+fn closing_the_results_asks_only_about_edits_that_were_not_applied() {
+    let home = Home::new();
+    let path = home.file("a", b"old\n");
+    let mut editor = Editor::open(home, "find", &path);
+    editor.command("GrepEdit old");
+    editor.ui.wait_for("results  Apply");
+
+    editor.ui.keys("\x1b[Fer\x1bd");
+    editor.ui.wait_for("not applied");
+    editor.ui.keys("\x1b[27u");
+    editor.command("Apply");
+    editor.ui.wait_for("Changed 1 line");
+    editor.ui.keys("\x1bd");
+    editor.ui.wait_gone("a:1: older");
+    editor.ui.wait_for("1 older");
+}
+
+#[test]
 fn edit_changes_no_label_but_can_repeat_one_or_delete_its_row() {
     let mut ws = Workspace::new("find", false);
     ws.write("cart:a", "cart 1\ncart 2\ncart 3\n");
@@ -119,8 +137,8 @@ fn anchors_plain_text_and_odd_line_breaks_are_replaced_in_place() {
         wait_texts(&editor.home, &paths, &[new]);
     }
     editor.command("GrepReplace (z+)");
-    editor.ui.keys("$1\r");
-    editor.ui.wait_for("$1 is inserted literally");
+    editor.ui.keys("<$1>\r");
+    editor.ui.wait_for("<zzzz> <zz>");
     editor.ui.keys("q");
     editor.command(r"GrepReplace z\n");
     editor.ui.keys("\r");

@@ -1,23 +1,27 @@
-//! The changes that a replacement would make, and which of them the user has left out.
+//! The matches of a search, their replacements, and which of them the user has left out.
 
 use std::ops::Range;
 
-use apex_sdk::{Error, LineMatch, Result};
+use apex_sdk::LineMatch;
 
 use crate::lines::{content, with_endings};
-use crate::pattern::{MATCH_COUNT_MAX, Pattern, Template};
+use crate::pattern::{Pattern, Template};
 use crate::results::{Edit, Line};
 
+/// The most matches in a plan.
+pub const CHANGE_COUNT_MAX: u32 = 200_000;
+
+#[derive(Default)]
 pub struct Plan {
     /// Sorted by file and line.
     lines: Vec<LineMatch>,
     /// In the same order.
     pub changes: Vec<Change>,
-    /// Whether the replacement seems to name a group as other editors do.
-    pub has_dollar_group: bool,
+    /// Whether there were more matches than a plan can have.
+    pub is_cut_short: bool,
 }
 
-/// The replacement of one match.
+/// One match, and the text that would replace it.
 pub struct Change {
     /// An index into the plan's lines.
     line: usize,
@@ -35,30 +39,27 @@ pub struct Preview {
 }
 
 impl Plan {
-    pub fn new(lines: Vec<LineMatch>, pattern: &Pattern, template: &Template) -> Result<Self> {
-        let mut changes = Vec::new();
-        for (line, found) in lines.iter().enumerate() {
-            for (at, text) in pattern.replacements(&found.text, template) {
-                if changes.len() == MATCH_COUNT_MAX as usize {
-                    return Err(Error::failed(format!(
-                        "over {MATCH_COUNT_MAX} matches; use a narrower pattern"
-                    )));
-                }
-                if found.text[at.clone()] != text {
-                    changes.push(Change {
-                        line,
-                        at,
-                        text,
-                        is_chosen: true,
-                    });
-                }
-            }
-        }
-        Ok(Self {
+    /// Without a template it only lists the matches. With one, it omits the unchanged ones.
+    pub fn new(lines: Vec<LineMatch>, pattern: &Pattern, template: Option<&Template>) -> Self {
+        let change = |line, (at, text)| Change {
+            line,
+            at,
+            text,
+            is_chosen: true,
+        };
+        let all = lines.iter().enumerate().flat_map(|(line, found)| {
+            let changes = changes_in(found, pattern, template).into_iter();
+            changes.map(move |own| change(line, own))
+        });
+
+        let mut changes = Vec::from_iter(all.take(CHANGE_COUNT_MAX as usize + 1));
+        let is_cut_short = changes.len() > CHANGE_COUNT_MAX as usize;
+        changes.truncate(CHANGE_COUNT_MAX as usize);
+        Self {
             lines,
             changes,
-            has_dollar_group: template.has_dollar_group(),
-        })
+            is_cut_short,
+        }
     }
 
     pub fn line_of(&self, change: usize) -> &LineMatch {
@@ -91,10 +92,10 @@ impl Plan {
     }
 
     /// Leaves changes out, or includes them again if all are left out.
-    pub fn toggle(&mut self, changes: Range<usize>) {
-        let is_chosen = self.chosen_count(changes.clone()) == 0;
-        for change in &mut self.changes[changes] {
-            change.is_chosen = is_chosen;
+    pub fn toggle(&mut self, groups: &[Range<usize>]) {
+        let is_chosen = groups.iter().all(|it| self.chosen_count(it.clone()) == 0);
+        for change in groups.iter().cloned().flatten() {
+            self.changes[change].is_chosen = is_chosen;
         }
     }
 
@@ -153,4 +154,23 @@ impl Plan {
         }
         preview
     }
+}
+
+fn changes_in(
+    found: &LineMatch,
+    pattern: &Pattern,
+    template: Option<&Template>,
+) -> Vec<(Range<usize>, String)> {
+    let line = &found.text;
+    if let Some(template) = template {
+        let all = pattern.replacements(line, template);
+        return all.filter(|(at, new)| line[at.clone()] != *new).collect();
+    }
+
+    let mut matches = Vec::from_iter(pattern.matches(line).map(|at| (at, String::new())));
+    // The match lies beyond the part of a long line that the search has reported.
+    if matches.is_empty() {
+        matches.push((0..0, String::new()));
+    }
+    matches
 }

@@ -1,0 +1,214 @@
+//! The commands that search and replace in a panel.
+
+mod form;
+mod inquiry;
+mod panel;
+mod plan;
+mod rows;
+
+use std::cell::{Cell, RefCell, RefMut};
+use std::rc::Rc;
+
+use apex_sdk::{Call, Error, Progress, Result};
+
+use self::form::{Field, Form};
+use self::inquiry::Findings;
+use self::panel::{Kind, Review};
+use self::rows::{Folds, Subject};
+use crate::apply::Request;
+use crate::windows::unused_name;
+
+/// Commands wait for the user and for searches, so they share it.
+#[derive(Default)]
+pub struct Reviews {
+    all: RefCell<Vec<Review>>,
+    search_count: Cell<u32>,
+}
+
+/// A search to run again.
+struct Revision {
+    root: String,
+    form: Form,
+    /// The field or the switch that changes first.
+    part: Option<Subject>,
+}
+
+impl Revision {
+    fn of(review: &Review, part: Option<Subject>) -> Self {
+        Self {
+            root: review.root.clone(),
+            form: review.form(),
+            part,
+        }
+    }
+}
+
+impl Reviews {
+    /// Runs `GrepList`. `picked` is the query of a picker that the user has had open since.
+    pub fn list(self: Rc<Self>, call: Call, root: String, picked: Option<String>) -> Progress {
+        call.spawn(async move |call| {
+            require_ui(call, "Grep")?;
+            let is_own = |review: &&Review| {
+                (review.kind, review.owner, &review.root) == (Kind::Search, call.asked_by, &root)
+            };
+            let kept = self.all.borrow().iter().find(is_own).map(Review::form);
+
+            // The keys that were typed ahead expect a prompt, so there always is one.
+            let kept = kept.filter(|_| picked.is_none());
+            let suggested = picked.or_else(|| inquiry::selected_query(call));
+            let suggested = suggested.or_else(|| Some(kept.as_ref()?.text.clone()));
+            let title = "Search in a panel";
+            let Some(query) = inquiry::ask_for_query(call, title, suggested).await? else {
+                return Ok(());
+            };
+
+            // The same text again keeps the panel's other fields and its switches.
+            let form = kept.filter(|form| form.text == query);
+            let form = form.unwrap_or_else(|| Form::of_query(&query));
+            let findings = inquiry::search(&root, form).await?;
+            self.open(call, Kind::Search, root, findings)
+        })
+    }
+
+    /// Runs `GrepReplace`.
+    pub fn replace(self: Rc<Self>, call: Call, root: String) -> Progress {
+        call.spawn(async move |call| {
+            require_ui(call, "GrepEdit and Apply")?;
+            let (title, suggested) = ("Replace in project", inquiry::selected_query(call));
+            let Some(query) = inquiry::ask_for_query(call, title, suggested).await? else {
+                return Ok(());
+            };
+            let form = Form::of_query(&query);
+            let Some(form) = inquiry::ask_for_field(call, form, Field::Replace).await? else {
+                return Ok(());
+            };
+
+            let findings = inquiry::search(&root, form).await?;
+            if findings.plan.changes.is_empty() {
+                let parts = ["found nothing to replace".into()].into_iter();
+                let parts = Vec::from_iter(parts.chain(findings.omission));
+                return Err(Error::failed(parts.join("; ")));
+            }
+            self.open(call, Kind::Replace, root, findings)
+        })
+    }
+
+    /// Runs a command that belongs to an open panel.
+    pub fn command(self: Rc<Self>, call: Call) -> Progress {
+        call.spawn(async move |call| {
+            let Some(Revision {
+                root,
+                mut form,
+                part,
+            }) = self.act(call)?
+            else {
+                return Ok(());
+            };
+            match part {
+                Some(Subject::Field(field)) => {
+                    let Some(changed) = inquiry::ask_for_field(call, form, field).await? else {
+                        return Ok(());
+                    };
+                    form = changed;
+                }
+                Some(Subject::Switch(switch)) => form.toggle(switch),
+                _ => {}
+            }
+
+            let findings = inquiry::search(&root, form).await?;
+            let mut review = self.review(call)?;
+            (review.findings, review.serial) = (findings, self.next_serial());
+            review.open(call, !matches!(part, Some(Subject::Switch(_))))
+        })
+    }
+
+    /// Returns what an `Apply` should change, if it was run in a panel.
+    pub fn request(&self, call: &Call) -> Option<Result<Request>> {
+        self.review(call).ok().map(|review| review.request())
+    }
+
+    pub fn close(&self, name: &str) -> Result {
+        self.close_each(|review| review.name == name)
+    }
+
+    /// Forgets the results of the panels that the user has closed.
+    pub fn forget_closed(&self) -> Result {
+        self.close_each(Review::is_closed)
+    }
+
+    /// Carries out a command, or returns the search that it has to run again.
+    fn act(&self, call: &Call) -> Result<Option<Revision>> {
+        let mut review = self.review(call)?;
+        let is_of_form = |part: &Subject| matches!(part, Subject::Field(_) | Subject::Switch(_));
+        let named = Subject::parse(call.arguments(), review.serial).filter(is_of_form);
+        let is_check = call.name() == "LeaveOut";
+
+        match (call.arguments(), named.or(review.subject(call))) {
+            ("--show", _) => review.follow(call)?,
+            ("--cancel", _) => review.close()?,
+            ("toggle", Some(subject)) => review.fold(subject)?,
+            ("again", _) => return Ok(Some(Revision::of(&review, None))),
+            (_, part @ Some(Subject::Switch(_))) => return Ok(Some(Revision::of(&review, part))),
+            (_, part @ Some(Subject::Field(_))) if !is_check => {
+                return Ok(Some(Revision::of(&review, part)));
+            }
+            _ if is_check => review.leave_out(call)?,
+            (_, Some(subject)) => review.activate(call, subject)?,
+            (_, None) => return Err(Error::failed("there is no match here; move to one")),
+        }
+        Ok(None)
+    }
+
+    fn review(&self, call: &Call) -> Result<RefMut<'_, Review>> {
+        let found = RefMut::filter_map(self.all.borrow_mut(), |all| {
+            all.iter_mut().find(|review| review.has(call))
+        });
+        found.map_err(|_| Error::failed("there is no search here; choose `GrepList`"))
+    }
+
+    /// Shows findings in place of their UI's last ones of that kind. Other UIs keep theirs.
+    fn open(&self, call: &Call, kind: Kind, root: String, findings: Findings) -> Result {
+        let mut all = self.all.borrow_mut();
+        let is_over = |old: &mut Review| (old.kind, old.owner) == (kind, call.asked_by);
+        let over = Vec::from_iter(all.extract_if(.., is_over));
+
+        let is_used = |name: &str| all.iter().any(|other| other.name == name);
+        let name = unused_name(&format!("{root}/{}", kind.suffix()), is_used);
+        let mut elsewhere = over.iter().filter(|old| old.name != name);
+        elsewhere.try_for_each(Review::close)?;
+
+        let review = Review {
+            name,
+            kind,
+            root,
+            owner: call.asked_by,
+            findings,
+            serial: self.next_serial(),
+            folds: Folds::new(kind == Kind::Search),
+            has_opened: false,
+        };
+        let result = review.open(call, true);
+        all.push(review);
+        result
+    }
+
+    fn close_each(&self, is_chosen: impl FnMut(&mut Review) -> bool) -> Result {
+        let mut all = self.all.borrow_mut();
+        let mut chosen = all.extract_if(.., is_chosen);
+        chosen.try_for_each(|review| review.close())
+    }
+
+    fn next_serial(&self) -> u32 {
+        self.search_count.replace(self.search_count.get() + 1)
+    }
+}
+
+fn require_ui(call: &Call, alternative: &str) -> Result {
+    if call.is_interactive() {
+        return Ok(());
+    }
+    let name = call.name();
+    Err(Error::failed(format!(
+        "{name} needs a UI; in a script, use {alternative}"
+    )))
+}

@@ -1,0 +1,133 @@
+//! Searching in a panel, and replacing in more files than can be open.
+
+use std::fs;
+
+use apex_tests::harness::home::Patience;
+use apex_tests::harness::pty::Button;
+use apex_tests::harness::{Editor, Home, of_run};
+
+const ESC: &str = "\x1b[27u";
+
+fn project() -> Editor {
+    let home = Home::new();
+    fs::create_dir(home.files().join("lib")).unwrap();
+    home.file("lib/b.txt", b"Needle two\nneedles three\n");
+    home.file("a.txt", b"first\nneedle one\n");
+    let start = home.file("start", b"START\n");
+    Editor::open(home, "find", &start)
+}
+
+#[test]
+fn the_pickers_results_stay_in_a_panel_while_they_are_visited() {
+    let mut editor = project();
+    editor.ui.keys("\x1b/needle");
+    editor.ui.wait_for("3/3");
+    editor.ui.keys("\x1b?\r");
+    editor.ui.wait_for("3 results in 2 files of files/");
+
+    // The line moves before its result is visited.
+    editor.home.file("a.txt", b"new\nfirst\nneedle one\n");
+    editor.ui.keys("\rpin");
+    editor.ui.wait_for("pin one");
+    assert_eq!(editor.home.ok(&["cat", "a.txt"]), "new\nfirst\npin one\n");
+
+    editor.ui.keys("\x0bS\rq");
+    editor.ui.wait_gone("3 results");
+}
+
+#[test]
+fn fields_and_switches_search_again() {
+    let mut editor = project();
+    editor.command("GrepList needle");
+    editor.ui.wait_for("3 results");
+
+    let switch = editor.ui.wait_for("[ ] Whole word");
+    editor.ui.click(Button::B1, switch);
+    editor.ui.wait_for("2 results");
+    editor.ui.keys("\x1bc");
+    editor.ui.wait_for("1 result in 1 file");
+
+    editor.ui.keys("/Not\r\ra.*\r");
+    editor.ui.wait_for("No matches");
+    editor.ui.keys("f\x15two\rrtoo\r");
+    editor.ui.wait_for("1 of 1 change");
+    editor.ui.keys("a");
+    editor.ui.wait_for("Changed 1 line");
+    let text = editor.home.ok(&["cat", "lib/b.txt"]);
+    assert_eq!(text, "Needle too\nneedles three\n");
+}
+
+#[test]
+fn clicks_through_the_results_leave_one_tab() {
+    let mut editor = project();
+    editor.command("GrepList needle");
+
+    for (row, shown) in [("needle one", "first"), ("needles three", "□ lib/b.txt")] {
+        let place = editor.ui.wait_for(row);
+        editor.ui.click(Button::B1, place);
+        editor.ui.wait_for(shown);
+    }
+    editor.ui.wait_for("start  b.txt");
+}
+
+#[test]
+fn closing_a_panel_closes_its_comparison() {
+    let mut editor = project();
+    editor.command("GrepReplace needle");
+    editor.ui.keys("pin\r");
+    editor.ui.wait_for("pin one");
+
+    editor.ui.keys("q");
+    editor.ui.wait_for("START");
+    editor.ui.wait_gone("after replacing");
+    assert!(!editor.home.ok(&["window", "ls"]).contains('+'));
+}
+
+#[test]
+fn a_large_replacement_is_one_operation_that_skips_what_has_changed() {
+    let file_count = of_run((1100, 10_000));
+    let home = Home::new();
+    let name = |number: usize| format!("d{}/f{number}", number % 50);
+    let old = "old old\r\n".repeat(5);
+    for number in 0..file_count {
+        fs::create_dir_all(home.files().join(format!("d{}", number % 50))).unwrap();
+        home.file(&name(number), old.as_bytes());
+    }
+    home.commit_files();
+    home.ok(&["trust"]);
+
+    let open = home.files().join(name(0));
+    let mut editor = Editor::open(home, "find", &open);
+    let on_disk =
+        |home: &Home, number| fs::read_to_string(home.files().join(name(number))).unwrap();
+    editor.command("GrepReplace old");
+    editor.ui.keys("new\r");
+    let total = file_count * 10;
+    editor.ui.wait_for(&format!("{total} of {total} changes"));
+
+    editor.ui.keys("a");
+    editor.ui.wait_for("closed files on disk?");
+    editor.ui.keys(&format!("{ESC}a"));
+    editor.home.file(&name(1), b"mine\n");
+    assert_eq!(on_disk(&editor.home, 2), old);
+    editor.ui.choose(1);
+    editor.ui.wait_for("line 1 has changed or moved");
+
+    let new = old.replace("old", "new");
+    assert!((2..file_count).all(|number| on_disk(&editor.home, number) == new));
+    assert_eq!(on_disk(&editor.home, 1), "mine\n");
+    assert_eq!(on_disk(&editor.home, 0), old);
+    assert_eq!(editor.home.ok(&["cat", &name(0)]), new);
+
+    let patience = Patience::new();
+    let newest = || editor.home.json(&["history", "timeline", "--json"])[0].take();
+    while newest()["summary"] != format!("replace {} lines", (file_count - 1) * 5) {
+        patience.check(|| newest().to_string());
+    }
+    editor
+        .home
+        .ok(&["history", "undo", &newest()["id"].to_string()]);
+    assert!((2..file_count).all(|number| on_disk(&editor.home, number) == old));
+    assert_eq!(on_disk(&editor.home, 1), "mine\n");
+    assert_eq!(editor.home.ok(&["cat", &name(0)]), old);
+}
