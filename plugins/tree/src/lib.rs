@@ -1,5 +1,6 @@
-//! Shows a project's files in a panel, and creates, renames and deletes them.
+//! Shows a project's files in a panel, and creates, moves, copies and deletes them.
 
+mod batch;
 mod operations;
 mod outline;
 mod paths;
@@ -10,7 +11,8 @@ mod view;
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays, panels};
 
-use crate::operations::{Kind, Operations, Outcome};
+use crate::batch::{Step, Transfer};
+use crate::operations::{Ended, Naming, Operations, Outcome};
 use crate::view::View;
 
 /// The most projects that keep their tree. A tool can have only a few panels.
@@ -21,6 +23,8 @@ struct Tree {
     /// One for each project that a UI has asked for, the latest last.
     views: Vec<View>,
     operations: Operations,
+    /// The paths that the user has copied or cut.
+    clipboard: Option<(Transfer, Vec<String>)>,
 }
 
 impl Tool for Tree {
@@ -28,35 +32,55 @@ impl Tool for Tree {
     const COMMANDS: &[(&str, &str)] = &[
         ("Tree", "show the file tree, or close it from inside"),
         ("TreeOpen", "open the current row of the file tree"),
+        ("TreeDrop", "move or copy the rows that were dragged"),
+        ("TreeCopy", "copy the selected files, to paste them"),
+        ("TreeCut", "cut the selected files, to paste them"),
+        ("TreePaste", "paste files into the current row's folder"),
         ("NewFile", "create a file or directory"),
+        ("NewFolder", "create a directory"),
         ("RenameFile", "rename or move a file or directory"),
         ("DeleteFile", "move a file or directory to the trash"),
     ];
 
     fn start(&mut self) -> Result {
-        overlays::declare_commands(&["NewFile", "RenameFile"].map(String::from))?;
+        overlays::declare_commands(&["NewFile", "NewFolder", "RenameFile"].map(String::from))?;
         self.views = View::resume();
         Ok(())
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
-        let kind = match call.name() {
-            "Tree" => return self.toggle(&call).map(|()| Progress::Done),
-            "TreeOpen" => return self.open(&call).map(|()| Progress::Done),
-            "NewFile" => Kind::Create,
-            "RenameFile" => Kind::Rename,
-            _ => Kind::Delete,
-        };
-        let target = match self.row(&call)? {
-            Some(row) => row,
-            None => paths::of_window(call.window).map_or_else(|| call.project(), Ok)?,
-        };
-        self.operations.start(kind, target, call)
+        match call.name() {
+            "Tree" => self.toggle(&call).map(|()| Progress::Done),
+            "TreeOpen" => self.open(&call).map(|()| Progress::Done),
+            "TreeCopy" => self.hold(&call, Transfer::Copy),
+            "TreeCut" => self.hold(&call, Transfer::Move),
+            "TreePaste" => self.paste(&call),
+            "TreeDrop" => {
+                let (sources, target) = (self.targets(&call)?, self.target(&call)?);
+                self.operations.drop_on(call, &sources, &target)
+            }
+            "NewFile" => self.name(call, Naming::File),
+            "NewFolder" => self.name(call, Naming::Folder),
+            "RenameFile" if self.targets(&call)?.len() > 1 => Err(Error::failed(
+                "several files cannot get one name; to move them, choose `TreeCut`",
+            )),
+            "RenameFile" => self.name(call, Naming::Rename),
+            _ => {
+                let targets = self.targets(&call)?;
+                self.operations.delete(call, &targets)
+            }
+        }
     }
 
     fn event(&mut self, event: Event) -> Result {
-        if let Some((call, outcome)) = self.operations.handle(&event) {
-            call.finish(outcome.and_then(|outcome| self.show(&outcome)));
+        if let Some(Ended {
+            call,
+            outcome,
+            result,
+        }) = self.operations.handle(&event)
+        {
+            let shown = self.show(&outcome);
+            call.finish(result.and(shown));
         }
         self.views.iter_mut().try_for_each(|it| it.handle(&event))
     }
@@ -109,22 +133,76 @@ impl Tree {
         Ok(())
     }
 
+    fn name(&mut self, call: Call, naming: Naming) -> Result<Progress> {
+        let target = self.target(&call)?;
+        self.operations.name(call, naming, target)
+    }
+
+    fn hold(&mut self, call: &Call, how: Transfer) -> Result<Progress> {
+        let paths = batch::outermost(&self.targets(call)?);
+        let verb = match how {
+            Transfer::Copy => "copy",
+            Transfer::Move => "move",
+        };
+        let subject = operations::subject(&paths);
+        call.print(&format!(
+            "ready to {verb} {subject}; `TreePaste` in a folder\n"
+        ))?;
+
+        self.clipboard = Some((how, paths));
+        Ok(Progress::Done)
+    }
+
+    fn paste(&mut self, call: &Call) -> Result<Progress> {
+        let Some((how, sources)) = self.clipboard.clone() else {
+            let message = "there are no files to paste; choose `TreeCopy` or `TreeCut` first";
+            return Err(Error::failed(message));
+        };
+
+        let target = self.target(call)?;
+        let progress = self.operations.transfer(call, &sources, &target, how)?;
+        if how == Transfer::Move {
+            self.clipboard = None;
+        }
+        Ok(progress)
+    }
+
+    /// Returns the path of the current row, or outside the tree that of the window.
+    fn target(&self, call: &Call) -> Result<String> {
+        match self.row(call)? {
+            Some(row) => Ok(row),
+            None => paths::of_window(call.window).map_or_else(|| call.project(), Ok),
+        }
+    }
+
+    /// The same for all selected rows.
+    fn targets(&self, call: &Call) -> Result<Vec<String>> {
+        if self.view_in(call).is_none() {
+            return Ok(vec![self.target(call)?]);
+        }
+
+        let mut paths = panels::selected_rows(call.call);
+        paths.retain(|id| id.starts_with('/'));
+        if paths.is_empty() {
+            return Err(no_file());
+        }
+        Ok(paths)
+    }
+
     /// Returns the path of the current row, if the command was run in the tree.
     fn row(&self, call: &Call) -> Result<Option<String>> {
         if self.view_in(call).is_none() {
             return Ok(None);
         }
         let path = panels::row_of(call.call).filter(|id| id.starts_with('/'));
-        path.map(Some)
-            .ok_or_else(|| Error::failed("there is no file in this row; choose another"))
+        path.map(Some).ok_or_else(no_file)
     }
 
     fn show(&mut self, outcome: &Outcome) -> Result {
         for view in &mut self.views {
             match outcome {
                 Outcome::Created { path, .. } => view.reveal(path),
-                Outcome::Renamed { from, to } => view.rename(from, to),
-                Outcome::Deleted | Outcome::Cancelled => {}
+                Outcome::Changed(steps) => steps.iter().for_each(|step| follow(view, step)),
             }
             // The user's next key must find the new rows.
             view.refresh();
@@ -139,6 +217,18 @@ impl Tree {
         }
         Ok(())
     }
+}
+
+fn follow(view: &mut View, step: &Step) {
+    match step {
+        Step::Move { from, to } => view.rename(from, to),
+        Step::Copy { to, .. } => view.reveal(to),
+        Step::Trash(_) => {}
+    }
+}
+
+fn no_file() -> Error {
+    Error::failed("there is no file in this row; choose another")
 }
 
 apex_sdk::export_tool!(Tree);

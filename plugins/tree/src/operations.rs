@@ -1,192 +1,360 @@
-//! Creates, renames and deletes files: first a question, then a request.
+//! Creates, renames, moves, copies and deletes files: first a question, then the requests.
 
 use std::collections::BTreeMap;
 
+use apex_sdk::proposals::{self, Change};
 use apex_sdk::questions::{self, Question};
 use apex_sdk::{
-    Call, Error, Event, OverlayEvent, Progress, RequestEvent, Response, Result, desk, directories,
-    files, overlays,
+    BufferInfo, Call, Error, Event, OverlayEvent, Progress, RequestEvent, Result, desk,
+    directories, files, overlays, session,
 };
 
+use crate::batch::{self, Batch, Step, Transfer};
 use crate::paths;
-use crate::renaming::Renaming;
 
 const DIRECTORY: u32 = 2;
 const WAY_BACK: &str = "To get it back, choose History and then Timeline in the menu.";
+/// The most names that a question lists.
+const NAMED_COUNT_MAX: usize = 200;
 
+/// An operation for which the user types a name.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
-    Create,
+pub enum Naming {
+    File,
+    Folder,
     Rename,
-    Delete,
 }
 
 pub enum Outcome {
-    Created { path: String, is_file: bool },
-    Renamed { from: String, to: String },
-    Deleted,
-    Cancelled,
+    Created {
+        path: String,
+        is_file: bool,
+    },
+    /// The steps that were taken, even if a later one has failed.
+    Changed(Vec<Step>),
+}
+
+/// A command that has ended.
+pub struct Ended {
+    pub call: Call,
+    pub outcome: Outcome,
+    pub result: Result,
+}
+
+/// What an open prompt or question is about.
+enum Asked {
+    /// The path is that of the renamed file, or of the new one's directory.
+    Name(Naming, String),
+    Deletion(Vec<String>),
+    Drop {
+        sources: Vec<String>,
+        directory: String,
+    },
 }
 
 #[derive(Default)]
 pub struct Operations {
-    prompts: BTreeMap<u64, (Call, Kind, String)>,
-    requests: BTreeMap<u64, (Call, Outcome)>,
-    renamings: BTreeMap<u64, (Call, Renaming)>,
+    /// By overlay.
+    asked: BTreeMap<u64, (Call, Asked)>,
+    /// By request.
+    creations: BTreeMap<u64, (Call, Outcome)>,
+    batches: BTreeMap<u64, (Call, Batch)>,
 }
 
 impl Operations {
-    /// Starts an operation on a path. A new file goes into that directory, or beside that file.
-    pub fn start(&mut self, kind: Kind, mut target: String, call: Call) -> Result<Progress> {
-        let is_directory = files::kind(&target) == Ok(DIRECTORY);
-        if kind != Kind::Create && call.project().is_ok_and(|root| root == target) {
-            return Err(Error::failed(
-                "this is the project's root; choose a file in it",
-            ));
-        }
-        if kind == Kind::Create && !is_directory {
-            target = paths::split(&target).0.into();
-        }
-        let (parent, name) = paths::split(&target);
-        directories::check_writable(if kind == Kind::Create {
-            &target
+    /// Renames a path, or creates a file in that directory or beside that file.
+    pub fn name(&mut self, call: Call, naming: Naming, mut target: String) -> Result<Progress> {
+        if naming == Naming::Rename {
+            check_changeable(&call, &target)?;
         } else {
-            parent
-        })?;
-        let (title, text) = match kind {
-            Kind::Delete if !call.arguments().is_empty() => {
-                let message = "DeleteFile takes no name; run it in the file's window or row";
-                return Err(Error::failed(message));
-            }
-            _ if !call.arguments().is_empty() => {
-                return self.request(call.clone(), kind, &target, call.arguments());
-            }
-            Kind::Delete if !call.is_interactive() => {
-                return Err(Error::failed(
-                    "DeleteFile asks first, so it needs a UI; use rm",
-                ));
-            }
-            _ if !call.is_interactive() => {
-                let message = format!("the name is missing; use `{} NAME`", call.name());
-                return Err(Error::failed(message));
-            }
-            Kind::Create => (format!("New file in {name}/ (or directory/)"), ""),
-            Kind::Rename => (format!("Rename {name} to"), name),
-            Kind::Delete if is_directory => {
-                return self.ask_to_delete(call, &format!("all of {name}/"), &target);
-            }
-            Kind::Delete => return self.ask_to_delete(call, name, &target),
+            target = directory_for(&target).into();
+            directories::check_writable(&target)?;
+        }
+
+        if !call.arguments().is_empty() {
+            return self.use_name(&call, naming, &target, call.arguments());
+        }
+        if !call.is_interactive() {
+            let message = format!("the name is missing; use `{} NAME`", call.name());
+            return Err(Error::failed(message));
+        }
+
+        let (name, place) = (paths::split(&target).1, place(&call, &target));
+        let (title, text) = match naming {
+            Naming::File => (format!("New file in {place} (or directory/)"), ""),
+            Naming::Folder => (format!("New folder in {place}"), ""),
+            Naming::Rename => (format!("Rename {name} to"), name),
         };
         let prompt = overlays::prompt(call.call, &title, text)?;
-        self.prompts.insert(prompt, (call, kind, target));
-        Ok(Progress::Pending)
+        Ok(self.wait(prompt, call, Asked::Name(naming, target)))
     }
 
-    fn ask_to_delete(&mut self, call: Call, subject: &str, path: &str) -> Result<Progress> {
-        let title = format!("Move {subject} to the trash?");
-        let is_acme = desk::setting("preset").as_deref() == Some("acme");
-        let prompt = if is_acme {
+    pub fn delete(&mut self, call: Call, targets: &[String]) -> Result<Progress> {
+        let targets = batch::outermost(targets);
+        for target in &targets {
+            check_changeable(&call, target)?;
+        }
+        if !call.arguments().is_empty() {
+            let message = "DeleteFile takes no name; run it in the file's window or row";
+            return Err(Error::failed(message));
+        }
+        if !call.is_interactive() {
+            let message = "DeleteFile asks first, so it needs a UI; use rm";
+            return Err(Error::failed(message));
+        }
+
+        let title = format!("Move {} to the trash?", subject(&targets));
+        let overlay = if is_acme() {
             overlays::prompt(call.call, &format!("{title} y/n"), "")?
         } else {
             let question = Question {
                 title,
-                detail: WAY_BACK.into(),
+                detail: format!("{}{WAY_BACK}", names(&targets)),
                 choices: vec!["Move to the trash".into()],
             };
             questions::offer(call.call, &question)?
         };
+        Ok(self.wait(overlay, call, Asked::Deletion(targets)))
+    }
 
-        self.prompts
-            .insert(prompt, (call, Kind::Delete, path.into()));
-        Ok(Progress::Pending)
+    /// Asks what to do with files that were dropped on a directory, or beside a file. A drag is
+    /// easily made by accident.
+    pub fn drop_on(&mut self, call: Call, sources: &[String], target: &str) -> Result<Progress> {
+        let (sources, directory) = (batch::outermost(sources), directory_for(target));
+        if sources.iter().all(|path| paths::split(path).0 == directory) {
+            return Ok(Progress::Done);
+        }
+        directories::check_writable(directory)?;
+
+        let question = Question {
+            title: format!(
+                "Move {} into {}?",
+                subject(&sources),
+                place(&call, directory)
+            ),
+            detail: names(&sources),
+            choices: vec!["Move".into(), "Copy".into()],
+        };
+        let overlay = questions::offer(call.call, &question)?;
+        let directory = directory.into();
+        Ok(self.wait(overlay, call, Asked::Drop { sources, directory }))
+    }
+
+    /// Brings files into a directory, or beside a file.
+    pub fn transfer(
+        &mut self,
+        call: &Call,
+        sources: &[String],
+        target: &str,
+        how: Transfer,
+    ) -> Result<Progress> {
+        // A folder that is pasted onto itself gets a copy beside it.
+        let is_source = sources.iter().any(|source| source == target);
+        let directory = if is_source {
+            paths::split(target).0
+        } else {
+            directory_for(target)
+        };
+
+        directories::check_writable(directory)?;
+        if how == Transfer::Move {
+            for source in sources {
+                check_changeable(call, source)?;
+            }
+        }
+        self.run(call, batch::transfer(sources, directory, how)?)
     }
 
     /// Takes any event, and returns the command that it ends, if any.
-    pub fn handle(&mut self, event: &Event) -> Option<(Call, Result<Outcome>)> {
+    pub fn handle(&mut self, event: &Event) -> Option<Ended> {
         match event {
             Event::Overlay(id, event) => {
-                let (call, kind, target) = self.prompts.remove(id)?;
-                let answer = match event {
-                    OverlayEvent::Submitted(answer) => answer.trim(),
-                    OverlayEvent::Picked(_) => "yes",
-                    _ => return Some((call, Ok(Outcome::Cancelled))),
-                };
-                self.proceed(call, kind, &target, answer)
+                let (call, asked) = self.asked.remove(id)?;
+                let progress = self.proceed(&call, asked, event);
+                let has_ended = !matches!(progress, Ok(Progress::Pending));
+                has_ended.then(|| Ended::unchanged(call, progress.map(drop)))
             }
             Event::Request(id, RequestEvent::Finished(result)) => {
-                if let Some((call, renaming)) = self.renamings.remove(id) {
-                    return self.advance(call, renaming, result.clone());
+                if let Some((call, outcome)) = self.creations.remove(id) {
+                    return Some(match result {
+                        Ok(_) => Ended::new(call, outcome, Ok(())),
+                        Err(error) => Ended::unchanged(call, Err(error.clone())),
+                    });
                 }
-                let (call, outcome) = self.requests.remove(id)?;
-                Some((call, result.clone().map(|_| outcome)))
+
+                let (call, mut batch) = self.batches.remove(id)?;
+                let next = batch.advance(&call, result.clone());
+                if let Ok(Some(request)) = next {
+                    self.batches.insert(request, (call, batch));
+                    return None;
+                }
+                let result = next.map(drop).map_err(|error| batch.explain(error));
+                Some(Ended::new(call, Outcome::Changed(batch.done), result))
             }
             _ => None,
         }
     }
 
-    /// Goes on after the user's answer. Returns the command if it has ended.
-    fn proceed(
+    fn wait(&mut self, overlay: u64, call: Call, asked: Asked) -> Progress {
+        self.asked.insert(overlay, (call, asked));
+        Progress::Pending
+    }
+
+    /// Goes on after the user's answer.
+    fn proceed(&mut self, call: &Call, asked: Asked, answer: &OverlayEvent) -> Result<Progress> {
+        let is_yes = match answer {
+            OverlayEvent::Submitted(text) => matches!(&*text.trim().to_lowercase(), "y" | "yes"),
+            other => matches!(other, OverlayEvent::Picked(_)),
+        };
+
+        match (asked, answer) {
+            (Asked::Name(naming, target), OverlayEvent::Submitted(name)) => {
+                self.use_name(call, naming, &target, name.trim())
+            }
+            (Asked::Deletion(targets), _) if is_yes => {
+                close_saved_windows(&targets);
+                self.run(call, targets.into_iter().map(Step::Trash).collect())
+            }
+            (Asked::Drop { sources, directory }, OverlayEvent::Picked(choice)) => {
+                let how = match choice.index {
+                    Some(0) => Transfer::Move,
+                    _ => Transfer::Copy,
+                };
+                self.transfer(call, &sources, &directory, how)
+            }
+            _ => Ok(Progress::Done),
+        }
+    }
+
+    fn use_name(
         &mut self,
-        call: Call,
-        kind: Kind,
+        call: &Call,
+        naming: Naming,
         target: &str,
         answer: &str,
-    ) -> Option<(Call, Result<Outcome>)> {
-        match self.request(call.clone(), kind, target, answer) {
-            Ok(Progress::Pending) => None,
-            result => Some((call, result.map(|_| Outcome::Cancelled))),
-        }
-    }
-
-    fn advance(
-        &mut self,
-        call: Call,
-        mut renaming: Renaming,
-        result: Result<Response>,
-    ) -> Option<(Call, Result<Outcome>)> {
-        match renaming.advance(&call, result) {
-            Ok(Some(request)) => {
-                self.renamings.insert(request, (call, renaming));
-                None
-            }
-            ended => {
-                let Renaming { from, to, .. } = renaming;
-                Some((call, ended.map(|_| Outcome::Renamed { from, to })))
-            }
-        }
-    }
-
-    /// Makes the request that an answer calls for, if any.
-    fn request(&mut self, call: Call, kind: Kind, target: &str, answer: &str) -> Result<Progress> {
+    ) -> Result<Progress> {
         let (parent, name) = paths::split(target);
         let typed = paths::expand_home(answer);
-        let (id, outcome) = match kind {
-            Kind::Delete if !matches!(&*answer.to_lowercase(), "y" | "yes") => {
-                return Ok(Progress::Done);
+        if answer.is_empty() || naming == Naming::Rename && answer == name.trim() {
+            return Ok(Progress::Done);
+        }
+
+        if naming == Naming::Rename {
+            let (from, mut to) = (target.to_owned(), paths::resolve(parent, &typed)?);
+            if typed.ends_with('/') {
+                to = format!("{to}/{name}");
             }
-            Kind::Delete => (directories::trash(target)?, Outcome::Deleted),
-            _ if answer.is_empty() => return Ok(Progress::Done),
-            Kind::Create => {
-                let path = paths::resolve(target, &typed)?;
-                let is_file = !typed.ends_with('/');
-                let id = match is_file {
-                    true => files::create(&path, "")?,
-                    false => directories::create_directory(&path)?,
-                };
-                (id, Outcome::Created { path, is_file })
-            }
-            Kind::Rename if answer == name.trim() => return Ok(Progress::Done),
-            Kind::Rename => {
-                let (from, mut to) = (target.to_owned(), paths::resolve(parent, &typed)?);
-                if typed.ends_with('/') {
-                    to = format!("{to}/{name}");
-                }
-                let (renaming, id) = Renaming::start(from, to)?;
-                self.renamings.insert(id, (call, renaming));
-                return Ok(Progress::Pending);
-            }
+            return self.run(call, vec![Step::Move { from, to }]);
+        }
+
+        let path = paths::resolve(target, &typed)?;
+        let is_file = naming == Naming::File && !typed.ends_with('/');
+        let request = if is_file {
+            files::create(&path, "")?
+        } else {
+            directories::create_directory(&path)?
         };
-        self.requests.insert(id, (call, outcome));
+        let outcome = Outcome::Created { path, is_file };
+        self.creations.insert(request, (call.clone(), outcome));
         Ok(Progress::Pending)
     }
+
+    fn run(&mut self, call: &Call, steps: Vec<Step>) -> Result<Progress> {
+        let mut batch = Batch::new(steps);
+        let Some(request) = batch.start_next()? else {
+            return Ok(Progress::Done);
+        };
+        self.batches.insert(request, (call.clone(), batch));
+        Ok(Progress::Pending)
+    }
+}
+
+impl Ended {
+    const fn new(call: Call, outcome: Outcome, result: Result) -> Self {
+        Self {
+            call,
+            outcome,
+            result,
+        }
+    }
+
+    const fn unchanged(call: Call, result: Result) -> Self {
+        Self::new(call, Outcome::Changed(Vec::new()), result)
+    }
+}
+
+/// Checks that a path may be renamed or deleted.
+fn check_changeable(call: &Call, path: &str) -> Result {
+    if call.project().is_ok_and(|root| root == path) {
+        let message = "this is the project's root; choose a file in it";
+        return Err(Error::failed(message));
+    }
+    directories::check_writable(paths::split(path).0)
+}
+
+/// Closes the windows of files that are about to go. Later, they would hold the only copy of their
+/// text, and ask to be saved.
+fn close_saved_windows(targets: &[String]) {
+    if is_acme() {
+        return;
+    }
+    let is_going = |body: BufferInfo| {
+        let is_target = targets.iter().any(|it| paths::is_within(&body.name, it));
+        is_target && body.is_file() && !body.is_modified()
+    };
+
+    for window in session::windows() {
+        if session::buffer(window.body).is_ok_and(is_going) {
+            // Without the optional permission, the window stays.
+            proposals::propose(&[Change::Close(window.id)]).ok();
+        }
+    }
+}
+
+fn is_acme() -> bool {
+    desk::setting("preset").as_deref() == Some("acme")
+}
+
+/// Names a directory by its path from the project's root. A package often has its project's name.
+fn place(call: &Call, directory: &str) -> String {
+    let root = call.project().unwrap_or_default();
+    match directory.strip_prefix(&root) {
+        Some(below) if !root.is_empty() && below.starts_with('/') => format!("{}/", &below[1..]),
+        _ => format!("{}/", paths::split(directory).1),
+    }
+}
+
+/// Returns the path itself if it is a directory, or else the one that contains it.
+fn directory_for(path: &str) -> &str {
+    if is_directory(path) {
+        return path;
+    }
+    paths::split(path).0
+}
+
+fn is_directory(path: &str) -> bool {
+    files::kind(path) == Ok(DIRECTORY)
+}
+
+/// Names some paths in the title of a question.
+pub fn subject(all: &[String]) -> String {
+    match all {
+        [path] if is_directory(path) => format!("all of {}/", paths::split(path).1),
+        [path] => paths::split(path).1.into(),
+        _ => format!("{} items", all.len()),
+    }
+}
+
+/// Lists them below it, if there are several.
+fn names(all: &[String]) -> String {
+    if all.len() == 1 {
+        return String::new();
+    }
+
+    let line = |path: &String| subject(std::slice::from_ref(path)) + "\n";
+    let mut text = String::from_iter(all.iter().take(NAMED_COUNT_MAX).map(line));
+    if all.len() > NAMED_COUNT_MAX {
+        text += &format!("and {} more\n", all.len() - NAMED_COUNT_MAX);
+    }
+    text
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::directories::{DirectoryEntry, Listing};
-use apex_sdk::panels::Row;
+use apex_sdk::panels::{Row, TableRow};
 use apex_sdk::{Error, Result};
 
 use crate::paths;
@@ -71,14 +71,14 @@ impl Outline {
         self.expanded.retain(|other, _| keeps(other));
     }
 
-    pub fn rows(&self, marks: &Marks) -> Vec<Row> {
+    pub fn rows(&self, marks: &Marks) -> Vec<TableRow> {
         let root = Row::new(&self.root, 0).branch(true);
-        let mut rows = vec![root.text(paths::split(&self.root).1, "markup.bold")];
+        let mut rows = vec![root.text(paths::split(&self.root).1, "markup.bold").into()];
         self.add_rows(&mut rows, &self.root, 1, marks);
         rows
     }
 
-    fn add_rows(&self, rows: &mut Vec<Row>, directory: &str, depth: u32, marks: &Marks) {
+    fn add_rows(&self, rows: &mut Vec<TableRow>, directory: &str, depth: u32, marks: &Marks) {
         let Some(listing) = self.expanded.get(directory) else {
             return;
         };
@@ -90,13 +90,17 @@ impl Outline {
                 break;
             }
             let path = format!("{directory}/{}", entry.name);
-            rows.push(self.row(entry, &path, depth, marks));
+            let row = TableRow::from(self.row(entry, &path, depth, marks));
+            rows.push(match entry.kind {
+                DIRECTORY => row,
+                _ => row.file_icon(&entry.name),
+            });
             self.add_rows(rows, &path, depth + 1, marks);
             shown_count += 1;
         }
         if listing.truncated || shown_count < listing.entries.len() {
             let more = Row::new(format!("more in {directory}"), depth);
-            rows.push(more.text("… more; use Open file", DIM));
+            rows.push(more.text("… more; use Open file", DIM).into());
         }
     }
 
@@ -159,7 +163,7 @@ mod tests {
 
     fn lines(outline: &Outline, status: &str) -> Vec<String> {
         let rows = outline.rows(&Marks::parse("/p", status.as_bytes()));
-        let line = |row: Row| {
+        let line = |TableRow { row, .. }| {
             let text: String = row.segments.into_iter().map(|it| it.text).collect();
             " ".repeat(row.depth as usize) + &text
         };

@@ -11,8 +11,8 @@ const AFTER: &str = "lsp.did-rename";
 const DEADLINE_MS: u32 = 7000;
 
 pub struct Renaming {
-    pub from: String,
-    pub to: String,
+    from: String,
+    to: String,
     step: Step,
     warning: Option<String>,
 }

@@ -1,11 +1,11 @@
 //! The panel of one project, kept in step with the disk and the focus.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::panels::{self, Panel, Table, TableRow};
 use apex_sdk::types::CallId;
 use apex_sdk::{
-    ErrorKind, Event, RequestEvent, Result, WindowId, directories, files, repository, session,
-    storage, viewports,
+    ErrorKind, Event, RequestEvent, Result, Side, WindowId, directories, files, repository,
+    session, storage, viewports,
 };
 
 use crate::outline::Outline;
@@ -16,16 +16,21 @@ use crate::status::Status;
 const SUFFIX: &str = "/+tree";
 /// The stored paths of the expanded directories, separated by NUL.
 const EXPANDED: &str = "expanded";
-const COMMAND_KEYS: [(&str, &str); 7] = [
+const KEYS: [(&str, &str); 13] = [
     ("Space", "TreeOpen"),
     ("a", "NewFile"),
+    ("Shift-A", "NewFolder"),
     ("r", "RenameFile"),
     ("F2", "RenameFile"),
     ("d", "DeleteFile"),
     ("Delete", "DeleteFile"),
-    ("q", "Tree"),
+    ("c", "TreeCopy"),
+    ("Ctrl-C", "TreeCopy"),
+    ("x", "TreeCut"),
+    ("Ctrl-X", "TreeCut"),
+    ("p", "TreePaste"),
+    ("Ctrl-V", "TreePaste"),
 ];
-const ACTION_KEYS: [(&str, &str); 2] = [("j", "cursor-down"), ("k", "cursor-up")];
 
 pub struct View {
     outline: Outline,
@@ -33,7 +38,7 @@ pub struct View {
     /// The request that watches the expanded directories, and their paths.
     watch: Option<(u64, Vec<String>)>,
     /// The rows that the panel has.
-    shown: Vec<Row>,
+    shown: Vec<TableRow>,
     /// The row to make current.
     current: Option<String>,
     /// Whether the rows may differ from those shown.
@@ -86,21 +91,20 @@ impl View {
 
     /// Opens the panel, which takes the keyboard if there is a command.
     pub fn show(&mut self, focus: Option<CallId>) -> Result {
-        let commands = COMMAND_KEYS.map(|(keys, command)| Binding::to_command(keys, command));
-        let actions = ACTION_KEYS.map(|(keys, action)| Binding::to_action(keys, action));
-        keymaps::bind(
-            &Scope::Output(self.name()),
-            &[&commands[..], &actions].concat(),
-        )?;
-        let panel = Panel {
-            name: self.name(),
-            side: 0,
-            size: 0,
-            activate: "TreeOpen".into(),
-            toggle: String::new(),
+        let keys = KEYS.map(|(keys, command)| Binding::to_command(keys, command));
+        keymaps::bind(&Scope::Output(self.name()), &keys)?;
+
+        let table = Table {
+            panel: Panel {
+                activate: "TreeOpen".into(),
+                ..Panel::new(&self.name(), Side::Left)
+            },
+            on_check: String::new(),
+            on_drop: "TreeDrop".into(),
+            multiple: true,
         };
         self.shown = self.outline.rows(&self.status.marks);
-        panels::show(&panel, &self.shown, self.current.take().as_deref(), focus)
+        panels::show_table(&table, &self.shown, self.current.take().as_deref(), focus)
     }
 
     pub fn close(self) -> Result {
@@ -205,7 +209,7 @@ impl View {
         }
         let rows = self.outline.rows(&self.status.marks);
         if rows != self.shown || self.current.is_some() {
-            match panels::update(&self.name(), &rows, self.current.take().as_deref()) {
+            match panels::update_table(&self.name(), &rows, self.current.take().as_deref()) {
                 Err(error) if error.kind() == ErrorKind::NotFound => self.is_changed = true,
                 result => self.shown = result.map(|()| rows)?,
             }

@@ -224,3 +224,64 @@ fn a_project_gets_its_tree_back_after_a_switch_and_in_a_new_ui() {
     ui.wait_for("beside.txt");
     ui.wait_gone("main.txt");
 }
+
+#[test]
+fn a_deleted_file_takes_its_window_with_it() {
+    let mut editor = project(true);
+    editor.command("New next.txt");
+    editor.ui.wait_tag("src/next.txt");
+
+    editor.command("DeleteFile");
+    editor.ui.choose(1);
+    editor.ui.wait_tag("src/main.txt");
+    editor.ui.wait_gone("next.txt");
+}
+
+#[test]
+fn selected_files_are_copied_moved_and_deleted_together() {
+    const SHIFT_DOWN: &str = "\x1b[1;2B";
+    let mut editor = project(true);
+    let files = editor.home.files();
+    editor.ui.keys(TREE);
+    editor.ui.wait_for("next.txt");
+
+    editor.ui.keys(&format!("{SHIFT_DOWN}r"));
+    editor.ui.wait_for("several files cannot get one name");
+    editor.ui.keys("\x03\x16");
+    editor.ui.wait_for("next-copy.txt");
+    let copy = fs::read_to_string(files.join("src/main-copy.txt"));
+    assert_eq!(copy.unwrap(), "the main file\n");
+
+    editor.ui.keys(&format!("{SHIFT_DOWN}x/out\rp"));
+    editor.ui.wait_for("▾ out");
+    editor.ui.keys(&format!("/next-copy\r{SHIFT_DOWN}d"));
+    editor.ui.wait_for("Move 2 items to the trash?");
+    assert_eq!(fs::read_dir(files.join("out")).unwrap().count(), 2);
+    editor.ui.choose(1);
+    editor.ui.wait_gone("to the trash?");
+    editor.ui.wait_for("main-copy.txt");
+    editor.ui.wait_gone("next");
+    assert_eq!(fs::read_dir(files.join("out")).unwrap().count(), 0);
+}
+
+#[test]
+fn a_dragged_file_moves_after_a_question_and_replaces_none() {
+    let mut editor = project(true);
+    let files = editor.home.files();
+    editor.home.file("out/main.txt", b"another\n");
+    editor.ui.keys(TREE);
+
+    for (name, outcome) in [("main.txt", "would be there twice"), ("next.txt", "▾ out")] {
+        let [from, to] = [&format!("    {name}"), "▸ out"].map(|text| editor.ui.wait_for(text));
+        let report = |(x, y): (u16, u16), end| format!("\x1b[<0;{};{}{end}", x + 6, y + 1);
+        editor.ui.keys(&(report(from, 'M') + &report(to, 'm')));
+        editor.ui.wait_for(&format!("Move {name} into out/?"));
+        editor.ui.choose(1);
+        editor.ui.wait_for(outcome);
+    }
+
+    let read = |name| fs::read_to_string(files.join(name)).unwrap();
+    assert_eq!(read("out/main.txt"), "another\n");
+    assert_eq!(read("out/next.txt"), "the next file\n");
+    assert!(!files.join("src/next.txt").exists());
+}
