@@ -22,7 +22,6 @@ pub const STATUS: &[Key] = &[
     ("p", "Git pull"),
     ("Shift-P", "Git push"),
     ("Shift-F", "Git remotes"),
-    ("q", "Status"),
     ("Enter", "GitOpen"),
     ("l", "Log"),
     // With vim keys, `l` and `L` are motions.
@@ -57,7 +56,7 @@ pub const LOG: &[Key] = &[
     ("q", "Git back"),
 ];
 
-pub const OUTPUT: &[Key] = &[("Enter", "GitOpen"), ("q", "Git back")];
+pub const OUTPUT: &[Key] = &[("Enter", "GitOpen")];
 
 pub const DIFF: &[Key] = &[
     ("s", "StageHunk"),

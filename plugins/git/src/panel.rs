@@ -4,7 +4,7 @@ use std::cell::{RefCell, RefMut};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apex_sdk::panels::{self, Row};
+use apex_sdk::panels::{self, Row, TableRow};
 use apex_sdk::{Call, Error, Event, Result, positions, session};
 
 use crate::path::Path;
@@ -30,7 +30,26 @@ impl Selection {
     /// Returns the selection of a command that was run in the panel.
     pub fn of(call: &Call) -> Result<Self> {
         let selection = panels::row_of(call.call).and_then(|id| Self::parse(&id));
-        selection.ok_or_else(|| Error::failed("there is no file in this row; choose another"))
+        selection.ok_or_else(no_file)
+    }
+
+    /// The same for each selected row. A heading counts only alone, because a range passes it.
+    pub fn all_of(call: &Call) -> Result<Vec<Self>> {
+        let ids = panels::selected_rows(call.call);
+        let mut all = Vec::from_iter(ids.iter().filter_map(|id| Self::parse(id)));
+        if ids.len() > 1 {
+            all.retain(|row| row.path.is_some());
+        }
+
+        if all.is_empty() {
+            return Err(no_file());
+        }
+        Ok(all)
+    }
+
+    /// Returns whether it is a file that is better read as a comparison than in itself.
+    pub fn has_diff(&self) -> bool {
+        self.path.is_some() && self.section != Section::Conflicts
     }
 
     pub fn items<'a>(&self, status: &'a Status) -> &'a [Item] {
@@ -251,7 +270,7 @@ impl View {
     fn current(&self) -> Option<Selection> {
         let cursor = session::selection_of(panels::window_of(&self.name())?, 0).ok()?;
         let place = positions::to_line_column(self.watcher.buffer()?, cursor.at.q0, 0).ok()?;
-        Selection::parse(&self.rows().get(place.line as usize)?.id)
+        Selection::parse(&self.rows().get(place.line as usize)?.row.id)
     }
 
     fn set_status(&mut self, status: Result<Status>) {
@@ -265,46 +284,54 @@ impl View {
             return Ok(());
         }
         let current = current.as_ref().map(Selection::id);
-        panels::update(&self.name(), &self.rows(), current.as_deref())
+        panels::update_table(&self.name(), &self.rows(), current.as_deref())
     }
 
-    fn rows(&self) -> Vec<Row> {
+    fn rows(&self) -> Vec<TableRow> {
         match &self.status {
             Some(Ok(status)) => rows(status, &self.collapsed),
             Some(Err(error)) => {
                 let reason = error.message.lines().next().unwrap_or_default();
-                vec![Row::new("error", 0).text(reason, "error")]
+                vec![Row::new("error", 0).text(reason, "error").into()]
             }
             None => Vec::new(),
         }
     }
 }
 
+fn no_file() -> Error {
+    Error::failed("there is no file in this row; choose another")
+}
+
 fn successor(status: &Status, moved: &Selection) -> Option<Selection> {
     moved.successor(status).map(Selection::item)
 }
 
-fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
-    let note = |id: &str, depth, text: &str| Row::new(id, depth).text(text, "ui.virtual");
-    let mut rows = vec![Row::new("branch", 0).text(&status.branch, "keyword")];
+fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<TableRow> {
+    let line = |id: &str, depth, text: &str, style| Row::new(id, depth).text(text, style).into();
+    let note = |id: &str, depth, text: &str| line(id, depth, text, "ui.virtual");
+
+    let mut rows: Vec<TableRow> = vec![line("branch", 0, &status.branch, "keyword")];
     if let Some(operation) = &status.operation {
         let title = format!("{} in progress", operation.title());
-        rows.push(Row::new("operation", 0).text(title, "warning"));
-        for (index, line) in operation.details().iter().enumerate() {
-            rows.push(Row::new(format!("operation {index}"), 0).text(line, ""));
+        rows.push(line("operation", 0, &title, "warning"));
+        for (index, detail) in operation.details().iter().enumerate() {
+            rows.push(line(&format!("operation {index}"), 0, detail, ""));
         }
         rows.push(note("steps", 0, "m continue, abort"));
     }
     if let Some(bisection) = &status.bisection {
-        rows.push(Row::new("bisection", 0).text("bisect in progress", "warning"));
-        rows.push(Row::new("bisection start", 0).text(format!("started from {bisection}"), ""));
+        let start = format!("started from {bisection}");
+        rows.push(line("bisection", 0, "bisect in progress", "warning"));
+        rows.push(line("bisection start", 0, &start, ""));
     }
     for items in status.items.chunk_by(|a, b| a.section == b.section) {
         let (section, path) = (items[0].section, None);
         let is_expanded = !collapsed.contains(&section);
         let heading = Row::new(Selection { section, path }.id(), 0).branch(is_expanded);
         let count = format!(" {}", items.len());
-        rows.push(heading.text(section.title(), "").text(count, "ui.virtual"));
+        let heading = heading.text(section.title(), "").text(count, "ui.virtual");
+        rows.push(heading.into());
         if is_expanded {
             for item in items.iter().take(SECTION_ROW_COUNT_MAX) {
                 rows.push(row(item));
@@ -324,13 +351,13 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
     rows
 }
 
-fn row(item: &Item) -> Row {
+fn row(item: &Item) -> TableRow {
     let row = Row::new(Selection::item(item).id(), 1);
     file_row(row, item.letter, &item.path, item.origin.as_ref())
 }
 
 /// Puts the file's name first, because a panel is narrow.
-pub fn file_row(row: Row, letter: char, path: &Path, origin: Option<&Path>) -> Row {
+pub fn file_row(row: Row, letter: char, path: &Path, origin: Option<&Path>) -> TableRow {
     // The marks are those of the file tree. Scripts get git's own letters.
     let (letter, style) = match letter {
         'A' => ('A', "diff.plus"),
@@ -347,7 +374,9 @@ pub fn file_row(row: Row, letter: char, path: &Path, origin: Option<&Path>) -> R
     let details = details
         .filter(|it| !it.is_empty())
         .map(|it| format!(" {it}"));
-    row.text(format!("{letter} "), style)
+    TableRow::from(row)
+        .file_icon(name)
+        .text(format!("{letter} "), style)
         .text(name, "")
         .text(String::from_iter(details), "ui.virtual")
 }
@@ -362,10 +391,10 @@ mod tests {
         let status = Status::parse(String::from_iter(files).as_bytes());
         let rows = rows(&status, &BTreeSet::new());
         assert_eq!(
-            BTreeSet::from_iter(rows.iter().map(|it| &it.id)).len(),
+            BTreeSet::from_iter(rows.iter().map(|it| &it.row.id)).len(),
             rows.len()
         );
-        let selections = rows.iter().filter_map(|row| Selection::parse(&row.id));
+        let selections = rows.iter().filter_map(|row| Selection::parse(&row.row.id));
         let counts: Vec<_> = selections.map(|it| it.items(&status).len()).collect();
         assert_eq!(counts, [vec![1002], vec![1; 1000]].concat());
     }

@@ -174,7 +174,9 @@ impl State {
         let (at, _) = locate(call)?;
         let visit = self.browser.visit(call, &at);
         match line.split_once(' ').unwrap_or((line, "")) {
-            ("row" | "back" | "seen" | "show" | "before", "") => self.route(call, line).await,
+            ("row" | "click" | "back" | "seen" | "show" | "before", "") => {
+                self.route(call, line).await
+            }
             ("discard", "") => {
                 self.route(call, line).await?;
                 workflow::reload(&at).await;
@@ -255,7 +257,11 @@ impl State {
     async fn resolve(&self, call: &Call, choice: Choice) -> Result {
         let buffer = call.body()?;
         if let Some((Kind::Status, at)) = Kind::of(&buffer) {
-            let row = Selection::of(call)?;
+            let [row] = &Selection::all_of(call)?[..] else {
+                return Err(Error::failed(
+                    "conflicts are resolved one by one; select one row",
+                ));
+            };
             if row.section != Section::Conflicts {
                 return Err(Error::failed("this row is not a conflict; choose another"));
             }
@@ -265,7 +271,7 @@ impl State {
             ctx.end(&outcome).await;
             self.browser
                 .panel
-                .update(&at, at.status().await?, Some(&row))?;
+                .update(&at, at.status().await?, Some(row))?;
             return self.conclude(ctx, outcome).await;
         }
         if conflict::find(&file::read(&buffer).unwrap_or_default()).is_empty()

@@ -1,6 +1,6 @@
 //! The tool's panels and comparisons. Each is named after its repository.
 
-use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::panels::{self, Panel, Table, TableRow};
 use apex_sdk::{BufferInfo, Call, Result, comparisons};
 
 use crate::repository::Repository;
@@ -55,13 +55,13 @@ impl Kind {
     pub fn show_panel(
         self,
         root: &str,
-        rows: &[Row],
+        rows: &[TableRow],
         current: Option<&str>,
         focus: Option<&Call>,
     ) -> Result {
         self.bind_panel(root)?;
         let activate = match self {
-            Self::Status => "GitOpen",
+            Self::Status => "Git click",
             _ => "Diff",
         };
         let options = Panel {
@@ -71,7 +71,11 @@ impl Kind {
             activate: activate.into(),
             toggle: String::new(),
         };
-        panels::show(&options, rows, current, focus.map(|it| it.call))
+        let table = Table {
+            multiple: self == Self::Status,
+            ..options.into()
+        };
+        panels::show_table(&table, rows, current, focus.map(|it| it.call))
     }
 
     /// Binds a panel's keys, and has the comparison follow its rows.

@@ -20,8 +20,10 @@ const KEYS: [(&str, &str); 12] = [
 ];
 
 pub fn bind_panel(name: &str) -> Result {
-    let keys = KEYS.map(|(key, argument)| Binding::to_command(key, &format!("Test {argument}")));
-    keymaps::bind(&Scope::Output(name.into()), &keys)
+    // apex closes every panel with that key.
+    let own = KEYS.iter().filter(|(_, argument)| *argument != "hide");
+    let keys = own.map(|(key, argument)| Binding::to_command(key, &format!("Test {argument}")));
+    keymaps::bind(&Scope::Output(name.into()), &Vec::from_iter(keys))
 }
 
 pub fn usage() -> Error {

@@ -115,6 +115,10 @@ impl Project {
         panels::show(&panel, &self.tree.rows, current, focus.map(|it| it.call))
     }
 
+    pub fn is_shown(&self) -> bool {
+        panels::window_of(&self.panel()).is_some()
+    }
+
     pub fn hide(&self) -> Result {
         panels::close(&self.panel())
     }

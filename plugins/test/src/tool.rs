@@ -15,6 +15,9 @@ use crate::project::{OUTPUT_SUFFIX, PANEL_SUFFIX, Project};
 use crate::results::{Selection, Suite};
 use crate::run::Request;
 
+/// A tool can have eight panels, and one that is closing still counts.
+const PANEL_COUNT_MAX: usize = 6;
+
 /// The projects by their roots.
 #[derive(Default)]
 pub struct Tests(BTreeMap<String, Project>);
@@ -48,7 +51,10 @@ impl Tool for Tests {
         let own = name
             .strip_suffix(PANEL_SUFFIX)
             .or(name.strip_suffix(OUTPUT_SUFFIX));
-        let project = self.project(&own.map_or_else(|| call.project(), |it| Ok(it.into()))?);
+        let root = own.map_or_else(|| call.project(), |it| Ok(it.into()))?;
+        self.make_room(&root)?;
+
+        let project = self.project(&root);
         match call.arguments() {
             _ if call.name() == "TestRow" => project.activate(&call)?,
             "stop" => project.stop(),
@@ -94,6 +100,17 @@ impl Tool for Tests {
 }
 
 impl Tests {
+    /// Hides another project's panel if this one could not have its own. The results stay.
+    fn make_room(&self, root: &str) -> Result {
+        let others = self.0.iter().filter(|(own, _)| *own != root);
+        let shown = Vec::from_iter(others.filter(|(_, project)| project.is_shown()));
+
+        let excess = (shown.len() + 1).saturating_sub(PANEL_COUNT_MAX);
+        shown[..excess]
+            .iter()
+            .try_for_each(|(_, project)| project.hide())
+    }
+
     fn project(&mut self, root: &str) -> &mut Project {
         self.0
             .entry(root.into())

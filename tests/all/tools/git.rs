@@ -9,6 +9,7 @@ mod log;
 mod output;
 mod random;
 mod review;
+mod rows;
 mod signing;
 mod staging;
 mod twin;

@@ -63,18 +63,29 @@ impl StatusRequest<'_> {
         staging::open(self.at, item).await
     }
 
-    /// Acts on the files of the current row.
+    /// Acts on the files of the selected rows.
     pub async fn act_on_row(&self, action: Action) -> Result {
-        let selection = Selection::of(self.call)?;
-        let shown = self.panel.shown(self.at, &selection);
+        let selections = Selection::all_of(self.call)?;
+        let shown = Vec::from_iter(selections.iter().map(|it| self.panel.shown(self.at, it)));
         let status = self.at.status().await?;
-        let items = selection.items(&status);
-        if items.is_empty() || shown.is_some_and(|shown| shown != items) {
-            self.panel.update(self.at, status, None)?;
-            return Err(index_changed());
+
+        let mut items = Vec::new();
+        for (selection, shown) in selections.iter().zip(shown) {
+            let own = selection.items(&status);
+            if own.is_empty() || shown.is_some_and(|shown| shown != own) {
+                self.panel.update(self.at, status, None)?;
+                return Err(index_changed());
+            }
+            items.extend_from_slice(own);
         }
-        self.act_on_files(action, items).await?;
-        self.show_rest(&selection, None).await
+
+        let is_mixed = items.iter().any(|item| item.section != items[0].section);
+        if is_mixed && action == Action::Discard {
+            let message = "nothing was discarded; select the files of only one section";
+            return Err(Error::failed(message));
+        }
+        self.act_on_files(action, &items).await?;
+        self.show_rest(&selections[0], None).await
     }
 
     /// Acts on the selection in the comparison, or without one on its whole file.
@@ -176,7 +187,9 @@ impl StatusRequest<'_> {
         match action {
             Action::Discard => discard::whole_files(self.call, self.at, items).await,
             Action::Move(to) => {
-                staging::check_direction(to, items[0].section)?;
+                for item in items {
+                    staging::check_direction(to, item.section)?;
+                }
                 staging::move_items(self.at, to, items).await
             }
         }

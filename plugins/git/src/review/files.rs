@@ -4,7 +4,7 @@ use std::cell::{RefCell, RefMut};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apex_sdk::panels::{self, Row};
+use apex_sdk::panels::{self, Row, TableRow};
 use apex_sdk::{Call, Error, Event, Result};
 
 use crate::diff::change::Change;
@@ -157,7 +157,7 @@ impl Review {
                 (old.panel() == Some(Kind::Review)).then(|| self.first(old.path()))
             })?;
         }
-        panels::update(&name, &self.rows(), None)
+        panels::update_table(&name, &self.rows(), None)
     }
 
     fn find(&self, path: &Path) -> Option<&Change> {
@@ -193,15 +193,16 @@ impl Review {
         self.listed().iter().filter(is_unseen).collect()
     }
 
-    fn rows(&self) -> Vec<Row> {
-        let note = |id: &str, text: String| Row::new(id, 0).text(text, "ui.virtual");
+    fn rows(&self) -> Vec<TableRow> {
+        let note = |id: &str, text: String| Row::new(id, 0).text(text, "ui.virtual").into();
         let unseen = BTreeSet::from_iter(self.unseen().into_iter().map(|it| &it.path));
         let count = self.listing.changes.len();
         let seen_count = self.listed().len() - unseen.len();
-        let mut rows = vec![Row::new("title", 0).text(&self.source.title, "keyword")];
+        let title = Row::new("title", 0).text(&self.source.title, "keyword");
+        let mut rows: Vec<TableRow> = vec![title.into()];
         rows.push(note("count", format!("{seen_count} of {count} seen")));
         if self.listing.message.is_some() {
-            rows.push(Row::new(MESSAGE, 0).text("Commit message", ""));
+            rows.push(Row::new(MESSAGE, 0).text("Commit message", "").into());
         }
         for Change {
             path,

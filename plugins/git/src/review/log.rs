@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_sdk::panels::{self, Row};
+use apex_sdk::panels::{self, Row, TableRow};
 use apex_sdk::{Call, Error, Event, Result, session, viewports};
 
 use crate::path::Path;
@@ -138,7 +138,7 @@ impl Logs {
             // The running git may have read the old commits.
             log.watcher.is_stale |= std::mem::take(&mut log.reading).is_running();
             let current = new.as_ref().map(Entry::id);
-            panels::update(&Kind::Log.name(&at.root), &log.rows(), current.as_deref())?;
+            panels::update_table(&Kind::Log.name(&at.root), &log.rows(), current.as_deref())?;
         }
         Ok(new.filter(|new| new.hash != old.hash))
     }
@@ -165,7 +165,7 @@ impl Logs {
                 && Kind::Log.is_open(&at.root)
             {
                 log.listing = listing;
-                panels::update(&Kind::Log.name(&at.root), &log.rows(), None)?;
+                panels::update_table(&Kind::Log.name(&at.root), &log.rows(), None)?;
             }
         }
         Ok(())
@@ -197,16 +197,16 @@ impl Log {
             })
     }
 
-    fn rows(&self) -> Vec<Row> {
+    fn rows(&self) -> Vec<TableRow> {
         let title = format!("Log of {}", title(self.path.as_ref()));
-        let mut rows = vec![Row::new("title", 0).text(title, "keyword")];
+        let mut rows = vec![Row::new("title", 0).text(title, "keyword").into()];
         rows.extend(self.listing.entries.iter().map(Entry::row));
         let note = match self.listing.rest {
             Rest::None => return rows,
             Rest::Unread => "Reading older commits…",
             Rest::TooMany => CUT,
         };
-        rows.push(Row::new("rest", 0).text(note, "ui.virtual"));
+        rows.push(Row::new("rest", 0).text(note, "ui.virtual").into());
         rows
     }
 }
@@ -281,13 +281,16 @@ impl Entry {
         format!("{COMMIT}{}", self.hash)
     }
 
-    fn row(&self) -> Row {
+    fn row(&self) -> TableRow {
         let (detail, subject) = self.summary.split_once('\t').unwrap_or((&self.summary, ""));
-        let mut row = Row::new(self.id(), 0).text(format!("{detail:32.32} "), "ui.virtual");
-        if !self.names.is_empty() {
-            row = row.text(format!("({:.60}) ", self.names), "keyword");
-        }
-        row.text(format!("{subject:.120}"), "")
+        let names = match self.names.as_str() {
+            "" => String::new(),
+            names => format!("({names:.60}) "),
+        };
+
+        TableRow::from(Row::new(self.id(), 0).text(format!("{detail:.30}"), "ui.virtual"))
+            .column(names, "keyword")
+            .text(format!("{subject:.120}"), "")
     }
 }
 

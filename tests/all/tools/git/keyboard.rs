@@ -19,13 +19,16 @@ pub(super) fn menu(editor: &mut Editor, key: &str) {
     editor.ui.wait_gone("Stage file");
 }
 
-/// Closes the panel, without which the comparison does not follow its file.
-fn freeze_diff(editor: &Editor) {
+/// Shows the comparison again without the panel, so that it does not follow its file.
+fn freeze_diff(editor: &mut Editor) {
     // The status says this once the comparison has the keyboard.
     editor.ui.wait_for("[read-only]");
     let panel = editor.home.window_id("+Status");
     editor.home.ok(&["window", "-w", &panel, "exec", "Del"]);
     editor.ui.wait_gone("Changed 1");
+    editor.ui.wait_gone("[read-only]");
+    menu(editor, "D");
+    editor.ui.wait_for("[read-only]");
     // These run more of git than a refresh that had already begun.
     for command in ["Status", "Diff"] {
         editor.window(&["exec", command]);
@@ -161,7 +164,7 @@ fn a_diff_of_an_older_index_stages_nothing() {
     menu(&mut editor, "g");
     editor.ui.wait_for("Changed 1");
     editor.ui.keys("d");
-    freeze_diff(&editor);
+    freeze_diff(&mut editor);
     editor.home.file("a.txt", b"same\nold\nmore\n");
     editor.home.git(&["add", "."]);
     editor.home.file("a.txt", b"same\nnewer\nmore\n");
@@ -184,7 +187,7 @@ fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
     menu(&mut editor, "g");
     editor.ui.wait_for("Changed 1");
     menu(&mut editor, "D");
-    freeze_diff(&editor);
+    freeze_diff(&mut editor);
     editor.home.file("a.txt", b"new\nunseen\n");
     editor.ui.keys("S");
     editor.ui.wait_for("the file changed meanwhile");

@@ -1,0 +1,54 @@
+//! The rows of the status panel: a click on one, and commands for several.
+
+use apex_tests::harness::pty::Button;
+use apex_tests::harness::{Editor, Home};
+
+const SHIFT_DOWN: &str = "\x1b[1;2B";
+
+/// Shows the status of three changed files and a new one.
+fn show_status() -> Editor {
+    let home = Home::new();
+    let start = home.file("start", b"START\n");
+    let write = |text: &str| {
+        ["a", "b", "c"].map(|name| home.file(name, format!("{text} {name}\n").as_bytes()))
+    };
+    write("old");
+    home.commit_files();
+    write("new");
+    home.file("d", b"untracked\n");
+    home.ok(&["trust"]);
+
+    let mut editor = Editor::open(home, "git", &start);
+    editor.command("Status");
+    editor.ui.wait_for("Changed 3");
+    editor
+}
+
+#[test]
+fn a_click_shows_the_diff_which_closes_with_the_panel() {
+    let mut editor = show_status();
+    let row = editor.ui.wait_for("M b");
+    editor.ui.click(Button::B1, row);
+    editor.ui.wait_for("old b");
+
+    editor.ui.keys("q");
+    editor.ui.wait_gone("old b");
+    editor.ui.wait_for("START");
+    assert!(!editor.home.ok(&["window", "ls"]).contains("+Diff"));
+}
+
+#[test]
+fn selected_files_are_staged_together_and_so_are_successive_ones() {
+    let mut editor = show_status();
+    let staged = |editor: &Editor| editor.home.git_output(&["diff", "--cached", "--name-only"]);
+
+    // The range passes the heading of the new files.
+    editor.ui.keys(&format!("jj{SHIFT_DOWN}{SHIFT_DOWN}x"));
+    editor.ui.wait_for("nothing was discarded");
+    editor.ui.keys("s");
+    editor.ui.wait_for("Staged 2");
+    assert_eq!(staged(&editor), "c\nd\n");
+
+    editor.ui.keys("ss");
+    editor.ui.wait_for("Staged 4");
+}
