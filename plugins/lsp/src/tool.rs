@@ -104,11 +104,12 @@ impl Tool for Lsp {
             call.name(),
             "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
         );
+        let is_outline =
+            call.name() == "Symbols" && call.arguments().is_empty() && call.is_interactive();
+        let has_fallback = is_outline || call.name() == "Format";
         let supplier = self.workspace.supplier(&body).filter(|_| navigates);
         let served = match supplier.map_or_else(|| self.workspace.require(body.id), Ok) {
-            Err(error) if call.name() == "Format" => {
-                return Err(format::without_server(error));
-            }
+            Err(error) if has_fallback => return Err(format::without_server(error)),
             served => served?,
         };
         let context = Rc::new(Context::new(call, served));

@@ -110,7 +110,7 @@ async fn file_formatter(context: &Context) -> Result<&Rc<Server>> {
     }
 }
 
-/// Marks the reason that no server formats a file, so that the UI tries `fmt` instead.
+/// Marks the reason that no server takes a command, so that the UI tries its fallback instead.
 pub fn without_server(error: Error) -> Error {
     if error.is_not_allowed() {
         return error;

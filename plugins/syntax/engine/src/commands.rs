@@ -8,7 +8,7 @@ use apex_sdk::{BufferInfo, Call, Error, Result, Rope, Selector, Span, editor};
 
 use crate::document::Parsed;
 use crate::languages::{Language, Run, properties_of};
-use crate::structure;
+use crate::structure::{self, Definition};
 
 const DEFINITION_COUNT_MAX: usize = 50_000;
 const PICKER_BATCH_COUNT: usize = 1024;
@@ -58,14 +58,14 @@ impl Expansion {
 /// Shows the definitions in a picker, or prints them for a script.
 pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
     let text = parsed.text;
-    let mut names = structure::definitions(parsed);
-    names.truncate(DEFINITION_COUNT_MAX);
+    let mut all = structure::definitions(parsed);
+    all.truncate(DEFINITION_COUNT_MAX);
     if !call.is_interactive() {
-        let line = |name: Range<usize>| {
+        let line = |Definition { name, .. }| {
             let (line, column) = line_and_column(text, name.start);
             format!("{}:{line}:{column}: {}\n", buffer.name, excerpt(text, name))
         };
-        return call.print(&names.into_iter().map(line).collect::<String>());
+        return call.print(&all.into_iter().map(line).collect::<String>());
     }
     let options = Picker {
         title: "Structure".into(),
@@ -75,11 +75,13 @@ pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
         alternate: String::new(),
     };
     let picker = overlays::pick(call.call, &options)?;
-    let item = |name: &Range<usize>| {
-        let (line, column) = line_and_column(text, name.start);
+    let item = |(definition, owner): (&Definition, Option<&Definition>)| {
+        let (line, column) = line_and_column(text, definition.name.start);
+        let owner = owner.map(|owner| excerpt(text, owner.name.clone()) + ".");
+        let source = excerpt(text, text.line_to_char(line as usize - 1)..text.len_chars());
         Item {
-            label: excerpt(text, name.clone()),
-            detail: excerpt(text, text.line_to_char(line as usize - 1)..text.len_chars()),
+            label: owner.unwrap_or_default() + &excerpt(text, definition.name.clone()),
+            detail: format!("{line}: {source}"),
             location: Some(Location {
                 path: buffer.name.clone(),
                 line,
@@ -87,13 +89,9 @@ pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
             }),
         }
     };
-    for batch in names.chunks(PICKER_BATCH_COUNT) {
-        overlays::add_items(
-            picker,
-            0,
-            &batch.iter().map(item).collect::<Vec<_>>(),
-            false,
-        )?;
+    let items = Vec::from_iter(all.iter().zip(structure::owners(&all)).map(item));
+    for batch in items.chunks(PICKER_BATCH_COUNT) {
+        overlays::add_items(picker, 0, batch, false)?;
     }
     overlays::add_items(picker, 0, &[], true)
 }

@@ -25,24 +25,65 @@ pub fn enclosing(parsed: Parsed, chars: &Range<usize>) -> Option<Range<usize>> {
         .map(|node| parsed.chars(node))
 }
 
-/// Returns the name of each definition as a range of code points, in order.
-pub fn definitions(parsed: Parsed) -> Vec<Range<usize>> {
+/// Ranges of code points.
+pub struct Definition {
+    pub name: Range<usize>,
+    pub whole: Range<usize>,
+}
+
+/// Returns the definitions in the order of their names.
+pub fn definitions(parsed: Parsed) -> Vec<Definition> {
     let query = parsed.language.tags();
-    let mut names = Vec::new();
+    let mut all = Vec::new();
     parsed.matches(query, 0..parsed.text.len_bytes(), |found| {
         let captured = |prefix: &str| {
             let mut captures = found.captures().iter();
             captures
                 .find(|capture| query.capture_names()[capture.index as usize].starts_with(prefix))
         };
-        if let Some(name) = captured("definition.").and(captured("name")) {
-            names.push(parsed.chars(name.node.byte_range()));
+        if let Some((whole, name)) = captured("definition.").zip(captured("name")) {
+            all.push(Definition {
+                name: parsed.chars(name.node.byte_range()),
+                whole: parsed.chars(whole.node.byte_range()),
+            });
         }
     });
     Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
-        names.extend(definitions(part));
+        all.extend(definitions(part));
     });
-    names.sort_by_key(|name| name.start);
-    names.dedup();
-    names
+    all.sort_by_key(|it| it.name.start);
+    all.dedup_by_key(|it| it.name.clone());
+    all
+}
+
+/// Returns for each definition the innermost earlier one that contains it.
+pub fn owners(all: &[Definition]) -> Vec<Option<&Definition>> {
+    let mut open: Vec<&Definition> = Vec::new();
+    let mut owners = Vec::new();
+
+    for definition in all {
+        // Several names can share one declaration.
+        let is_owner = |outer: &&Definition| {
+            outer.whole.start < definition.whole.start && definition.whole.end <= outer.whole.end
+        };
+        open.truncate(open.iter().rposition(is_owner).map_or(0, |at| at + 1));
+        owners.push(open.last().copied());
+        open.push(definition);
+    }
+    owners
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_definition_belongs_to_the_innermost_one_around_it() {
+        let all = [0..50, 5..30, 10..20, 35..50, 60..70, 60..70].map(|whole| Definition {
+            name: whole.clone(),
+            whole,
+        });
+        let starts = owners(&all).into_iter().map(|it| Some(it?.whole.start));
+        assert!(starts.eq([None, Some(0), Some(5), Some(0), None, None]));
+    }
 }
