@@ -284,9 +284,6 @@ impl Apply {
                 .filter(|line| line.starts_with(HEADER_MARK));
             let at = Span::from(0..header.map_or(0, |line| line.chars().count()));
             changes.push(change(results, vec![Splice { at, text }])?);
-            if self.call.is_interactive() {
-                changes.push(Change::Show((results, "#0".into())));
-            }
         }
         proposals::propose(&changes).map(Stage::Proposed)
     }
@@ -331,6 +328,10 @@ impl Apply {
                 if results.is_applied(&window.text()?) {
                     mark_as_applied(buffer, window.version)?;
                 }
+            }
+            // The next key waits for this proposal, and so for the mark before it.
+            if self.call.is_interactive() && !self.starts.is_empty() {
+                proposals::propose(&[Change::Show((buffer, "#0".into()))])?;
             }
         } else if !self.on_disk.is_empty() {
             self.call.print(&self.summary_on_disk())?;
