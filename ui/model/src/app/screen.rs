@@ -2,7 +2,6 @@
 
 pub(super) mod advice;
 pub(super) mod file_row;
-pub(super) mod habits;
 pub(super) mod hints;
 pub(super) mod hotspots;
 pub(super) mod notices;

@@ -1,6 +1,7 @@
 //! Focusing, showing and resizing windows. What depends on the layout is passed on to it.
 
 pub(super) mod columns;
+pub(super) mod habits;
 pub(super) mod home;
 pub(super) mod media;
 pub(super) mod panel;

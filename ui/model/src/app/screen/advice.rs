@@ -117,7 +117,6 @@ impl<'a> Advisor<'a> {
 
         let name = match command {
             "Put NAME" => "save-as",
-            "Snarf" => "copy",
             "History since" => "project-history",
             "History timeline" => "project-timeline",
             "History mark NAME" => "mark-history",

@@ -6,10 +6,9 @@ use apex_core::model::panel::Side;
 use apex_core::model::records::{PANEL_WIDTHS, PANES};
 use apex_core::replica::windows;
 
-use super::home;
+use super::{habits, home};
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::intent::Intent;
-use crate::app::screen::habits;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Direction;
 use crate::layout::Rect;
