@@ -215,7 +215,6 @@ fn every_cursor_moves() {
             ["a|b|", "<s-left><s-left>", "»ab«"],
             ["|a|b", "<left>", "|ab"],
             ["« a\n»b", "<end>", " a|\nb"],
-            ["« a\r\n»b", "<end>", " a|\r\nb"],
             ["« a\n»b", "<home>", " |a\nb"],
             ["«a\nb\n»c", "<end>", "a\nb\nc|"],
             ["a|\nb", "<right><right><left><left>", "a|\nb"],

@@ -19,16 +19,12 @@ pub(super) fn menu(editor: &mut Editor, key: &str) {
     editor.ui.wait_gone("Stage file");
 }
 
-/// Shows the comparison again without the panel, so that it does not follow its file.
+/// Hides the panel, without which the comparison does not follow its file.
 fn freeze_diff(editor: &mut Editor) {
     // The status says this once the comparison has the keyboard.
     editor.ui.wait_for("[read-only]");
-    let panel = editor.home.window_id("+Status");
-    editor.home.ok(&["window", "-w", &panel, "exec", "Del"]);
+    editor.ui.keys("\x1bf");
     editor.ui.wait_gone("Changed 1");
-    editor.ui.wait_gone("[read-only]");
-    menu(editor, "D");
-    editor.ui.wait_for("[read-only]");
     // These run more of git than a refresh that had already begun.
     for command in ["Status", "Diff"] {
         editor.window(&["exec", command]);

@@ -221,6 +221,6 @@ fn in_a_panel() {
     };
     // Each goes to another pane or file, splits the file's pane, or closes the panel.
     let ways_out = "Ctrl-Tab Ctrl-Shift-Tab Esc Alt-Right Ctrl-F4 Alt-0 Alt-2 Alt-3 Ctrl-\\ Ctrl-^ \
-        Alt-D Alt-Shift-L";
+        Alt-D Alt-Shift-L Q";
     check(open, ways_out);
 }
