@@ -110,12 +110,10 @@ impl Watch {
             Some(Flag::Gone) => "gone-from-disk Put",
             None => "",
         };
-        let changes: Vec<_> = session::windows_of(buffer)
-            .into_iter()
-            .map(|window| Change::TagSegment((window, SEGMENT.into(), text.into())))
-            .collect();
-        if !changes.is_empty() {
-            let id = proposals::propose(&changes)?;
+        // One proposal for all would fail if one has closed, as a comparison does for `Merge`.
+        for window in session::windows_of(buffer) {
+            let change = Change::TagSegment((window, SEGMENT.into(), text.into()));
+            let id = proposals::propose(&[change])?;
             self.undecided.insert(id, Proposal::Tags(buffer));
         }
         Ok(())

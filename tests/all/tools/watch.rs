@@ -8,7 +8,7 @@ use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Pty};
 
-use crate::e2e::{TO_END, screen, wait_end};
+use crate::e2e::{PUT, TO_END, screen, wait_end};
 
 #[test]
 fn a_changed_file_is_read_again_unless_that_would_lose_text() {
@@ -124,4 +124,26 @@ fn a_change_at_the_start_of_a_growing_file_is_neither_overwritten_nor_missed() {
     home.run(&["window", "-w", &window, "exec", "Put"]);
     assert!(fs::read(&path).unwrap().starts_with(b"B line"));
     peer.wait_buffer(&path, |buffer| buffer.text().char_at(0) == Some('B'));
+}
+
+#[test]
+fn a_merge_from_the_comparison_clears_the_tag() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"one\n");
+    let mut pty = screen(&home, &path);
+    home.add_tool("watch");
+    home.wait_tool("watch", |tool| tool["state"] == "running");
+
+    for round in 0..3 {
+        pty.keys(&format!("{TO_END}mine{round}\r"));
+        pty.wait_for(&format!("mine{round}"));
+        fs::write(&path, format!("theirs{round}\n")).unwrap();
+        pty.wait_for("newer-on-disk");
+
+        pty.keys(PUT);
+        pty.wait_for("was not written");
+        pty.keys("\x0bFM");
+        pty.wait_for("conflict");
+        pty.wait_gone("newer-on-disk");
+    }
 }
