@@ -36,6 +36,7 @@ impl Tool for Find {
         ("GrepList", "search the project in a panel"),
         ("GrepReplace", "replace in the project"),
         ("GrepRow", "act on the current row of a search's panel"),
+        ("GrepSymbols", "search the project for a name's definition"),
         ("LeaveOut", "leave a change out, or include it again"),
         (
             "Apply",
@@ -44,7 +45,7 @@ impl Tool for Find {
     ];
 
     fn start(&mut self) -> Result {
-        let prompts = ["Files", "Grep", "GrepList", "GrepReplace"];
+        let prompts = ["Files", "Grep", "GrepList", "GrepReplace", "GrepSymbols"];
         overlays::declare_commands(&prompts.map(String::from))
     }
 

@@ -1,4 +1,4 @@
-//! The `Grep` and `GrepEdit` commands.
+//! The `Grep`, `GrepEdit` and `GrepSymbols` commands.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +16,12 @@ use crate::roots::Roots;
 use crate::windows::Windows;
 
 const PANEL_HINT: &str = "Alt-?: keep in a panel";
+const SYMBOLS: &str = "GrepSymbols";
+/// What precedes the name in a definition, in most languages. Go's methods have a receiver.
+const DEFINITION: &str = concat!(
+    r"\b(?:class|def|enum|fn|fun|func|function|interface|module|struct|trait|type)\s+",
+    r"(?:\([^)]*\)\s*)?\w*"
+);
 
 enum Target {
     Picker { id: u64, generation: u64 },
@@ -56,17 +62,21 @@ impl Searches {
     pub fn start(&mut self, root: String, call: Call) -> Result<Progress> {
         let (pattern, is_edit) = (call.arguments().to_owned(), call.name() == "GrepEdit");
         if call.is_interactive() && (!is_edit || pattern.is_empty()) {
+            let title = match call.name() {
+                SYMBOLS => "Definitions in the project, by keyword",
+                _ => "Search project",
+            };
             let options = Picker {
-                title: "Search project".into(),
+                title: title.into(),
                 query: pattern.clone(),
                 directory: root.clone(),
                 live: true,
                 alternate: "edit results".into(),
             };
             let id = overlays::pick(call.call, &options)?;
-            self.search(root.clone(), &pattern, Target::Picker { id, generation: 0 })?;
-            self.latest = Some((call.asked_by, root.clone(), pattern));
-            self.pickers.insert(id, (root, call));
+            self.latest = Some((call.asked_by, root.clone(), pattern.clone()));
+            self.pickers.insert(id, (root.clone(), call));
+            self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
             return Ok(Progress::Pending);
         }
         let target = if is_edit {
@@ -126,10 +136,21 @@ impl Searches {
         } else {
             Filters::split(query)
         };
+
+        let call = match &target {
+            Target::Picker { id, .. } => self.pickers.get(id).map(|(_, call)| call),
+            Target::Script(call) | Target::Window(call) => Some(call),
+        };
+        let text = if call.is_some_and(|it| it.name() == SYMBOLS) && !text.is_empty() {
+            format!("{DEFINITION}{}", regex::escape(text))
+        } else {
+            text.into()
+        };
+
         let search = Search {
             root,
-            query: pattern::query(text, true, &filters),
-            text: text.into(),
+            query: pattern::query(&text, true, &filters),
+            text,
             filters,
             target,
             matches: Vec::new(),

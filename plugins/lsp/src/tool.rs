@@ -104,9 +104,9 @@ impl Tool for Lsp {
             call.name(),
             "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
         );
-        let is_outline =
-            call.name() == "Symbols" && call.arguments().is_empty() && call.is_interactive();
-        let has_fallback = is_outline || call.name() == "Format";
+        let lists_symbols = matches!(call.name(), "Symbols" | "AllSymbols");
+        let opens_picker = lists_symbols && call.arguments().is_empty() && call.is_interactive();
+        let has_fallback = opens_picker || call.name() == "Format";
         let supplier = self.workspace.supplier(&body).filter(|_| navigates);
         let served = match supplier.map_or_else(|| self.workspace.require(body.id), Ok) {
             Err(error) if has_fallback => return Err(format::without_server(error)),

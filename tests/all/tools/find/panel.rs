@@ -131,3 +131,18 @@ fn a_large_replacement_is_one_operation_that_skips_what_has_changed() {
     assert_eq!(on_disk(&editor.home, 1), "mine\n");
     assert_eq!(editor.home.ok(&["cat", &name(0)]), old);
 }
+
+#[test]
+fn a_definition_is_found_by_its_keyword() {
+    let mut editor = project();
+    editor.home.file("a.py", b"x = Shop()\nclass BigShop:\n");
+    editor
+        .home
+        .file("b.go", b"func (s *T) Shop() {}\n// a Shop\n");
+
+    editor.command("GrepSymbols");
+    editor.ui.keys("Shop");
+    editor.ui.wait_for("2/2");
+    editor.ui.wait_for("a.py:2: class BigShop");
+    editor.ui.wait_for("b.go:1: func");
+}
