@@ -29,9 +29,17 @@ pub struct Expansion {
 impl Expansion {
     pub fn expand(&mut self, call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
         let current = self.resume(call, buffer);
-        let Some(larger) = structure::enclosing(parsed, &current.range()).map(Span::from) else {
+        let Some(node) = structure::enclosing(parsed, &current.range()) else {
             return Ok(());
         };
+
+        // A script's steps are the nodes alone.
+        let is_step = |inner: &Span| {
+            let is_larger = inner.q0 <= current.q0 && current.q1 <= inner.q1 && *inner != current;
+            is_larger && call.is_interactive()
+        };
+        let inside = structure::inside_brackets(parsed.text, &node).map(Span::from);
+        let larger = inside.filter(is_step).unwrap_or_else(|| node.into());
         self.steps.push(larger);
         self.selector.select(call.window, larger)
     }

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use apex_sdk::Rope;
+
 use crate::document::Parsed;
 use crate::embedded::Injection;
 
@@ -23,6 +25,29 @@ pub fn enclosing(parsed: Parsed, chars: &Range<usize>) -> Option<Range<usize>> {
         .map(|node| node.byte_range())
         .find(|node| node.start <= bytes.start && bytes.end <= node.end && *node != bytes)
         .map(|node| parsed.chars(node))
+}
+
+/// Returns what is between the brackets of a range, without the blanks next to them.
+pub fn inside_brackets(text: &Rope, outer: &Range<usize>) -> Option<Range<usize>> {
+    let last = outer
+        .end
+        .checked_sub(1)
+        .filter(|last| outer.start < *last)?;
+    let ends = (text.char(outer.start), text.char(last));
+    if !matches!(ends, ('(', ')') | ('[', ']') | ('{', '}')) {
+        return None;
+    }
+
+    // `(a) + (b)` also begins and ends with a bracket.
+    let mut depth = 0_usize;
+    for c in text.slice(outer.start + 1..last).chars() {
+        depth = (depth + usize::from(c == ends.0)).checked_sub(usize::from(c == ends.1))?;
+    }
+
+    let is_filled = |q: &usize| !text.char(*q).is_whitespace();
+    let mut filled = (outer.start + 1..last).filter(is_filled);
+    let first = filled.next()?;
+    Some(first..filled.next_back().unwrap_or(first) + 1)
 }
 
 /// Ranges of code points.
@@ -76,6 +101,25 @@ pub fn owners(all: &[Definition]) -> Vec<Option<&Definition>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_pair_of_brackets_has_an_inside() {
+        for (text, inside) in [
+            ("(a, (b))", Some("a, (b)")),
+            ("{\n é\n}", Some("é")),
+            ("(a) + (b)", None),
+            ("( )", None),
+            ("f(a)", None),
+            ("", None),
+        ] {
+            let text = Rope::from(text);
+            let found = inside_brackets(&text, &(0..text.len_chars()));
+            assert_eq!(
+                found.map(|at| text.slice(at).to_string()).as_deref(),
+                inside
+            );
+        }
+    }
 
     #[test]
     fn a_definition_belongs_to_the_innermost_one_around_it() {
