@@ -9,6 +9,9 @@ import { scenario, type Tab, until, type User } from "./harness.ts";
 const PHONE = { hasTouch: true, isMobile: true, viewport: { width: 390, height: 780 } };
 
 const SHOPPING = `// apex-tool
+// id = "org.example.shopping"
+// version = "0.1.0"
+// summary = "Lists what to buy."
 // want = [
 //   { cap = "shard.follow", scope = "buffer:+shopping" },
 //   { cap = "shard.propose", scope = "buffer:+shopping" },
