@@ -46,7 +46,8 @@ pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-
     toggle-comment indent outdent move-line-up move-line-down duplicate-line delete-line \
     open-line-below open-line-above join-lines trim-lines sort-lines convert-to-tabs \
     convert-to-2-spaces convert-to-4-spaces select-all select-line select-next \
-    skip-occurrence select-all-occurrences split-into-lines add-cursor-above add-cursor-below \
+    skip-occurrence select-all-occurrences split-into-lines cursors-at-line-ends \
+    add-cursor-above add-cursor-below \
     select-block-up select-block-down select-block-left select-block-right surround-parentheses \
     surround-brackets surround-braces surround-double-quotes surround-single-quotes \
     surround-backticks remove-surround cursor-left cursor-right cursor-up cursor-down \

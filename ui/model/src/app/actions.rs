@@ -20,6 +20,7 @@ use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
+use apex_core::text::Span;
 
 use self::row::{Row, ask, call, change, command, edit, extend, motion, select, submenu, text};
 use super::connection;
@@ -310,8 +311,12 @@ const TABLE: &[(&str, &[Row])] = &[
             "select all occurrences", cursors::select_occurrences)
             .label("All occurrences", "select all occurrences, change all occurrences")
             .menu("E N", "Select"),
-        select("split-into-lines", "Alt-H I, Alt-Shift-I", "split into lines",
-            cursors::split_into_lines)
+        select("split-into-lines", "Alt-H I", "split into lines", cursors::split_into_lines)
+            .in_acme("Alt-H I, Alt-Shift-I")
+            .label("Select each line", "split selection into lines"),
+        select("cursors-at-line-ends", "Alt-Shift-I", "put a cursor at the end of each line",
+            |cx| Ok(cursors::split_into_lines(cx)?.transform(|it| Span::at(it.head).into())))
+            .in_acme("")
             .label("Cursor on each line", "add cursors to line ends, column selection"),
         select("add-cursor-above", "Ctrl-Alt-Up, Ctrl-Shift-Up, Alt-H Up", "add a cursor above",
             |cx| cursors::add_on_next_line(cx, true)),

@@ -120,7 +120,7 @@ pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {
 }
 
 /// Looks up the cursor's line in a directory listing.
-fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
+pub(crate) fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
     let at = Span::at(ws.aligned_dot(view).q0);
     // Look would prefer a selection, which may be only a part of the name.
     ws.set_dot(view, at);

@@ -62,7 +62,7 @@ use super::terminal::views::TerminalViews;
 use super::terminal::win;
 use super::vim::Vim;
 use super::vim::keys::Keys;
-use super::windows::habits;
+use super::windows::habits::CloseKey;
 use super::windows::media::MediaWindows;
 use super::windows::panel;
 use super::windows::panel::Panel;
@@ -111,6 +111,7 @@ pub(super) struct Router {
     pub(super) completer: Completer,
     pub(super) find: Find,
     pub(super) jumps: Jumps,
+    close_key: CloseKey,
 
     pub(super) commands: Commands,
     pub(super) running: Running,
@@ -277,10 +278,10 @@ impl Router {
         } else {
             ws.focus
         };
-        let may_be_habit = habits::may_mean_close(ws, input, bound.as_ref());
+        let watched = self.close_key.watch(ws, input, bound.as_ref());
         let result = self.dispatch(ws, input, bound.clone());
-        if may_be_habit {
-            habits::explain_deletion(ws);
+        if let Some(before) = watched {
+            self.close_key.explain(ws, before);
         }
         self.bindings.offer = None;
         let used = self.overlays.assist.used.take();

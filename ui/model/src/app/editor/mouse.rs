@@ -14,7 +14,7 @@ use apex_core::text::Span;
 
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
-use crate::app::intent::Intent;
+use crate::app::intent::{self, Intent};
 use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::workspace::kind::WindowKind;
 
@@ -383,10 +383,26 @@ impl Pointer {
         }
     }
 
+    /// Returns whether the button ends a double click in a directory listing, without a drag.
+    fn opens_entry(&self, ws: &Workspace, view: ViewId) -> bool {
+        let is_double = |click: &Click| click.count == 2 && click.selected == ws.dot(view);
+        !ws.session.is_acme()
+            && intent::is_listing(ws, view)
+            && self.last_click.as_ref().is_some_and(is_double)
+    }
+
     fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
         let Mouse { x, y, .. } = mouse;
         let (button, gesture) = self.held.take().ok_or(Failure::Evident)?;
         match gesture {
+            Gesture::Select {
+                view,
+                chord: Chord::None,
+                ..
+            } if self.opens_entry(ws, view) => {
+                self.last_click = None;
+                return Ok(Some(intent::open_entry(ws, view)));
+            }
             Gesture::Sweep {
                 view,
                 from,

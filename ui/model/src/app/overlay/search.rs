@@ -37,6 +37,7 @@ use crate::app::overlay::canvas::Canvas;
 use crate::app::overlay::field::stray::{self, Stray};
 use crate::app::overlay::prompt::History;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
+use crate::app::windows::habits;
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
 use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::{NO_FOCUS, Workspace};
@@ -212,7 +213,12 @@ impl Search {
             }
         }
         let Some(pattern) = &self.pattern else {
-            return miss("nothing to search for yet; find some text first");
+            // In other editors, Ctrl-N opens a new file.
+            let is_habit = is_forward && habits::has_standard_keys(ws);
+            let other = if is_habit { ", or choose `New`" } else { "" };
+            return miss(format!(
+                "nothing to search for yet; find some text first{other}"
+            ));
         };
         let Some(found) = pattern.beside(text, dot, is_forward)? else {
             return miss(format!("no match for {}", pattern.query));

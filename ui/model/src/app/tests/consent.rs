@@ -108,6 +108,17 @@ fn ctrl_click_opens_an_entry_of_a_listing() {
 }
 
 #[test]
+fn a_double_click_opens_an_entry_of_a_listing() {
+    let mut world = World::new(80, 24);
+    world.disk.insert("/t/a.txt".into(), "text".into());
+
+    for is_second in [false, true] {
+        world.point(&[(DOWN, "a.txt", false), (UP, "a.txt", false)]);
+        assert_eq!(world.text_of("/t/a.txt").is_some(), is_second);
+    }
+}
+
+#[test]
 fn tags_the_command_line_and_the_acme_preset_do_not_ask() {
     let (mut world, _) = editing("inbody");
     world.act(0, "key F8\ntype typed\nkey Enter\nkey F4\ntype  intag");

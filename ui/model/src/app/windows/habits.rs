@@ -1,23 +1,38 @@
 //! Explains the keys that do something else in other editors.
 
+use apex_core::ids::Version;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
 use crate::app::workspace::Workspace;
 use crate::input::{Direction, Edit, Erase, Input};
 
-/// Call this before a key takes effect. Someone who is already editing most likely means to delete.
-pub(crate) fn may_mean_close(ws: &Workspace, raw: &Input, bound: Option<&Input>) -> bool {
-    bound == Some(&Input::Edit(Edit::Erase(Erase::Word)))
-        && raw.is_key("Ctrl-W")
-        && has_standard_keys(ws)
-        && !is_modified(ws)
+/// Ctrl-W deletes a word here, and closes the file elsewhere.
+#[derive(Debug, Default)]
+pub(crate) struct CloseKey {
+    is_explained: bool,
 }
 
-/// Call this after such a key, which may have found nothing to delete.
-pub(crate) fn explain_deletion(ws: &mut Workspace) {
-    if is_modified(ws) {
-        ws.mention("Ctrl-W deletes a word; if you meant `Del`, undo that first");
+impl CloseKey {
+    /// Call this before a key takes effect. It returns the version of the text, if the key may be
+    /// meant to close it. Someone who has been told, and is editing, most likely means to delete.
+    pub(crate) fn watch(
+        &self,
+        ws: &Workspace,
+        raw: &Input,
+        bound: Option<&Input>,
+    ) -> Option<Version> {
+        let is_key = bound == Some(&Input::Edit(Edit::Erase(Erase::Word))) && raw.is_key("Ctrl-W");
+        let file = focused_file(ws).filter(|_| is_key && has_standard_keys(ws))?;
+        (!self.is_explained || !file.is_modified()).then(|| file.version())
+    }
+
+    /// Call this after such a key, which may have found nothing to delete.
+    pub(crate) fn explain(&mut self, ws: &mut Workspace, before: Version) {
+        if focused_file(ws).is_some_and(|file| file.version() != before) {
+            self.is_explained = true;
+            ws.mention("Ctrl-W deletes a word; if you meant `Del`, undo that first");
+        }
     }
 }
 
@@ -34,20 +49,23 @@ pub(crate) fn instead_of_focusing(ws: &Workspace, direction: Direction) -> Optio
 
 /// Returns the advice for an Alt-Shift-arrow that has found no pane to swap with.
 pub(crate) fn instead_of_swapping(ws: &Workspace, direction: Direction) -> Option<&'static str> {
-    let is_vertical = matches!(direction, Direction::Up | Direction::Down);
-    (is_vertical && is_editing_file(ws)).then_some("to copy the line, choose `duplicate-line`")
+    let advice = match direction {
+        Direction::Up | Direction::Down => "to copy the line, choose `duplicate-line`",
+        Direction::Right => "to select more, choose `Expand`",
+        Direction::Left => "to select less, choose `Shrink`",
+    };
+    is_editing_file(ws).then_some(advice)
 }
 
 fn is_editing_file(ws: &Workspace) -> bool {
-    let buffer = ws.focus.and_then(|view| ws.buffer(view));
-    has_standard_keys(ws) && buffer.is_some_and(|it| it.kind() == BufferKind::File)
+    has_standard_keys(ws) && focused_file(ws).is_some()
 }
 
-fn has_standard_keys(ws: &Workspace) -> bool {
+pub(crate) fn has_standard_keys(ws: &Workspace) -> bool {
     !ws.session.is_acme() && !ws.has_vim_keys()
 }
 
-fn is_modified(ws: &Workspace) -> bool {
-    let file = ws.focus.and_then(|view| ws.buffer(view));
-    file.is_some_and(Buffer::is_modified)
+fn focused_file(ws: &Workspace) -> Option<&Buffer> {
+    ws.buffer(ws.focus?)
+        .filter(|it| it.kind() == BufferKind::File)
 }

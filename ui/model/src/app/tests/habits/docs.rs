@@ -39,7 +39,7 @@ const EVERYWHERE: Habits = &[
 
 #[rustfmt::skip]
 const VS_CODE: Habits = &[
-    ("Ctrl-Shift-L", "select-all-occurrences"), ("Alt-Shift-I", "split-into-lines"),
+    ("Ctrl-Shift-L", "select-all-occurrences"), ("Alt-Shift-I", "cursors-at-line-ends"),
     ("Ctrl-|", "matching-bracket"), ("Alt-Z", ""), ("Ctrl-,", "open-settings"),
     ("Ctrl-J, Ctrl-Shift-U", "toggle-panel"), ("Ctrl-Shift-X", "manage-tools"),
     ("Ctrl-Shift-B", "build"), ("Ctrl-Alt--", "jump-back"), ("Ctrl-\\", "split-right"),

@@ -88,3 +88,29 @@ fn an_alt_arrow_without_a_pane_names_what_it_does_elsewhere() {
         assert!(world.status(0).contains(label), "{}", world.status(0));
     }
 }
+
+#[test]
+fn the_first_ctrl_w_is_explained_in_a_modified_file_too() {
+    let mut world = equipped(100);
+    world.keys("x Ctrl-W");
+    assert!(world.status(0).contains("deletes a word"));
+}
+
+#[test]
+fn ctrl_n_before_any_search_names_the_way_to_a_new_file() {
+    let mut world = equipped(130);
+    world.keys("Ctrl-End Ctrl-N");
+    assert!(
+        world.status(0).contains("New untitled file"),
+        "{}",
+        world.status(0)
+    );
+}
+
+#[test]
+fn alt_shift_i_leaves_cursors_that_replace_nothing() {
+    let mut world = World::new(40, 12);
+    world.open("/t/f", "«a\nbc\n»d");
+    world.keys("Alt-Shift-I x");
+    assert_eq!(world.text_of("/t/f").unwrap(), "ax\nbcx\nd");
+}
