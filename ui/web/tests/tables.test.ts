@@ -61,7 +61,7 @@ scenario("a one-file tool's table works by keys and by mouse", async (user) => {
   await waitForTicks(boxes, "true false false");
   await boxes.nth(1).click();
   await waitForTicks(boxes, "true true false");
-  await tab.page.getByText("WHOLE MILK").click({ modifiers: ["Control"] });
+  await tab.page.getByRole("option", { name: "WHOLE MILK" }).click({ modifiers: ["Control"] });
   await tab.press("Space");
   await waitForTicks(boxes, "true false true");
 
@@ -69,7 +69,7 @@ scenario("a one-file tool's table works by keys and by mouse", async (user) => {
     .locator(".panel .entry > .text")
     .evaluateAll((all) => all.map((cell) => cell.getBoundingClientRect().left));
   assert.deepEqual(lefts, [lefts[0], lefts[0], lefts[0]]);
-  await tab.page.getByText("<img src=x>").waitFor();
+  await tab.page.getByText("<img src=x>", { exact: true }).waitFor();
   assert.equal(await tab.page.locator(".panel img").count(), 0);
   await checkAccessibility(tab);
 });

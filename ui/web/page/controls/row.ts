@@ -40,7 +40,9 @@ export function fill(element: HTMLElement, row: Row, list: List): void {
   // The buttons stay in place, so that a click on one survives a frame.
   const buttons = element.querySelector<HTMLElement>(".buttons") ?? add(element, "span", "buttons");
   while (element.firstChild !== buttons) element.firstChild?.remove();
-  element.prepend(...cells(row, label), words(row.detail, "detail"));
+  // The layout ignores these spaces, but they make the row's text equal to its label.
+  const spaced = cells(row, label).flatMap((cell) => [cell, " "]);
+  element.prepend(...spaced, words(row.detail, "detail"));
   showButtons(buttons, row.buttons);
   // The keyboard reaches the same commands in the context menu.
   for (const button of buttons.children) button.setAttribute("tabindex", "-1");
