@@ -100,6 +100,15 @@ fn colours_selection_and_outline_survive_every_disruption() {
 }
 
 #[test]
+fn the_outline_names_classes_and_the_definition_around_the_cursor() {
+    let source = "class Shop:\n    def open(self):\n        pass\ndef close():\n    pass\n";
+    let mut editor = open("a.py", source);
+    editor.ui.keys("\x1b[B\x1b[B\x1bu");
+    editor.ui.wait_for("the cursor is in Shop.open");
+    editor.ui.wait_for("4: def close");
+}
+
+#[test]
 fn colours_follow_scrolling_and_the_language() {
     let mut editor = open("a.rs", &("const A: u8 = 1;\n".repeat(20_000) + SOURCE));
     editor.ui.keys(TO_END);

@@ -101,6 +101,11 @@ pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
     for batch in items.chunks(PICKER_BATCH_COUNT) {
         overlays::add_items(picker, 0, batch, false)?;
     }
+
+    let cursor = call.body_selection.range().start;
+    if let Some(index) = all.iter().rposition(|it| it.whole.contains(&cursor)) {
+        overlays::set_status(picker, &format!("the cursor is in {}", items[index].label))?;
+    }
     overlays::add_items(picker, 0, &[], true)
 }
 
