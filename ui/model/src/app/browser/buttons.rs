@@ -3,6 +3,7 @@
 use apex_config::actions::Place;
 
 use crate::app::bindings::Bindings;
+use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS};
 use crate::app::screen::hints::Hints;
 use crate::app::table::{Row, capitalized};
 use crate::app::workspace::Workspace;
@@ -76,7 +77,13 @@ impl<'a> Offers<'a> {
     pub(super) fn hints(self, place: Option<control::Place>) -> Vec<Button> {
         let run = |command| Control::Run(place, vec![command]);
         let usable = self.hints.hinted().iter();
-        let usable = usable.filter(|it| self.can_act || matches!(it.input, Input::Action(_)));
+        let only_looks = |input: &Input| {
+            let changes_panel = [CLOSE_PANEL, FILTER_ROWS]
+                .map(Input::action)
+                .contains(input);
+            matches!(input, Input::Action(_)) && !changes_panel
+        };
+        let usable = usable.filter(|it| self.can_act || only_looks(&it.input));
         let buttons = usable.filter_map(|offer| {
             let control = run(Command::of(&self.bindings.keymap, &offer.input)?);
             let button = Button::new(&offer.label, control).with_key(&offer.key);
