@@ -3166,8 +3166,8 @@ extern bool directories_create_directory(apex_string_t *path, directories_reques
 // can restore it. Fails if one of the files has unsaved changes. Their windows stay open.
 extern bool directories_trash(apex_string_t *path, directories_request_id_t *ret, directories_error_t *err);
 // Copies a file, or a directory with its contents, and creates missing parents. Modes are kept,
-// and symbolic links stay links. Fails, and leaves nothing behind, if `new-path` exists, or if one
-// of the files is private or has unsaved changes.
+// and symbolic links inside a directory stay links. Fails, and leaves no part of the copy, if
+// `new-path` exists, or if one of the files is private or has unsaved changes.
 extern bool directories_copy(apex_string_t *path, apex_string_t *new_path, directories_request_id_t *ret, directories_error_t *err);
 
 // Imported Functions from `apex:tool/http@1.5.0`
