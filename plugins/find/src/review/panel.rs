@@ -109,11 +109,11 @@ impl Review {
         self.has_opened && !is_open
     }
 
-    /// Returns whether a command was run in its panel or its comparison.
     pub fn form(&self) -> Form {
         self.findings.form.clone()
     }
 
+    /// Returns whether a command was run in its panel or its comparison.
     pub fn has(&self, call: &Call) -> bool {
         panels::window_of(&self.name) == Some(call.window)
             || comparisons::place_of(call.call).is_some_and(|it| it.name == self.comparison_name())

@@ -111,10 +111,18 @@ fn a_large_replacement_is_one_operation_that_skips_what_has_changed() {
     editor.home.file(&name(1), b"mine\n");
     assert_eq!(on_disk(&editor.home, 2), old);
     editor.ui.choose(1);
-    editor.ui.wait_for("line 1 has changed or moved");
 
+    // Each file is synced, so the whole may take longer than one wait allows.
     let new = old.replace("old", "new");
-    assert!((2..file_count).all(|number| on_disk(&editor.home, number) == new));
+    let mut in_order = Vec::from_iter(2..file_count);
+    in_order.sort_by_key(|number| name(*number));
+    for number in in_order {
+        let patience = Patience::new();
+        while on_disk(&editor.home, number) != new {
+            patience.check(|| format!("{} is not replaced", name(number)));
+        }
+    }
+    editor.ui.wait_for("line 1 has changed or moved");
     assert_eq!(on_disk(&editor.home, 1), "mine\n");
     assert_eq!(on_disk(&editor.home, 0), old);
     assert_eq!(editor.home.ok(&["cat", &name(0)]), new);
