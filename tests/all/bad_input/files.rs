@@ -123,7 +123,7 @@ fn a_put_over_a_file_that_changed_is_refused_and_put_with_a_bang_writes_over_it(
     type_at_end(&mut pty, &mut peer, &path, "mine");
     fs::write(&path, b"theirs\n").unwrap();
     pty.keys(PUT);
-    wait_errors(&mut peer, &home, &["a.txt", "changed", "overwrite"]);
+    wait_errors(&mut peer, &home, &["a.txt", "changed", "Put!"]);
     assert_eq!(fs::read(&path).unwrap(), b"theirs\n");
     assert!(peer.buffer(&path).unwrap().1.is_modified());
     // The panel shows the error or the differences, whichever came last.
