@@ -200,6 +200,13 @@ impl Apply {
         }
     }
 
+    /// Gives up its question if the same UI applies again. That command can overtake the answer.
+    pub fn yield_to(&mut self, next: &Call) {
+        if matches!(self.stage, Stage::Asking(_)) && self.call.asked_by == next.asked_by {
+            self.stage = Stage::Cancelled;
+        }
+    }
+
     pub const fn is_cancelled(&self) -> bool {
         matches!(self.stage, Stage::Cancelled)
     }

@@ -50,6 +50,11 @@ impl Tool for Find {
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
+        if let Some(last) = self.apply.as_mut().filter(|_| call.name() == "Apply") {
+            last.yield_to(&call);
+            self.flush()?;
+        }
+
         let reviews = Rc::clone(&self.reviews);
         match call.name() {
             "Files" => self.listings.start(self.roots.of(&call)?, call),
