@@ -198,7 +198,7 @@ fn every_language_has_colours_and_an_outline_with_any_line_ending() {
             }
             let names = structure::definitions(document.parsed().unwrap()).into_iter();
             let names: String = names
-                .flat_map(|it| document.mirror().text().slice(it.name).chars())
+                .flat_map(|at| document.mirror().text().slice(at).chars())
                 .collect();
             assert_eq!(names.trim_matches('"'), "area", "{text:?}");
         }

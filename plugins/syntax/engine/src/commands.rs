@@ -66,7 +66,7 @@ impl Expansion {
 /// Shows the definitions in a picker, or prints them for a script.
 pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
     let text = parsed.text;
-    let mut all = structure::definitions(parsed);
+    let mut all = structure::outline(parsed);
     all.truncate(DEFINITION_COUNT_MAX);
     if !call.is_interactive() {
         let line = |Definition { name, .. }| {

@@ -19,8 +19,7 @@ pub fn describe(language: &'static Language, text: &str) -> Result<String> {
     let parsed = document.parsed().expect("the parse has finished");
     let line = |at: usize| parsed.text.char_to_line(at) + 1;
     let runs = highlight::runs(parsed, &(0..parsed.text.len_chars())).into_iter();
-    let names = Vec::from_iter(structure::definitions(parsed).into_iter().map(|it| it.name));
-    let folds = folds::ranges(parsed);
+    let (names, folds) = (structure::definitions(parsed), folds::ranges(parsed));
     let root = Some(parsed.tree.root_node()).filter(Node::has_error);
     let errors = std::iter::successors(root, |node| {
         node.children(&mut node.walk()).find(Node::has_error)

@@ -28,7 +28,7 @@ pub fn enclosing(parsed: Parsed, chars: &Range<usize>) -> Option<Range<usize>> {
 }
 
 /// Returns what is between the brackets of a range, without the blanks next to them.
-pub fn inside_brackets(text: &Rope, outer: &Range<usize>) -> Option<Range<usize>> {
+pub(crate) fn inside_brackets(text: &Rope, outer: &Range<usize>) -> Option<Range<usize>> {
     let last = outer
         .end
         .checked_sub(1)
@@ -51,13 +51,18 @@ pub fn inside_brackets(text: &Rope, outer: &Range<usize>) -> Option<Range<usize>
 }
 
 /// Ranges of code points.
-pub struct Definition {
+pub(crate) struct Definition {
     pub name: Range<usize>,
     pub whole: Range<usize>,
 }
 
+/// Returns the name of each definition as a range of code points, in order.
+pub fn definitions(parsed: Parsed) -> Vec<Range<usize>> {
+    outline(parsed).into_iter().map(|it| it.name).collect()
+}
+
 /// Returns the definitions in the order of their names.
-pub fn definitions(parsed: Parsed) -> Vec<Definition> {
+pub(crate) fn outline(parsed: Parsed) -> Vec<Definition> {
     let query = parsed.language.tags();
     let mut all = Vec::new();
     parsed.matches(query, 0..parsed.text.len_bytes(), |found| {
@@ -74,7 +79,7 @@ pub fn definitions(parsed: Parsed) -> Vec<Definition> {
         }
     });
     Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
-        all.extend(definitions(part));
+        all.extend(outline(part));
     });
     all.sort_by_key(|it| it.name.start);
     all.dedup_by_key(|it| it.name.clone());
@@ -82,7 +87,7 @@ pub fn definitions(parsed: Parsed) -> Vec<Definition> {
 }
 
 /// Returns for each definition the innermost earlier one that contains it.
-pub fn owners(all: &[Definition]) -> Vec<Option<&Definition>> {
+pub(crate) fn owners(all: &[Definition]) -> Vec<Option<&Definition>> {
     let mut open: Vec<&Definition> = Vec::new();
     let mut owners = Vec::new();
 
