@@ -75,7 +75,7 @@ pub fn serve(project: Project<'_>, scope: &Scope, request: TimelineRequest) -> R
             end(project, OperationId::new(id), &summary, note).map(done)
         }
         TimelineRequest::Cancel(id) => {
-            let record = project.running(Some(OperationId::new(id)))?;
+            let record = project.running(OperationId::new(id))?;
             project.timeline.remove(record.id).map(done)
         }
         TimelineRequest::Record(plan) => record_without_files(project, plan).map(done),
@@ -140,7 +140,7 @@ fn begin(project: Project<'_>, plan: Plan) -> Result<SnapshotSummary> {
 }
 
 fn end(project: Project<'_>, id: OperationId, summary: &str, note: String) -> Result<()> {
-    let mut record = project.running(Some(id))?;
+    let mut record = project.running(id)?;
     if !summary.is_empty() {
         record.about.summary = one_line(summary);
     }

@@ -237,6 +237,17 @@ impl Timeline {
         })
     }
 
+    /// Returns whether the requester has begun an operation here. It reads none of their paths,
+    /// because a large replacement asks once for each of them.
+    pub(crate) fn has_running_operation(&self) -> Result<bool> {
+        let requester = self.requester;
+        self.call(move |keeper, root| {
+            let open = keeper.store.read(|db| operations::open_ids(db, root))?;
+            let is_own = |id| keeper.store.requester_of(id) == Some(requester);
+            Ok(open.into_iter().any(is_own))
+        })
+    }
+
     /// Returns the operations without their paths and notes, newest first.
     pub(crate) fn records(&self) -> Result<Vec<Record>> {
         self.read(operations::list)

@@ -12,6 +12,9 @@ use crate::model::ids::{OperationId, SnapshotId};
 use crate::model::operation::{Boundary, NewRecord, Record, Stage};
 use crate::names::name_of;
 
+/// Selects the operations of a root that have not ended.
+const OPEN: &str = "root = ? AND before NOT NULL AND after IS NULL";
+
 /// Stores an operation that begins or ends at a new snapshot.
 pub(crate) fn save_boundary(
     db: &Database,
@@ -122,8 +125,13 @@ pub(crate) fn last_boundary(db: &Database, root: &Path) -> Result<Option<Snapsho
 
 /// Returns the operations that have not ended.
 pub(crate) fn open(db: &Database, root: &Path) -> Result<Vec<Record>> {
-    let filter = "root = ? AND before NOT NULL AND after IS NULL";
-    select(db, "paths, note", filter, [name_of(root)])
+    select(db, "paths, note", OPEN, [name_of(root)])
+}
+
+/// Returns only their ids.
+pub(crate) fn open_ids(db: &Database, root: &Path) -> Result<Vec<OperationId>> {
+    let query = format!("SELECT id FROM operations WHERE {OPEN}");
+    db.rows(&query, [name_of(root)], |row| row.get(0))
 }
 
 fn select(db: &Database, details: &str, filter: &str, key: impl Params) -> Result<Vec<Record>> {

@@ -32,7 +32,7 @@ impl<'a> FileAction<'a> {
 
     /// Runs `perform` as an operation, unless it is part of one that the requester has begun.
     pub fn record<T>(self, project: Project<'_>, perform: impl FnOnce() -> T) -> T {
-        if project.running(None).is_ok() {
+        if project.timeline.has_running_operation().unwrap_or(false) {
             return perform();
         }
         // The trash has a copy too, so a failure of the history stops nothing.

@@ -146,9 +146,9 @@ impl Project<'_> {
     }
 
     /// Returns one of the requester's running operations.
-    pub(super) fn running(self, id: Option<OperationId>) -> Result<Record> {
+    pub(super) fn running(self, id: OperationId) -> Result<Record> {
         for (record, requester) in self.timeline.open_records()? {
-            if requester == Some(self.timeline.requester) && id.is_none_or(|id| id == record.id) {
+            if requester == Some(self.timeline.requester) && record.id == id {
                 return Ok(record);
             }
         }
