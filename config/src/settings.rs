@@ -252,6 +252,11 @@ pub const SETTINGS: &[Setting] = &[
         .help("`off` completes only on request, as the acme preset does by default.")
         .switch()
         .in_acme("off"),
+    Setting::new("hover", "on")
+        .per(Reach::Buffer)
+        .help("`off` shows no types or errors under the mouse pointer, as the acme preset does.")
+        .switch()
+        .in_acme("off"),
     Setting::new("inlay-hints", "on")
         .per(Reach::Buffer)
         .help("`off` hides inferred types and parameter names, as the acme preset does.")

@@ -314,11 +314,11 @@ mod tests {
         };
         let always = "indent indent.unit language.c.files reflow.width tab wrap wrap-indent";
         assert_eq!(keys(false), always);
-        let trusted = "build.command completion.auto continue highlight-symbol indent indent.unit \
-            inlay-hints language.c.comment language.c.files language.c.formatter line-numbers \
-            pairs paste.indent reflow.width role.agent role.code role.debug role.files \
-            role.format role.highlight role.search role.tests role.tree role.version-control \
-            rulers tab whitespace wrap wrap-indent";
+        let trusted = "build.command completion.auto continue highlight-symbol hover indent \
+            indent.unit inlay-hints language.c.comment language.c.files language.c.formatter \
+            line-numbers pairs paste.indent reflow.width role.agent role.code role.debug \
+            role.files role.format role.highlight role.search role.tests role.tree \
+            role.version-control rulers tab whitespace wrap wrap-indent";
         assert_eq!(keys(true), trusted);
     }
 

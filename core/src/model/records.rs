@@ -155,6 +155,8 @@ registry! {
     DIALOG_COMMANDS: Family<str, Words> = "tool.*.overlay-commands", Session, Tool, Attachment;
     /// Exists while a tool provides completions.
     COMPLETER: Family<str, str> = "tool.*.provides-completions", Session, Tool, Attachment;
+    /// Exists while a tool describes the text under the pointer.
+    HOVER_PROVIDER: Family<str, str> = "tool.*.provides-hovers", Session, Tool, Attachment;
     /// Exists while a tool colours previews and documentation.
     HIGHLIGHTER: Family<str, str> = "tool.*.provides-highlighting", Session, Tool, Attachment;
     /// The languages in a tool's manifest, while it runs.

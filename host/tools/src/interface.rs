@@ -71,6 +71,8 @@ const ADDITIONS: &[(Version, &[&str])] = &[
             "completion-events",
             "console-events",
             "diagnostic-events",
+            "hover-events",
+            "hovers",
             "input-events",
             "question-events",
             "repository-events",

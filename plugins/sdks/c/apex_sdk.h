@@ -131,6 +131,7 @@ typedef struct {
   void (*message_sent)(apex_string_t name, apex_string_t text);
   void (*answered)(uint64_t question, uint32_t choice);
   void (*completion_accepted)(uint64_t request, uint32_t index);
+  void (*hover_requested)(uint64_t request, uint64_t buffer, uint64_t version, uint64_t position);
   void (*deferred)(uint64_t id);
   void (*memory_requested)(void);
 } apex_tool_t;

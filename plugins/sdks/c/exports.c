@@ -352,6 +352,11 @@ void exports_completion_events_completion_accepted(uint64_t request, uint32_t in
   SEND(completion_accepted, request, index);
 }
 
+void exports_hover_events_hover_requested(
+    uint64_t request, uint64_t buffer, uint64_t version, uint64_t position) {
+  SEND(hover_requested, request, buffer, version, position);
+}
+
 void exports_service_events_deferred(uint64_t id) {
   SEND(deferred, id);
 }

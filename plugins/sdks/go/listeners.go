@@ -7,6 +7,7 @@ import (
 	"apex/api/exports/export_apex_tool_completion_events"
 	"apex/api/exports/export_apex_tool_console_events"
 	"apex/api/exports/export_apex_tool_diagnostic_events"
+	"apex/api/exports/export_apex_tool_hover_events"
 	"apex/api/exports/export_apex_tool_input_events"
 	"apex/api/exports/export_apex_tool_question_events"
 	"apex/api/exports/export_apex_tool_repository_events"
@@ -95,6 +96,14 @@ type CompletionAccepted struct {
 	Index   uint32
 }
 
+// HoverRequested means that the pointer rests on some text. Answer with hovers.Answer.
+type HoverRequested struct {
+	Request  uint64
+	Buffer   uint64
+	Version  uint64
+	Position uint64
+}
+
 // Deferred means that the tool can work on a call that it has deferred.
 type Deferred struct{ ID uint64 }
 
@@ -150,6 +159,9 @@ func init() {
 	}
 	export_apex_tool_completion_events.CompletionAccepted = func(request uint64, index uint32) {
 		sendInBatch(CompletionAccepted{request, index})
+	}
+	export_apex_tool_hover_events.HoverRequested = func(request, buffer, version, position uint64) {
+		sendInBatch(HoverRequested{request, buffer, version, position})
 	}
 	export_apex_tool_service_events.Deferred = func(id uint64) {
 		sendInBatch(Deferred{id})

@@ -47,6 +47,10 @@ declare module "apex" {
     onComplete(
       handler: (request: CompletionRequest) => Awaitable<Array<string | Completion> | undefined>,
     ): void;
+    /** Describes the text on which the mouse pointer rests. Needs `shard.follow`. */
+    onHover(
+      handler: (buffer: Buffer, position: number) => Awaitable<string | Hover | undefined>,
+    ): void;
     /** Colours code in previews and popups. Return nothing for a language that you do not know. */
     onHighlight(
       handler: (language: string, code: Snapshot) => Array<Range & { style: string }> | undefined,
@@ -503,6 +507,12 @@ declare module "apex" {
     kind?: string;
     detail?: string;
     documentation?: string;
+  }
+
+  export interface Hover {
+    text: string;
+    /** The text that it describes, if that is not the word under the pointer. */
+    range?: Range;
   }
 
   export interface PanelOptions {

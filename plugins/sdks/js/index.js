@@ -18,6 +18,7 @@ import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
 import { history } from "./history.js";
 import { explainMissing } from "./names.js";
+import { onHover } from "./hovers.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
 import { client, isInstalled, run, spawn, terminal } from "./programs.js";
@@ -38,7 +39,8 @@ export { highlighter, httpResponses, serviceProvider } from "./services.js";
 
 /** @type {import("apex").Apex} */
 const apex = {
-  ...{ command, fail, decline, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
+  ...{ command, fail, decline, bind, panel, onGutterClick, onLook },
+  ...{ onComplete, onHover, onHighlight },
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, client, fetch, provide, ask },
   ...{ encode, decode, propose, finished, comparison, changedLines, history },
   ...{ console: consoleOf, question },

@@ -1,6 +1,7 @@
 // The component's exports for the interfaces in events.wit.
 import { receiveInput, settleQuestion } from "./consoles.js";
 import { emit, receive } from "./events.js";
+import { answerHover } from "./hovers.js";
 import { giveKey } from "./input.js";
 import { answerDeferred } from "./services.js";
 
@@ -71,6 +72,13 @@ export const questionEvents = {
 /** @type {import("apex:tool/completion-events@1.5.0").Exports} */
 export const completionEvents = {
   completionAccepted: emitter("accept"),
+};
+
+/** @type {import("apex:tool/hover-events@1.5.0").Exports} */
+export const hoverEvents = {
+  hoverRequested(request, buffer, _version, position) {
+    receive(() => answerHover(request, buffer, position));
+  },
 };
 
 /** @type {import("apex:tool/service-events@1.5.0").Exports} */

@@ -1331,7 +1331,7 @@ declare module "apex:tool/panels@1.5.0" {
   }
   /** The options of a panel whose rows have parts. */
   export interface Table {
-    /** What every panel has. */
+    /** The options that every panel has. */
     panel: Panel;
     /**
      * The command line that Space or a click on a check box runs. The tool then updates the rows.
@@ -2558,6 +2558,29 @@ declare module "apex:tool/answers@1.5.0" {
   export function takenBack(request: RequestId): Operation | null;
 }
 
+/**
+ * Information about the text under the mouse pointer, such as its type.
+ *
+ * The UI shows the answers of all tools in one popup, below the diagnostics there. It needs no
+ * request for those. No key waits for an answer, and any key closes the popup.
+ */
+declare module "apex:tool/hovers@1.5.0" {
+  export type Error = import("apex:tool/types@1.5.0").Error;
+  export type Span = import("apex:tool/types@1.5.0").Span;
+  export type CodeBlock = import("apex:tool/highlighting@1.5.0").CodeBlock;
+  /** Subscribes to `hover-events` for the files that the tool may follow. */
+  export function provide(): void;
+  /**
+   * Answers a request, during its event or later. A tool with nothing to say does not answer.
+   *
+   * The popup stays while the pointer is in `at`, which refers to the request's version. If that
+   * does not contain the requested position, the word there is used. `text` is plain text, which
+   * is truncated to 16 KiB, and `code` is as in `highlighting.mark-popup`. Only the last request of
+   * each UI can be answered; older ones fail with stale (5).
+   */
+  export function answer(request: bigint, at: Span, text: string, code: Array<CodeBlock>): void;
+}
+
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
 declare module "apex:tool/lifecycle@1.5.0" {
   export type Error = import("apex:tool/types@1.5.0").Error;
@@ -3029,6 +3052,19 @@ declare module "apex:tool/completion-events@1.5.0" {
   }
 }
 
+/** Receives the places where the mouse pointer rests, after `hovers.provide`. */
+declare module "apex:tool/hover-events@1.5.0" {
+  export type BufferId = import("apex:tool/types@1.5.0").BufferId;
+  export type Version = import("apex:tool/types@1.5.0").Version;
+  export interface Exports {
+    /**
+     * The pointer rests on the code point at `position`. The edits up to `version` have come first.
+     * `request` is the id for `hovers.answer`.
+     */
+    hoverRequested(request: bigint, buffer: BufferId, version: Version, position: bigint): void;
+  }
+}
+
 /** Receives the calls that `services.defer` has kept open. */
 declare module "apex:tool/service-events@1.5.0" {
   export interface Exports {
@@ -3418,6 +3454,15 @@ declare module "apex:tool/answers@1.3.0" {
 declare module "apex:tool/answers@1.4.0" {
   export * from "apex:tool/answers@1.5.0";
 }
+declare module "apex:tool/hovers@1.2.0" {
+  export * from "apex:tool/hovers@1.5.0";
+}
+declare module "apex:tool/hovers@1.3.0" {
+  export * from "apex:tool/hovers@1.5.0";
+}
+declare module "apex:tool/hovers@1.4.0" {
+  export * from "apex:tool/hovers@1.5.0";
+}
 declare module "apex:tool/lifecycle@1.2.0" {
   export * from "apex:tool/lifecycle@1.5.0";
 }
@@ -3633,6 +3678,15 @@ declare module "apex:tool/completion-events@1.3.0" {
 }
 declare module "apex:tool/completion-events@1.4.0" {
   export * from "apex:tool/completion-events@1.5.0";
+}
+declare module "apex:tool/hover-events@1.2.0" {
+  export * from "apex:tool/hover-events@1.5.0";
+}
+declare module "apex:tool/hover-events@1.3.0" {
+  export * from "apex:tool/hover-events@1.5.0";
+}
+declare module "apex:tool/hover-events@1.4.0" {
+  export * from "apex:tool/hover-events@1.5.0";
 }
 declare module "apex:tool/service-events@1.2.0" {
   export * from "apex:tool/service-events@1.5.0";

@@ -385,6 +385,11 @@ class CompletionEvents(exports.CompletionEvents):
         _send_in_batch(events.CompletionAccepted(request, index))
 
 
+class HoverEvents(exports.HoverEvents):
+    def hover_requested(self, request: int, buffer: int, version: int, position: int) -> None:
+        _send_in_batch(events.HoverRequested(request, buffer, version, position))
+
+
 class ServiceEvents(exports.ServiceEvents):
     def deferred(self, id: int) -> None:
         _send_in_batch(events.Deferred(id))

@@ -12,7 +12,7 @@ static apex_error_t unused_error;
 static bool start(apex_error_t *error) {
   viewports_visible(&(viewports_list_viewport_t){0});
   return diagnostics_watch(error) && overlays_provide_completions(error) &&
-         services_provide(apex_string("later"), error);
+         hovers_provide(error) && services_provide(apex_string("later"), error);
 }
 
 static bool prepare(const apex_call_t *call, apex_error_t *error) {
@@ -143,6 +143,14 @@ static void deferred(uint64_t id) {
   LOG("deferred");
 }
 
+static void hover_requested(uint64_t request, uint64_t buffer, uint64_t version, uint64_t at) {
+  (void)buffer;
+  (void)version;
+  hovers_answer(request, &(hovers_span_t){0}, apex_string("pointed"),
+                &(hovers_list_code_block_t){0}, &unused_error);
+  LOG("hover-requested %llu", (unsigned long long)at);
+}
+
 static void memory_requested(void) {
   LOG("memory-requested");
 }
@@ -171,5 +179,6 @@ const apex_tool_t apex_tool = {
     .completion_requested = completion_requested,
     .completion_accepted = completion_accepted,
     .deferred = deferred,
+    .hover_requested = hover_requested,
     .memory_requested = memory_requested,
 };

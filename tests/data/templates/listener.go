@@ -11,6 +11,7 @@ import (
 	"apex/api/consoles"
 	"apex/api/diagnostics"
 	"apex/api/files"
+	"apex/api/hovers"
 	"apex/api/input"
 	"apex/api/keymaps"
 	"apex/api/overlays"
@@ -53,6 +54,7 @@ func start() error {
 	return errors.Join(
 		apex.Check(diagnostics.Watch()),
 		apex.Check(overlays.ProvideCompletions()),
+		apex.Check(hovers.Provide()),
 		apex.Check(services.Provide("later")),
 	)
 }
@@ -130,6 +132,9 @@ func event(event apex.Event) error {
 	case apex.Deferred:
 		services.Reply(e.ID, wit.Ok[string, types.Error]("7"))
 		log("deferred")
+	case apex.HoverRequested:
+		hovers.Answer(e.Request, types.Span{}, "pointed", nil)
+		log("hover-requested", e.Position)
 	case apex.MemoryRequested:
 		log("memory-requested")
 	}

@@ -32,6 +32,7 @@ apex.command("Do", "prepares an event", async (call) => {
 
 apex.provide("later", () => (log("deferred"), 7), { async: true });
 apex.onComplete(() => ["zebra"]);
+apex.onHover((_buffer, position) => (log("hover-requested", position), "pointed"));
 
 apex.on("attach", (client, name) => log("attached", client, name));
 apex.on("detach", (client) => log("detached", client));

@@ -3,7 +3,7 @@
 import asyncio
 
 import apex
-from apex import answers, consoles, diagnostics, events, keymaps, overlays, services, tasks
+from apex import answers, consoles, diagnostics, events, hovers, keymaps, overlays, services, tasks
 
 
 def log(*words):
@@ -23,6 +23,7 @@ class Listener(apex.Tool):
         apex.viewports.visible()
         diagnostics.watch()
         overlays.provide_completions()
+        hovers.provide()
         services.provide("later")
 
     @apex.command("Do", "prepares an event")
@@ -89,5 +90,8 @@ class Listener(apex.Tool):
             case events.Deferred(call):
                 services.reply(call, apex.Ok("7"))
                 log("deferred")
+            case events.HoverRequested(request, _, _, position):
+                hovers.answer(request, apex.Span(0, 0), "pointed", [])
+                log("hover-requested", position)
             case events.MemoryRequested():
                 log("memory-requested")

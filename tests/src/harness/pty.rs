@@ -203,6 +203,13 @@ impl Pty {
         self.keys(&format!("\x1b[<{button};{x};{y}M\x1b[<{button};{x};{y}m"));
     }
 
+    /// Moves the pointer to the start of a text that the screen shows.
+    pub fn point_at(&mut self, text: &str) {
+        let (x, y) = self.wait_for(text);
+        // 35 is motion without a button.
+        self.keys(&format!("\x1b[<35;{};{}M", x + 1, y + 1));
+    }
+
     /// Sweeps a text that the screen shows, with a button.
     pub fn sweep(&mut self, button: Button, text: &str) {
         let (x, y) = self.wait_for(text);

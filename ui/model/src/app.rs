@@ -177,7 +177,11 @@ impl App {
     pub fn update(&mut self, now: Millis, event: Event) {
         self.ws.now = now;
         if let Event::Mouse(report, None) = event {
-            return self.router.hover(&mut self.ws, report);
+            if self.router.hover(&mut self.ws, report) {
+                self.run_deferred();
+                self.deferred = Deferred::Repaint;
+            }
+            return;
         }
         let is_input = matches!(
             event,

@@ -103,7 +103,7 @@ impl Model {
             _ => {}
         }
         self.step = self.step.max(match event {
-            // Acknowledgements and mouse motion are frequent, and change nothing on the screen.
+            // Acknowledgements and mouse motion are frequent, and seldom change the screen.
             Event::Message(ServerMessage::Acked(_)) | Event::Mouse(_, None) | Event::Rest => {
                 Step::Send
             }

@@ -14,6 +14,7 @@ mod editor;
 mod files;
 mod highlighting;
 mod history;
+mod hovers;
 mod http;
 mod input;
 mod keymaps;

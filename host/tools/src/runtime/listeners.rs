@@ -6,9 +6,9 @@ use wasmtime::Store;
 use wasmtime::component::{Instance, InstancePre};
 
 use super::bindings::exports::{
-    buffer_events, completion_events, console_events, diagnostic_events, input_events,
-    question_events, repository_events, resource_events, service_events, session_events,
-    trust_events, viewport_events,
+    buffer_events, completion_events, console_events, diagnostic_events, hover_events,
+    input_events, question_events, repository_events, resource_events, service_events,
+    session_events, trust_events, viewport_events,
 };
 use super::exports::optional_export;
 use super::side_event::SideEvent;
@@ -24,6 +24,7 @@ pub(super) struct Listeners {
     console: Option<console_events::Guest>,
     question: Option<question_events::Guest>,
     completion: Option<completion_events::Guest>,
+    hover: Option<hover_events::Guest>,
     service: Option<service_events::Guest>,
     resource: Option<resource_events::Guest>,
 }
@@ -45,6 +46,7 @@ impl Listeners {
             console: optional_export!(console_events, pre, store, instance)?,
             question: optional_export!(question_events, pre, store, instance)?,
             completion: optional_export!(completion_events, pre, store, instance)?,
+            hover: optional_export!(hover_events, pre, store, instance)?,
             service: optional_export!(service_events, pre, store, instance)?,
             resource: optional_export!(resource_events, pre, store, instance)?,
         })
@@ -70,6 +72,7 @@ impl Listeners {
             SideEvent::MessageSent { .. } => self.receives_messages(),
             SideEvent::Answered { .. } => self.question.is_some(),
             SideEvent::CompletionAccepted { .. } => self.completion.is_some(),
+            SideEvent::HoverRequested(_) => self.hover.is_some(),
             SideEvent::Deferred(_) => self.service.is_some(),
             SideEvent::MemoryRequested => self.resource.is_some(),
         }
@@ -128,6 +131,11 @@ impl Listeners {
             }
             SideEvent::CompletionAccepted { request, index } => {
                 call!(completion.call_completion_accepted(*request, *index))
+            }
+            SideEvent::HoverRequested(request) => {
+                let buffer = request.buffer.raw();
+                let version = request.version.raw();
+                call!(hover.call_hover_requested(request.id, buffer, version, request.position))
             }
             SideEvent::Deferred(id) => call!(service.call_deferred(*id)),
             SideEvent::MemoryRequested => call!(resource.call_memory_requested()),

@@ -50,6 +50,13 @@ pub(super) struct Completing {
     pub(super) request: CompletionRequest,
 }
 
+/// The two ids of a request about the text under the pointer.
+#[derive(Clone, Copy, Debug)]
+struct HoverIds {
+    for_tool: u64,
+    for_ui: u64,
+}
+
 #[derive(Debug)]
 pub(super) struct Command {
     call: u64,
@@ -67,6 +74,8 @@ pub(super) struct Overlays {
     pub(super) dialogs: BTreeMap<AttachmentId, Dialog>,
     commands: VecDeque<Command>,
     requests: VecDeque<Completing>,
+    /// The last request of each UI.
+    hovers: BTreeMap<AttachmentId, HoverIds>,
     /// With the UI that each is for, or `None` for all.
     outbox: Vec<(Option<AttachmentId>, Update)>,
     outbox_len: usize,
@@ -199,6 +208,14 @@ impl Overlays {
         found.copied().ok_or_else(stale)
     }
 
+    /// Returns the UI that waits for a hover, and its own id for the request.
+    pub(super) fn hover(&self, id: u64) -> Result<(AttachmentId, u64)> {
+        match self.hovers.iter().find(|(_, ids)| ids.for_tool == id) {
+            Some((ui, ids)) => Ok((*ui, ids.for_ui)),
+            None => Err(Code::Stale.error(format!("hover request {id} is out of date"))),
+        }
+    }
+
     /// Queues an update until the tool's call has returned.
     pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result {
         let len = postcard::serialize_with_flavor(&update, postcard::ser_flavors::Size::default())
@@ -251,6 +268,7 @@ impl Overlays {
             }
             ToTool::Disconnected => {
                 self.commands.retain(|command| command.ui != ui);
+                self.hovers.remove(&ui);
                 Event::Cancelled(self.dialogs.get(&ui)?.id)
             }
             _ => return None,
@@ -271,6 +289,14 @@ impl Overlays {
                 self.requests.push_front(Completing { id, ui, request });
                 self.requests.truncate(RECENT_COUNT_MAX);
                 for_tool.id = id;
+            }
+            Event::Hover(request) => {
+                let ids = HoverIds {
+                    for_tool: next_id(),
+                    for_ui: request.id,
+                };
+                self.hovers.insert(ui, ids);
+                request.id = ids.for_tool;
             }
             Event::Selected { request, .. } | Event::Accepted { request, .. } => {
                 let is_same = |it: &&Completing| (it.ui, it.request.id) == (ui, *request);

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
 use apex_core::model::access::Access;
+use apex_core::protocol::v2::extension::overlay::HoverRequest;
 use serde_json::{Value, json};
 
 use super::bindings::exports::trust_events::TrustScope;
@@ -72,6 +73,7 @@ pub(super) enum SideEvent {
         request: u64,
         index: u32,
     },
+    HoverRequested(HoverRequest),
     Deferred(u64),
     MemoryRequested,
 }
@@ -162,7 +164,7 @@ impl SideEvent {
             ),
             Self::Deferred(id) => ("deferred", json!({ "id": id })),
             Self::MemoryRequested => ("release-memory", json!({})),
-            Self::AccessDecided { .. } => return None,
+            Self::AccessDecided { .. } | Self::HoverRequested(_) => return None,
         })
     }
 }

@@ -635,6 +635,14 @@ extern void __wasm_import_answers_operations(int64_t, uint8_t *);
 __attribute__((__import_module__("apex:tool/answers@1.5.0"), __import_name__("taken-back")))
 extern void __wasm_import_answers_taken_back(int64_t, uint8_t *);
 
+// Imported Functions from `apex:tool/hovers@1.5.0`
+
+__attribute__((__import_module__("apex:tool/hovers@1.5.0"), __import_name__("provide")))
+extern void __wasm_import_hovers_provide(uint8_t *);
+
+__attribute__((__import_module__("apex:tool/hovers@1.5.0"), __import_name__("answer")))
+extern void __wasm_import_hovers_answer(int64_t, int64_t, int64_t, uint8_t *, size_t, uint8_t *, size_t, uint8_t *);
+
 // Exported Functions from `apex:tool/lifecycle@1.5.0`
 
 __attribute__((__weak__, __export_name__("cabi_post_apex:tool/lifecycle@1.5.0#start")))
@@ -854,6 +862,9 @@ void __wasm_export_exports_highlighter_highlight_post_return(uint8_t * arg0) {
 
 
 // Exported Functions from `apex:tool/completion-events@1.5.0`
+
+
+// Exported Functions from `apex:tool/hover-events@1.5.0`
 
 
 // Exported Functions from `apex:tool/service-events@1.5.0`
@@ -2673,6 +2684,32 @@ void answers_result_option_operation_error_free(answers_result_option_operation_
     answers_option_operation_free(&ptr->val.ok);
   } else {
     answers_error_free(&ptr->val.err);
+  }
+}
+
+void hovers_error_free(hovers_error_t *ptr) {
+  types_error_free(ptr);
+}
+
+void hovers_code_block_free(hovers_code_block_t *ptr) {
+  highlighting_code_block_free(ptr);
+}
+
+void hovers_result_void_error_free(hovers_result_void_error_t *ptr) {
+  if (!ptr->is_err) {
+  } else {
+    hovers_error_free(&ptr->val.err);
+  }
+}
+
+void hovers_list_code_block_free(hovers_list_code_block_t *ptr) {
+  size_t list_len = ptr->len;
+  if (list_len > 0) {
+    hovers_code_block_t *list_ptr = ptr->ptr;
+    for (size_t i = 0; i < list_len; i++) {
+      hovers_code_block_free(&list_ptr[i]);
+    }
+    free(list_ptr);
   }
 }
 
@@ -8311,6 +8348,64 @@ bool answers_taken_back(answers_request_id_t request, answers_option_operation_t
   }
 }
 
+bool hovers_provide(hovers_error_t *err) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(5*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_hovers_provide(ptr);
+  hovers_result_void_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (2*sizeof(void*))))), (*((size_t*) (ptr + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
+bool hovers_answer(uint64_t request, hovers_span_t *at, apex_string_t *text, hovers_list_code_block_t *code, hovers_error_t *err) {
+  __attribute__((__aligned__(sizeof(void*))))
+  uint8_t ret_area[(5*sizeof(void*))];
+  uint8_t *ptr = (uint8_t *) &ret_area;
+  __wasm_import_hovers_answer((int64_t) (request), (int64_t) ((*at).q0), (int64_t) ((*at).q1), (uint8_t *) (*text).ptr, (*text).len, (uint8_t *) (*code).ptr, (*code).len, ptr);
+  hovers_result_void_error_t result;
+  switch ((int32_t) *((uint8_t*) (ptr + 0))) {
+    case 0: {
+      result.is_err = false;
+      break;
+    }
+    case 1: {
+      result.is_err = true;
+      result.val.err = (types_error_t) {
+        (uint32_t) (uint32_t) (*((int32_t*) (ptr + sizeof(void*)))),
+        (apex_string_t) (apex_string_t) { (uint8_t*)(*((uint8_t **) (ptr + (2*sizeof(void*))))), (*((size_t*) (ptr + (3*sizeof(void*))))) },
+        (bool) (int32_t) *((uint8_t*) (ptr + (4*sizeof(void*)))),
+      };
+      break;
+    }
+  }
+  if (!result.is_err) {
+    return 1;
+  } else {
+    *err = result.val.err;
+    return 0;
+  }
+}
+
 __attribute__((__export_name__("apex:tool/lifecycle@1.5.0#start")))
 uint8_t * __wasm_export_exports_lifecycle_start(uint8_t * arg, size_t arg0) {
   apex_list_tuple2_string_string_t arg1 = (apex_list_tuple2_string_string_t) { (apex_tuple2_string_string_t*)(arg), (arg0) };
@@ -8826,6 +8921,11 @@ void __wasm_export_exports_question_events_answered(int64_t arg, int32_t arg0) {
 __attribute__((__export_name__("apex:tool/completion-events@1.5.0#completion-accepted")))
 void __wasm_export_exports_completion_events_completion_accepted(int64_t arg, int32_t arg0) {
   exports_completion_events_completion_accepted((uint64_t) (arg), (uint32_t) (arg0));
+}
+
+__attribute__((__export_name__("apex:tool/hover-events@1.5.0#hover-requested")))
+void __wasm_export_exports_hover_events_hover_requested(int64_t arg, int64_t arg0, int64_t arg1, int64_t arg2) {
+  exports_hover_events_hover_requested((uint64_t) (arg), (uint64_t) (arg0), (uint64_t) (arg1), (uint64_t) (arg2));
 }
 
 __attribute__((__export_name__("apex:tool/service-events@1.5.0#deferred")))

@@ -1245,7 +1245,7 @@ typedef struct panels_row_t {
 
 // The options of a panel whose rows have parts.
 typedef struct panels_table_t {
-  // What every panel has.
+  // The options that every panel has.
   panels_panel_t   panel;
   // The command line that Space or a click on a check box runs. The tool then updates the rows.
   // Empty if no row has a box.
@@ -2363,6 +2363,24 @@ typedef struct {
   } val;
 } answers_result_option_operation_error_t;
 
+typedef types_error_t hovers_error_t;
+
+typedef types_span_t hovers_span_t;
+
+typedef highlighting_code_block_t hovers_code_block_t;
+
+typedef struct {
+  bool is_err;
+  union {
+    hovers_error_t err;
+  } val;
+} hovers_result_void_error_t;
+
+typedef struct {
+  hovers_code_block_t *ptr;
+  size_t len;
+} hovers_list_code_block_t;
+
 typedef types_error_t exports_lifecycle_error_t;
 
 // The events that a tool subscribes to.
@@ -2660,6 +2678,10 @@ typedef uint8_t exports_trust_events_access_kind_t;
 typedef types_attachment_id_t exports_input_events_attachment_id_t;
 
 typedef types_call_id_t exports_input_events_call_id_t;
+
+typedef types_buffer_id_t exports_hover_events_buffer_id_t;
+
+typedef types_version_t exports_hover_events_version_t;
 
 // Imported Functions from `apex:tool/session@1.5.0`
 // Returns this tool's id in the session. Edits made for its proposals have this id as their
@@ -3425,6 +3447,17 @@ extern bool answers_operations(answers_request_id_t request, answers_list_operat
 // The result of `timeline.take-back`. It is none after a trial, or if nothing was to be done.
 extern bool answers_taken_back(answers_request_id_t request, answers_option_operation_t *ret, answers_error_t *err);
 
+// Imported Functions from `apex:tool/hovers@1.5.0`
+// Subscribes to `hover-events` for the files that the tool may follow.
+extern bool hovers_provide(hovers_error_t *err);
+// Answers a request, during its event or later. A tool with nothing to say does not answer.
+// 
+// The popup stays while the pointer is in `at`, which refers to the request's version. If that
+// does not contain the requested position, the word there is used. `text` is plain text, which
+// is truncated to 16 KiB, and `code` is as in `highlighting.mark-popup`. Only the last request of
+// each UI can be answered; older ones fail with stale (5).
+extern bool hovers_answer(uint64_t request, hovers_span_t *at, apex_string_t *text, hovers_list_code_block_t *code, hovers_error_t *err);
+
 // Exported Functions from `apex:tool/lifecycle@1.5.0`
 bool exports_lifecycle_start(apex_list_tuple2_string_string_t *settings, exports_lifecycle_interest_t *ret, exports_lifecycle_error_t *err);
 void exports_lifecycle_stop(void);
@@ -3515,6 +3548,9 @@ void exports_question_events_answered(uint64_t question, uint32_t choice);
 
 // Exported Functions from `apex:tool/completion-events@1.5.0`
 void exports_completion_events_completion_accepted(uint64_t request, uint32_t index);
+
+// Exported Functions from `apex:tool/hover-events@1.5.0`
+void exports_hover_events_hover_requested(uint64_t request, exports_hover_events_buffer_id_t buffer, exports_hover_events_version_t version, uint64_t position);
 
 // Exported Functions from `apex:tool/service-events@1.5.0`
 void exports_service_events_deferred(uint64_t id);
@@ -4023,6 +4059,14 @@ void answers_result_list_operation_error_free(answers_result_list_operation_erro
 void answers_option_operation_free(answers_option_operation_t *ptr);
 
 void answers_result_option_operation_error_free(answers_result_option_operation_error_t *ptr);
+
+void hovers_error_free(hovers_error_t *ptr);
+
+void hovers_code_block_free(hovers_code_block_t *ptr);
+
+void hovers_result_void_error_free(hovers_result_void_error_t *ptr);
+
+void hovers_list_code_block_free(hovers_list_code_block_t *ptr);
 
 void exports_lifecycle_error_free(exports_lifecycle_error_t *ptr);
 

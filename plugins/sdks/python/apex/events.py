@@ -302,6 +302,16 @@ class CompletionAccepted:
 
 
 @dataclass
+class HoverRequested:
+    """The pointer rests on some text. Answer with `hovers.answer`."""
+
+    request: int
+    buffer: int
+    version: int
+    position: int
+
+
+@dataclass
 class Deferred:
     """The tool can work on a call that it has deferred."""
 
@@ -360,6 +370,7 @@ Event = (
     | MessageSent
     | Answered
     | CompletionAccepted
+    | HoverRequested
     | Deferred
     | MemoryRequested
 )

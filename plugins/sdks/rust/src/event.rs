@@ -111,6 +111,19 @@ pub enum Event {
     },
     /// The tool has grown much and is idle. The memory that it frees now returns to the system.
     MemoryRequested,
+    /// The pointer rests on some text; see [`crate::hovers`].
+    HoverRequested(HoverRequest),
+}
+
+/// The place where the pointer rests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HoverRequest {
+    /// The id for [`crate::hovers::answer`].
+    pub id: u64,
+    pub buffer: BufferId,
+    /// The version that `position` refers to.
+    pub version: u64,
+    pub position: u64,
 }
 
 /// An event of a child process.

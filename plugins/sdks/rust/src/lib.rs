@@ -74,7 +74,9 @@ pub use buffer::{Settings, show_output};
 pub use call::{Call, Selector};
 pub use child::{Child, Jobs, Output};
 pub use error::{ErrorKind, Level, Result, log};
-pub use event::{ChildEvent, Event, ExitStatus, OverlayEvent, RequestEvent, SaveCause};
+pub use event::{
+    ChildEvent, Event, ExitStatus, HoverRequest, OverlayEvent, RequestEvent, SaveCause,
+};
 pub use layer::{Layer, Severity};
 pub use mirror::Mirror;
 pub use panel::Side;

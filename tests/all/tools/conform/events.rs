@@ -83,6 +83,10 @@ impl Scene<'_> {
         ui.wait_for("two");
         self.expect("viewports-changed");
 
+        ui.point_at("wo");
+        ui.wait_for("pointed");
+        self.expect("hover-requested 5");
+
         ui.keys("\x1bxDo key\rß");
         self.expect("key-read ß");
         ui.keys("\x1bxDo mode\r");

@@ -7,7 +7,7 @@
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::{
     Call, Event, Level, Progress, RequestEvent, Result, ServiceCall, Tool, answers, consoles, desk,
-    diagnostics, files, input, log, overlays, project, questions, repository, services, viewports,
+    diagnostics, files, hovers, input, log, overlays, project, questions, repository, services, viewports,
 };
 
 #[derive(Default)]
@@ -23,6 +23,7 @@ impl Tool for Listener {
         viewports::visible();
         diagnostics::watch()?;
         overlays::provide_completions()?;
+        hovers::provide()?;
         services::provide("later")
     }
 
@@ -104,6 +105,10 @@ impl Tool for Listener {
                 return overlays::complete(request.id, &[completion()], false);
             }
             Event::CompletionAccepted { index, .. } => format!("completion-accepted {index}"),
+            Event::HoverRequested(request) => {
+                hovers::answer(request.id, (0..0).into(), "pointed", &[])?;
+                format!("hover-requested {}", request.position)
+            }
             Event::Deferred(id) => {
                 services::reply(id, Ok("7"))?;
                 "deferred".into()

@@ -6,6 +6,7 @@ mod copy_mode;
 pub(super) mod dialog;
 mod field;
 pub(super) mod fuzzy;
+mod hover;
 pub(super) mod popup;
 pub(super) mod prompt;
 pub(super) mod protected;

@@ -127,6 +127,7 @@ impl ToTool {
     pub const fn required_version(&self) -> Option<(BufferId, Version)> {
         match self {
             Self::Overlay(_, overlay::Event::Complete(at)) => Some((at.buffer, at.version)),
+            Self::Overlay(_, overlay::Event::Hover(at)) => Some((at.buffer, at.version)),
             Self::Overlay(
                 _,
                 overlay::Event::Accepted {

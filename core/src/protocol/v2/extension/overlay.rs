@@ -76,6 +76,29 @@ pub enum Update {
     /// id. Only a UI with [`Feature::Offers`] decodes it.
     #[doc(hidden)]
     Offer(ToolQuestion),
+    /// Internal: answers an [`Event::Hover`], so only a UI that has sent one receives it.
+    #[doc(hidden)]
+    Hover(HoverAnswer),
+}
+
+/// Internal: the place where the pointer rests.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HoverRequest {
+    pub id: u64,
+    pub buffer: BufferId,
+    pub version: Version,
+    pub position: u64,
+}
+
+/// Internal: a tool's text about that place. `wit/1.5/hovers.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HoverAnswer {
+    pub request: u64,
+    pub at: Span,
+    pub text: String,
+    pub code: Vec<CodeBlock>,
 }
 
 /// Internal: a question with choices. `wit/1.3/questions.wit` documents the fields.
@@ -163,6 +186,9 @@ pub enum Event {
         buffer: BufferId,
         version: Version,
     },
+    /// Internal: it goes only to tools that provide hovers, which an older daemon has none of.
+    #[doc(hidden)]
+    Hover(HoverRequest),
 }
 
 impl Event {
@@ -171,6 +197,7 @@ impl Event {
             (self, older),
             (Self::Query { .. }, Self::Query { .. })
                 | (Self::Complete(_), Self::Complete(_))
+                | (Self::Hover(_), Self::Hover(_))
                 | (
                     Self::Highlight(_, Source::File { .. }),
                     Self::Highlight(_, Source::File { .. })

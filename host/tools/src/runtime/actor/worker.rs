@@ -226,6 +226,10 @@ impl<'w, 'a> Worker<'w, 'a> {
                             let event = SideEvent::CompletionAccepted { request, index };
                             self.apply(vec![event.unlogged()]).await?;
                         }
+                        Some(overlay::Event::Hover(request)) => {
+                            let event = SideEvent::HoverRequested(request);
+                            self.apply(vec![event.unlogged()]).await?;
+                        }
                         Some(event) => {
                             self.pending.command = opener;
                             self.callback(Callback::Overlay(event)).await?;

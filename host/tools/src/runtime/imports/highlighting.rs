@@ -178,7 +178,7 @@ impl Job {
     }
 }
 
-fn blocks(code: Vec<highlighting::CodeBlock>) -> Result<Vec<CodeBlock>> {
+pub(super) fn blocks(code: Vec<highlighting::CodeBlock>) -> Result<Vec<CodeBlock>> {
     check_limit(code.len(), BLOCK_COUNT_MAX, "code blocks")?;
     let mut end = 0;
     let convert = |highlighting::CodeBlock { at, language }| {

@@ -45,7 +45,7 @@ impl Host for Guest {
             window: WindowId::new(options.window),
             version: Version::new(options.version),
             at,
-            text: cut(options.text, TEXT_LEN_MAX),
+            text: popup_text(options.text),
             emphasis: options.emphasis.into(),
             is_sticky: options.sticky,
         };
@@ -153,7 +153,7 @@ impl Host for Guest {
         let update = Update::Resolved(overlay::Resolution {
             request: asked.request.id,
             index,
-            documentation: cut(documentation, TEXT_LEN_MAX),
+            documentation: popup_text(documentation),
             base: Version::new(base),
             extra,
         });
@@ -175,6 +175,12 @@ pub(crate) fn event(guest: &mut Guest, ui: AttachmentId, message: &ToTool) -> Op
         guest.overlays.push(Some(ui), nothing).ok()?;
         return None;
     }
+    if let ToTool::Overlay(_, Event::Hover(request)) = message
+        && guest.readable(request.buffer.raw()).is_err()
+    {
+        return None;
+    }
+
     guest.overlays.receive(ui, message)
 }
 
@@ -213,7 +219,7 @@ fn completion(item: Completion) -> Result<overlay::Completion> {
         label: line(item.label),
         kind: line(item.kind),
         detail: line(item.detail),
-        documentation: cut(item.documentation, TEXT_LEN_MAX),
+        documentation: popup_text(item.documentation),
         filter: line(item.filter),
         replace: item.replace.map(Span::from),
         text: item.text,
@@ -229,6 +235,10 @@ fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>> {
 
 pub(super) fn line(text: String) -> String {
     cut(text, LINE_LEN_MAX)
+}
+
+pub(super) fn popup_text(text: String) -> String {
+    cut(text, TEXT_LEN_MAX)
 }
 
 fn cut(mut text: String, len_max: usize) -> String {

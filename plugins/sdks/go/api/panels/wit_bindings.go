@@ -57,7 +57,7 @@ type Row struct {
 
 // The options of a panel whose rows have parts.
 type Table struct {
-	// What every panel has.
+	// The options that every panel has.
 	Panel Panel
 	// The command line that Space or a click on a check box runs. The tool then updates the rows.
 	// Empty if no row has a box.

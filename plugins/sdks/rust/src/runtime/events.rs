@@ -2,11 +2,11 @@
 
 use super::{Exports, Instance, deliver};
 use crate::bindings::exports::apex::tool::{
-    buffer_events, completion_events, console_events, diagnostic_events, input_events,
-    question_events, repository_events, resource_events, service_events, session_events,
-    trust_events, viewport_events,
+    buffer_events, completion_events, console_events, diagnostic_events, hover_events,
+    input_events, question_events, repository_events, resource_events, service_events,
+    session_events, trust_events, viewport_events,
 };
-use crate::{AccessKind, Event, TrustScope, thrift};
+use crate::{AccessKind, Event, HoverRequest, TrustScope, thrift};
 
 impl<I: Instance> session_events::Guest for Exports<I> {
     fn attached(client: u64, name: String) {
@@ -97,6 +97,17 @@ impl<I: Instance> question_events::Guest for Exports<I> {
 impl<I: Instance> completion_events::Guest for Exports<I> {
     fn completion_accepted(request: u64, index: u32) {
         Self::send_in_batch(Event::CompletionAccepted { request, index });
+    }
+}
+
+impl<I: Instance> hover_events::Guest for Exports<I> {
+    fn hover_requested(id: u64, buffer: u64, version: u64, position: u64) {
+        Self::send_in_batch(Event::HoverRequested(HoverRequest {
+            id,
+            buffer,
+            version,
+            position,
+        }));
     }
 }
 

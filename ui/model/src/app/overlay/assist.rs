@@ -385,9 +385,7 @@ impl Assist {
         }
         let is_automatic = (ws.node().shown(caret.buffer))
             .and_then(|buffer| BufferSettings::new(ws.state(), buffer).get(AUTOMATIC_SETTING))
-            .map_or(!ws.session.is_acme(), |value| {
-                !matches!(value, "off" | "no" | "false")
-            });
+            .map_or(!ws.session.is_acme(), tools::is_switched_on);
         (is_automatic && matches!(edit, Edit::Type(_)) && !last.is_whitespace())
             .then(|| self.open_menu(ws, caret, Some(last)))
     }

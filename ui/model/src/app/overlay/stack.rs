@@ -8,6 +8,7 @@ use super::assist::Assist;
 use super::canvas::Canvas;
 use super::copy_mode::CopyMode;
 use super::dialog::Dialogs;
+use super::hover::Hover;
 use super::prompt::{History, Prompt};
 use super::protected::Protected;
 use super::search::Search;
@@ -28,6 +29,7 @@ pub(crate) struct Overlays {
     pub(crate) start: Start,
     pub(crate) copy_mode: CopyMode,
     pub(crate) assist: Assist,
+    pub(crate) hover: Hover,
     pub(crate) search: Search,
     pub(crate) dialogs: Dialogs,
     pushed: Vec<Box<dyn Overlay>>,
@@ -43,6 +45,7 @@ impl Overlays {
             &self.start,
             &self.copy_mode,
             &self.assist,
+            &self.hover,
             &self.search,
             &self.dialogs,
         ];
@@ -120,6 +123,7 @@ impl Overlays {
             &mut self.start,
             &mut self.copy_mode,
             &mut self.assist,
+            &mut self.hover,
             &mut self.search,
             &mut self.dialogs,
         ];

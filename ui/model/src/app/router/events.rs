@@ -167,11 +167,17 @@ impl Router {
         }
     }
 
-    pub(crate) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
-        if ws.session.is_attached() && !self.overlays.has_keyboard() {
-            terminal::mouse::hover(ws, report);
-            windows::point_at(ws, report.x, report.y);
+    /// Follows the pointer while no button is down. Returns whether the screen has changed.
+    pub(crate) fn hover(&mut self, ws: &mut Workspace, report: MouseReport) -> bool {
+        if !ws.session.is_attached() || self.overlays.has_keyboard() {
+            return false;
         }
+
+        let revision = ws.geometry.revision();
+        terminal::mouse::hover(ws, report);
+        windows::point_at(ws, report.x, report.y);
+        let has_closed = self.overlays.hover.point_at(ws, (report.x, report.y));
+        has_closed || ws.geometry.revision() != revision
     }
 
     /// Returns the input for a press. An answer becomes its key or its action at once, unless it

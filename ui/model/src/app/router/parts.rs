@@ -144,6 +144,7 @@ impl Router {
         if self.startup.is_finished() {
             self.overlays.start.update(ws, &self.bindings);
         }
+        self.overlays.hover.advance(ws);
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);
         }

@@ -1,6 +1,7 @@
 //! Dialogs, completion and popups, with the test playing a tool that answers late.
 
 mod colours;
+mod hover;
 
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};

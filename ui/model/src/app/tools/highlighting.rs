@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::editing::BufferSettings;
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, BufferId};
 use apex_core::model::records;
 use apex_core::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
 use apex_core::protocol::v2::extension::overlay::Event;
@@ -66,12 +66,24 @@ struct ColouredText {
 
 impl TextColours {
     /// Asks for the colours of the code in a text about the focused buffer.
-    pub(crate) fn mark(&mut self, ws: &mut Workspace, text: &str, mut code: Vec<CodeBlock>) {
+    pub(crate) fn mark(&mut self, ws: &mut Workspace, text: &str, code: Vec<CodeBlock>) {
+        let subject = ws.focus.and_then(|view| ws.state().buffer_of(view));
+        self.mark_for(ws, subject, text, code);
+    }
+
+    /// The same for a text about any buffer.
+    pub(crate) fn mark_for(
+        &mut self,
+        ws: &mut Workspace,
+        subject: Option<BufferId>,
+        text: &str,
+        mut code: Vec<CodeBlock>,
+    ) {
         if code.is_empty() {
             return;
         }
-        let buffer = ws.focus.and_then(|view| ws.text(view));
-        let settings = buffer.map(|(_, buffer, _)| BufferSettings::new(ws.state(), buffer));
+        let buffer = subject.and_then(|id| ws.node().shown(id));
+        let settings = buffer.map(|buffer| BufferSettings::new(ws.state(), buffer));
         let own = settings.and_then(|it| it.language().map(String::from));
         let len = text.chars().count() as u64;
         for (at, language) in &mut code {

@@ -15,6 +15,7 @@ import (
 	"apex/api/exports/export_apex_tool_diagnostic_events"
 	"apex/api/exports/export_apex_tool_follower"
 	"apex/api/exports/export_apex_tool_highlighter"
+	"apex/api/exports/export_apex_tool_hover_events"
 	"apex/api/exports/export_apex_tool_http_responses"
 	"apex/api/exports/export_apex_tool_input_events"
 	"apex/api/exports/export_apex_tool_lifecycle"
@@ -871,6 +872,13 @@ func wasm_export_apex_tool_question_events_answered(arg0 int64, arg1 int32) {
 func wasm_export_apex_tool_completion_events_completion_accepted(arg0 int64, arg1 int32) {
 
 	export_apex_tool_completion_events.CompletionAccepted(uint64(arg0), uint32(arg1))
+
+}
+
+//go:wasmexport apex:tool/hover-events@1.5.0#hover-requested
+func wasm_export_apex_tool_hover_events_hover_requested(arg0 int64, arg1 int64, arg2 int64, arg3 int64) {
+
+	export_apex_tool_hover_events.HoverRequested(uint64(arg0), uint64(arg1), uint64(arg2), uint64(arg3))
 
 }
 

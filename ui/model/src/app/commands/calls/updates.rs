@@ -56,6 +56,7 @@ impl Calls<'_> {
     pub(crate) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
         let Overlays {
             assist,
+            hover,
             dialogs,
             protected,
             ..
@@ -89,7 +90,8 @@ impl Calls<'_> {
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}
         }
-        if let Some(update) = assist.on_update(ws, tool, update) {
+        let left = hover.on_update(ws, tool, update);
+        if let Some(update) = left.and_then(|update| assist.on_update(ws, tool, update)) {
             dialogs.on_update(ws, tool, update, !self.keys.gate.is_empty());
             if dialogs.is_open() && !dialogs.is_waiting() {
                 self.running.move_on(true);

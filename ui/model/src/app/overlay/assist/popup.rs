@@ -116,37 +116,12 @@ impl Popup {
         has_menu: bool,
     ) {
         let origin = tools::badge(ws, tools::name(ws, self.tool));
-        let note = self.note(&origin, styles);
+        let mut note = self.note(&origin, styles);
+        note.prefers_above |= has_menu;
+        note.page = Some(self.page);
+
         self.page_count.set(note.page_count());
-        let mut position = 0;
-        let emphasis = (0..)
-            .zip(note.text.graphemes(true))
-            .filter_map(|(index, cluster)| {
-                let start = position;
-                position += cluster.chars().count() as u64;
-                (note.emphasis.q0..note.emphasis.q1)
-                    .contains(&start)
-                    .then_some(index)
-            });
-        let emphasis = Vec::from_iter(emphasis);
-        let dialog = Dialog {
-            seat: if note.prefers_above || has_menu {
-                Seat::Above
-            } else {
-                Seat::Below
-            },
-            cell: Some(cell),
-            origin: spelled(&origin),
-            text: sheet.spans(
-                note.text.trim_end(),
-                sheet.role(&["ui.popup"]),
-                &emphasis,
-                styles,
-            ),
-            scroll: [self.page, self.page_count.get() - 1],
-            ..Dialog::default()
-        };
-        add_dialog(sheet, "note", dialog);
+        add_note(sheet, "note", &note, cell);
     }
 
     fn note<'a>(&'a self, origin: &'a str, styles: &'a [StyledSpan]) -> Note<'a> {
@@ -164,4 +139,31 @@ impl Popup {
             prefers_above: self.is_sticky(),
         }
     }
+}
+
+/// Describes a popup next to a cell for a page.
+pub(crate) fn add_note(sheet: &mut Sheet<'_>, id: &str, note: &Note<'_>, cell: (u16, u16)) {
+    let mut emphasis = Vec::new();
+    let mut position = 0;
+    for (index, cluster) in (0..).zip(note.text.graphemes(true)) {
+        if (note.emphasis.q0..note.emphasis.q1).contains(&position) {
+            emphasis.push(index);
+        }
+        position += cluster.chars().count() as u64;
+    }
+
+    let role = sheet.role(&["ui.popup"]);
+    let dialog = Dialog {
+        seat: if note.prefers_above {
+            Seat::Above
+        } else {
+            Seat::Below
+        },
+        cell: Some(cell),
+        origin: spelled(note.origin),
+        text: sheet.spans(note.text.trim_end(), role, &emphasis, note.styles),
+        scroll: [note.page.unwrap_or(0), note.page_count() - 1],
+        ..Dialog::default()
+    };
+    add_dialog(sheet, id, dialog);
 }

@@ -1,0 +1,322 @@
+//! A popup about the text on which the mouse pointer rests: its diagnostics, and what tools know.
+//!
+//! It takes no input. Every key and click closes it, and then means what it would without it.
+
+use std::collections::BTreeMap;
+
+use apex_core::editing::BufferSettings;
+use apex_core::editing::word::is_word;
+use apex_core::ids::{AttachmentId, BufferId, Millis, Version};
+use apex_core::model::decoration::Kind;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::records;
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
+use apex_core::protocol::v2::extension::overlay::{Event, HoverAnswer, HoverRequest, Update};
+use apex_core::sort::Sort as _;
+use apex_core::text::{Span, Text};
+
+use super::assist::popup::add_note;
+use super::canvas::Canvas;
+use super::{Context, Overlay, Presence, Response};
+use crate::app::tools;
+use crate::app::tools::highlighting::{TextColours, moved};
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+use crate::layout::Target;
+use crate::view::floating::cursor::{Note, Space};
+
+const SETTING: &str = "hover";
+/// Longer than the pointer takes to cross a word on its way elsewhere.
+const REST_MS: u64 = 400;
+const ROW_COUNT_MAX: u16 = 16;
+const DIAGNOSTIC_COUNT_MAX: usize = 5;
+/// How far a word reaches to each side of the pointer, in code points.
+const WORD_REACH_MAX: usize = 256;
+
+#[derive(Debug, Default)]
+pub(crate) struct Hover {
+    state: State,
+    colours: TextColours,
+}
+
+#[derive(Debug, Default)]
+enum State {
+    #[default]
+    Away,
+    /// The pointer is on text, but may be passing by.
+    Resting {
+        spot: Spot,
+        due: Millis,
+    },
+    Asked(Inquiry),
+}
+
+/// A character on the screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Spot {
+    cell: (u16, u16),
+    buffer: BufferId,
+    version: Version,
+    position: u64,
+    /// The word around it, or else the character alone.
+    word: Span,
+}
+
+/// A spot that tools have been asked about, and all that is known of it so far.
+#[derive(Debug)]
+struct Inquiry {
+    spot: Spot,
+    request: u64,
+    diagnostics: Vec<String>,
+    answers: BTreeMap<AttachmentId, HoverAnswer>,
+}
+
+/// The contents of the popup.
+#[derive(Default)]
+struct Contents {
+    text: String,
+    styles: Vec<StyledSpan>,
+    origins: Vec<String>,
+}
+
+impl Hover {
+    /// Follows the pointer. Returns whether that has closed the popup.
+    pub(crate) fn point_at(&mut self, ws: &Workspace, cell: (u16, u16)) -> bool {
+        let spot = Spot::at(ws, cell);
+        if let (State::Asked(inquiry), Some(spot)) = (&self.state, spot)
+            && inquiry.covers(spot)
+        {
+            return false;
+        }
+
+        let was_shown = self.shown().is_some();
+        self.state = match spot {
+            Some(spot) => State::Resting {
+                spot,
+                due: ws.now.after(REST_MS),
+            },
+            None => State::Away,
+        };
+        was_shown
+    }
+
+    /// Catches up with the clock, and gives up once other text is under the pointer.
+    pub(crate) fn advance(&mut self, ws: &mut Workspace) {
+        let spot = match &self.state {
+            State::Away => return,
+            State::Resting { spot, .. } | State::Asked(Inquiry { spot, .. }) => *spot,
+        };
+
+        if Spot::at(ws, spot.cell) != Some(spot) {
+            self.state = State::Away;
+        } else if self.deadline(ws.now).is_some_and(|due| due <= ws.now) {
+            self.state = State::Asked(Inquiry::start(ws, spot));
+        }
+    }
+
+    /// Applies a tool's update, or returns it if it may be for another overlay.
+    pub(crate) fn on_update(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        update: Update,
+    ) -> Option<Update> {
+        match update {
+            Update::Hover(answer) => {
+                self.add_answer(ws, tool, answer);
+                None
+            }
+            Update::Highlighted(request, ref blocks) => {
+                self.colours.receive(request, blocks);
+                Some(update)
+            }
+            other => Some(other),
+        }
+    }
+
+    fn add_answer(&mut self, ws: &mut Workspace, tool: AttachmentId, mut answer: HoverAnswer) {
+        let State::Asked(inquiry) = &mut self.state else {
+            return;
+        };
+        if answer.request != inquiry.request || answer.text.trim().is_empty() {
+            return;
+        }
+
+        let code = std::mem::take(&mut answer.code);
+        self.colours
+            .mark_for(ws, Some(inquiry.spot.buffer), &answer.text, code);
+        inquiry.answers.insert(tool, answer);
+    }
+
+    fn shown(&self) -> Option<&Inquiry> {
+        match &self.state {
+            State::Asked(inquiry) if !inquiry.is_empty() => Some(inquiry),
+            _ => None,
+        }
+    }
+
+    fn contents(&self, ws: &Workspace, inquiry: &Inquiry) -> Contents {
+        let mut contents = Contents {
+            text: inquiry.diagnostics.join("\n"),
+            ..Contents::default()
+        };
+
+        for (tool, answer) in &inquiry.answers {
+            if !contents.text.is_empty() {
+                contents.text += "\n\n";
+            }
+            let start = contents.text.chars().count() as u64;
+            let styles = moved(self.colours.of(&answer.text), |q| start + q);
+            contents.text += answer.text.trim_end();
+            contents.styles.extend(styles);
+
+            let origin = tools::badge(ws, tools::name(ws, *tool));
+            if !origin.is_empty() {
+                contents.origins.push(origin);
+            }
+        }
+        contents
+    }
+}
+
+impl Overlay for Hover {
+    fn presence(&self) -> Presence {
+        Presence::Passive.when(self.shown().is_some())
+    }
+
+    fn handle(&mut self, _cx: &mut Context<'_>, _raw: &Input, _bound: Option<&Input>) -> Response {
+        self.state = State::Away;
+        Response::Pass
+    }
+
+    fn paint(&self, ws: &Workspace, canvas: &mut Canvas<'_, '_>) {
+        let Some(inquiry) = self.shown() else {
+            return;
+        };
+        let contents = self.contents(ws, inquiry);
+        let note = Note {
+            origin: &contents.origins.join(", "),
+            text: &contents.text,
+            styles: &contents.styles,
+            row_count_max: ROW_COUNT_MAX,
+            prefers_above: true,
+            ..Note::default()
+        };
+
+        let (x, y) = inquiry.spot.cell;
+        match canvas {
+            Canvas::Cells(grid) => {
+                Space::around(grid.inner_size(), x, y).note(grid, &note);
+            }
+            Canvas::Page(sheet) => add_note(sheet, "hover", &note, (x, y)),
+        }
+    }
+
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        match self.state {
+            State::Resting { due, .. } => Some(due),
+            State::Away | State::Asked(_) => None,
+        }
+    }
+}
+
+impl Spot {
+    /// Returns the character of a file in a cell, unless the user wants no popup there.
+    fn at(ws: &Workspace, (x, y): (u16, u16)) -> Option<Self> {
+        let Target::Text(view) = ws.geometry.visible.target(x, y) else {
+            return None;
+        };
+        let (id, buffer, shown) = ws.text(view)?;
+        let is_wanted = BufferSettings::new(ws.state(), buffer)
+            .get(SETTING)
+            .map_or(!ws.session.is_acme(), tools::is_switched_on);
+        if buffer.kind() != BufferKind::File || !is_wanted {
+            return None;
+        }
+
+        let area = ws.geometry.text_area(view)?;
+        let column = x.checked_sub(area.x)?;
+        let row = (shown.origin, y.checked_sub(area.y)?);
+        let (flow, _) = ws.flow(view)?;
+        let position = flow.read_row(buffer.text(), row, |row| {
+            let mut glyphs = row.glyphs.iter();
+            let glyph = glyphs.find(|glyph| column < glyph.column + glyph.width)?;
+            (glyph.column <= column).then_some(glyph.q)
+        })??;
+
+        Some(Self {
+            cell: (x, y),
+            buffer: id,
+            version: buffer.version(),
+            position,
+            word: word_around(buffer.text(), position),
+        })
+    }
+}
+
+impl Inquiry {
+    fn start(ws: &mut Workspace, spot: Spot) -> Self {
+        let request = HoverRequest {
+            id: ws.session.client.next_request().raw(),
+            buffer: spot.buffer,
+            version: spot.version,
+            position: spot.position,
+        };
+        for tool in tools::providers(ws, &records::HOVER_PROVIDER) {
+            tools::send(ws, tool, Event::Hover(request));
+        }
+
+        Self {
+            spot,
+            request: request.id,
+            diagnostics: diagnostics(ws, spot),
+            answers: BTreeMap::new(),
+        }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.diagnostics.is_empty() && self.answers.is_empty()
+    }
+
+    /// Returns whether another spot is part of the text that the popup describes.
+    fn covers(&self, other: Spot) -> bool {
+        let has = |at: Span, spot: Spot| (at.q0..at.q1).contains(&spot.position);
+        let is_answered = |answer: &HoverAnswer| has(answer.at, self.spot) && has(answer.at, other);
+
+        other.buffer == self.spot.buffer
+            && (has(self.spot.word, other) || self.answers.values().any(is_answered))
+    }
+}
+
+/// Returns the messages of the diagnostics at a spot, the most severe first.
+fn diagnostics(ws: &Workspace, spot: Spot) -> Vec<String> {
+    let mut found = Vec::new();
+    for layer in ws.decorations.layers(spot.buffer) {
+        for item in layer.touching(Span::at(spot.position)) {
+            let ends_before = !item.at.is_empty() && item.at.q1 == spot.position;
+            if let Kind::Diagnostic(severity) = item.kind
+                && !ends_before
+            {
+                found.push((severity, item.text.trim()));
+            }
+        }
+    }
+
+    found.order_by_cached_key(|(severity, _)| std::cmp::Reverse(*severity));
+    let worst = found.into_iter().take(DIAGNOSTIC_COUNT_MAX);
+    worst
+        .map(|(severity, text)| format!("{}: {text}", severity.name()))
+        .collect()
+}
+
+fn word_around(text: &Text, position: u64) -> Span {
+    if !text.char_at(position).is_some_and(is_word) {
+        return Span::new(position, position + 1);
+    }
+
+    let before = text.chars_before(position).take(WORD_REACH_MAX);
+    let before = before.take_while(|c| is_word(*c)).count() as u64;
+    let after = (position..).take(WORD_REACH_MAX);
+    let after = after.take_while(|q| text.char_at(*q).is_some_and(is_word));
+    Span::new(position - before, position + after.count() as u64)
+}
