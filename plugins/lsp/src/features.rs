@@ -9,6 +9,7 @@ pub mod actions;
 pub mod calls;
 pub mod completion;
 pub mod diagnostics;
+pub mod fallback;
 pub mod format;
 pub mod freshness;
 pub mod highlights;

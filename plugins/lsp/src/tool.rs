@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use apex_sdk::{BufferId, Call, Error, Event, Progress, Result, ServiceCall, Tool, overlays};
+use apex_sdk::{
+    BufferId, Call, Error, Event, Progress, Result, ServiceCall, Tool, hovers, overlays,
+};
 use lsp_types::request::{
     GotoDeclaration, GotoDefinition, GotoImplementation, GotoTypeDefinition, References,
     Request as _,
@@ -13,13 +15,14 @@ use crate::features::completion::{self, Completer};
 use crate::features::format::{self, FormatOnPut};
 use crate::features::highlights::Highlights;
 use crate::features::hints::{self, Hints};
+use crate::features::hover::{self, PointerHovers};
 use crate::features::moves::Moves;
 use crate::features::navigation::find;
 use crate::features::signature::Signatures;
 use crate::features::status::{self, Indicator};
 use crate::features::switches::Switchboard;
 use crate::features::{
-    Context, actions, diagnostics, freshness, hover, query, questions, rename, sources, symbols,
+    Context, actions, diagnostics, fallback, freshness, query, questions, rename, sources, symbols,
 };
 use crate::server::{Forwarded, Server, vue};
 use crate::tasks::{self, logged};
@@ -35,6 +38,7 @@ pub struct Lsp {
     switches: Switchboard,
     hints: Hints,
     highlights: Highlights,
+    pointer_hovers: PointerHovers,
     moves: Moves,
 }
 
@@ -77,6 +81,7 @@ impl Tool for Lsp {
             &["Diagnostics", "Rename", "Symbols", "AllSymbols"].map(Into::into),
         )?;
         overlays::provide_completions()?;
+        hovers::provide()?;
         Moves::provide()?;
         self.format_on_put.recover();
         logged(self.workspace.configure());
@@ -109,7 +114,10 @@ impl Tool for Lsp {
         let has_fallback = opens_picker || call.name() == "Format";
         let supplier = self.workspace.supplier(&body).filter(|_| navigates);
         let served = match supplier.map_or_else(|| self.workspace.require(body.id), Ok) {
-            Err(error) if has_fallback => return Err(format::without_server(error)),
+            Err(error) if has_fallback => return Err(fallback::without_server(error)),
+            Err(error) if fallback::is_searchable(&call) => {
+                return Err(fallback::after_notice(error));
+            }
             served => served?,
         };
         let context = Rc::new(Context::new(call, served));
@@ -171,6 +179,11 @@ impl Tool for Lsp {
             Event::CompletionSelected { request, index } => self.completer.resolve(request, index),
             Event::CompletionAccepted { request, index } => {
                 self.completer.accepted(request, index, &self.signatures);
+            }
+            Event::HoverRequested(request) => {
+                if let Some(served) = workspace.served().get(&request.buffer) {
+                    self.pointer_hovers.request(request, served.clone());
+                }
             }
             Event::Deferred(id) => self.moves.start(id, workspace),
             Event::Request(id, outcome) => workspace.watched(id, &outcome),

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_sdk::identity::own_key;
-use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session};
+use apex_sdk::{BufferId, Error, Level, Progress, Result, Span, desk, editor, session};
 use formatting::exempt;
 use formatting::scope::{self, ALL_LINES, Scope};
 use lsp_types::TextEdit;
@@ -16,6 +16,7 @@ use serde_json::json;
 
 use super::actions;
 use super::context::{Context, report};
+use super::fallback::without_server;
 use crate::document::Document;
 use crate::edit::Transaction;
 use crate::protocol::types::DocumentChange;
@@ -108,14 +109,6 @@ async fn file_formatter(context: &Context) -> Result<&Rc<Server>> {
             .await
             .map_err(without_server),
     }
-}
-
-/// Marks the reason that no server takes a command, so that the UI tries its fallback instead.
-pub fn without_server(error: Error) -> Error {
-    if error.is_not_allowed() {
-        return error;
-    }
-    Error::new(ErrorKind::Unsupported, error.message)
 }
 
 async fn request(

@@ -1,6 +1,7 @@
-//! `Hover`: the diagnostics, type and documentation at the cursor.
+//! The type and documentation at the cursor, for `Hover`, and under the mouse pointer.
 
-use apex_sdk::Result;
+use apex_sdk::{HoverRequest as PointerRequest, Result, Span, hovers};
+use futures::future::join_all;
 use lsp_types::Hover;
 use lsp_types::request::{HoverRequest, Request as _};
 use serde_json::Value;
@@ -10,6 +11,60 @@ use super::diagnostics::describe;
 use super::several::ask_all;
 use crate::markup::{self, Prose};
 use crate::server::diagnostics::Item;
+use crate::tasks::Slot;
+use crate::workspace::Served;
+
+/// apex's limit.
+const TEXT_LEN_MAX: usize = 16 << 10;
+
+/// Answers for the pointer. The user has not asked, so it never waits for a server that is
+/// starting, and never reports a failure. apex adds the diagnostics.
+#[derive(Default)]
+pub struct PointerHovers {
+    request: Slot,
+}
+
+impl PointerHovers {
+    pub fn request(&self, request: PointerRequest, served: Served) {
+        self.request.start(async move {
+            describe_pointed(request, &served).await;
+            Ok(())
+        });
+    }
+}
+
+async fn describe_pointed(request: PointerRequest, served: &Served) -> Option<()> {
+    let document = &served.document;
+    let base = document.current();
+    if base.version() != request.version {
+        return None;
+    }
+
+    let able = served
+        .servers
+        .iter()
+        .filter(|server| server.options(HoverRequest::METHOD, document).is_some());
+    let answers = able.map(async |server| {
+        let params = position_params(server, document, request.position);
+        let reply = server.request(HoverRequest::METHOD, params).await.ok()?;
+        let hover = server.parse::<Option<Hover>>(&reply).ok()??;
+        let to_span = |range| server.encoding().span(base.text(), range);
+        Some((hover.range.map(to_span), markup::hover(hover.contents)))
+    });
+    let answers = join_all(answers).await.into_iter().flatten();
+    let (spans, parts): (Vec<Option<Span>>, Vec<Prose>) = answers.unzip();
+
+    let prose = markup::paragraphs(parts);
+    let at = spans.into_iter().flatten().next();
+    let text = markup::clip(&prose.text, TEXT_LEN_MAX);
+    hovers::answer(
+        request.id,
+        at.unwrap_or((0..0).into()),
+        text,
+        &prose.blocks(),
+    )
+    .ok()
+}
 
 pub async fn run(context: &Context) -> Result {
     let answers = ask_all(context, HoverRequest::METHOD, |server, at| {

@@ -266,3 +266,23 @@ fn completions_of_one_name_show_their_modules() {
     editor.ui.keys("\t");
     wait_buffer(&editor, "a.x", "one two\nthree\nPath");
 }
+
+#[test]
+fn the_resting_pointer_shows_the_type_and_takes_no_key() {
+    let mut editor = open();
+    editor.ui.wait_for("misspelled");
+    let contents = json!({"result": {"contents": "a number"}});
+    on(&editor.home, HOVER, &contents);
+
+    editor.ui.point_at("two");
+    editor.ui.wait_for("a number");
+    let asked = received(&editor.home);
+    let request = asked.lines().rfind(|line| line.contains(HOVER)).unwrap();
+    let request: serde_json::Value = serde_json::from_str(request).unwrap();
+    let position = json!({"line": 0, "character": 4});
+    assert_eq!(request["params"]["position"], position);
+
+    editor.ui.keys("z");
+    editor.ui.wait_for("zone");
+    editor.ui.wait_gone("a number");
+}
