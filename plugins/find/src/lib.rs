@@ -9,6 +9,7 @@ mod results;
 mod review;
 mod roots;
 mod search;
+mod symbols;
 mod windows;
 
 use std::rc::Rc;
@@ -30,13 +31,22 @@ impl Tool for Find {
         ("Files", "open a file of the project"),
         ("Grep", "search the project"),
         (
+            "GrepDefinition",
+            "find the definition of the word at the cursor",
+        ),
+        (
             "GrepEdit",
             "open the lines that match a pattern for editing",
         ),
         ("GrepList", "search the project in a panel"),
+        (
+            "GrepRename",
+            "replace the word at the cursor in the project",
+        ),
         ("GrepReplace", "replace in the project"),
         ("GrepRow", "act on the current row of a search's panel"),
         ("GrepSymbols", "search the project for a name's definition"),
+        ("GrepUses", "list the lines with the word at the cursor"),
         ("LeaveOut", "leave a change out, or include it again"),
         (
             "Apply",
@@ -45,7 +55,14 @@ impl Tool for Find {
     ];
 
     fn start(&mut self) -> Result {
-        let prompts = ["Files", "Grep", "GrepList", "GrepReplace", "GrepSymbols"];
+        let prompts = [
+            "Files",
+            "Grep",
+            "GrepList",
+            "GrepRename",
+            "GrepReplace",
+            "GrepSymbols",
+        ];
         overlays::declare_commands(&prompts.map(String::from))
     }
 
@@ -65,6 +82,18 @@ impl Tool for Find {
                     request.unwrap_or_else(|| apply::Request::of_window(&call, &mut self.windows));
                 self.apply = Some(apply::Apply::new(call, request?)?);
                 Ok(Progress::Pending)
+            }
+            "GrepDefinition" => {
+                let root = self.roots.of(&call)?;
+                Ok(symbols::go_to_definition(call, root))
+            }
+            "GrepUses" => {
+                let root = self.roots.of(&call)?;
+                Ok(symbols::list_uses(call, root))
+            }
+            "GrepRename" => {
+                let root = self.roots.of(&call)?;
+                Ok(reviews.rename(call, root))
             }
             "GrepList" => {
                 let root = self.roots.of(&call)?;

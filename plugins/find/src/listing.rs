@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::overlays::{self, Item, Location, Picker};
-use apex_sdk::{Call, Error, Progress, RequestEvent, Response, Result, files};
+use apex_sdk::{
+    Call, Error, Event, LineMatch, Progress, RequestEvent, Response, Result, files, tasks,
+};
 
 use crate::roots::Roots;
 
@@ -99,6 +101,26 @@ impl Target {
 }
 
 pub const TOO_MANY: &str = "too many results; some are left out";
+
+/// Waits for all the lines of a search, and sorts them.
+pub async fn collect_matches(request: u64) -> Result<(Vec<LineMatch>, Response)> {
+    let mut lines = Vec::new();
+    let result = tasks::until(|event| match event {
+        Event::Request(id, RequestEvent::Matched(more)) if *id == request => {
+            lines.extend_from_slice(more);
+            None
+        }
+        Event::Request(id, RequestEvent::Finished(result)) if *id == request => {
+            Some(result.clone())
+        }
+        _ => None,
+    });
+    let response = result.await?;
+
+    // The lines of one file arrive in their order, but the files in any.
+    lines.sort_by(|a, b| a.path.cmp(&b.path));
+    Ok((lines, response))
+}
 
 /// Fails if a list or search has left anything out.
 pub fn check_complete(response: &Response) -> Result {

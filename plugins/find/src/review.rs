@@ -9,13 +9,14 @@ mod rows;
 use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
 
-use apex_sdk::{Call, Error, Progress, Result};
+use apex_sdk::{Call, Error, Progress, Result, ask};
 
 use self::form::{Field, Form};
 use self::inquiry::Findings;
 use self::panel::{Kind, Review};
 use self::rows::{Folds, Subject};
 use crate::apply::Request;
+use crate::symbols::name_at_cursor;
 use crate::windows::unused_name;
 
 /// Commands wait for the user and for searches, so they share it.
@@ -83,14 +84,39 @@ impl Reviews {
                 return Ok(());
             };
 
-            let findings = inquiry::search(&root, form).await?;
-            if findings.plan.changes.is_empty() {
-                let parts = ["found nothing to replace".into()].into_iter();
-                let parts = Vec::from_iter(parts.chain(findings.omission));
-                return Err(Error::failed(parts.join("; ")));
-            }
-            self.open(call, Kind::Replace, root, findings)
+            self.propose_replacement(call, root, form).await
         })
+    }
+
+    /// Runs `GrepRename`, a replacement of the word at the cursor.
+    pub fn rename(self: Rc<Self>, call: Call, root: String) -> Progress {
+        call.spawn(async move |call| {
+            require_ui(call, "GrepEdit and Apply")?;
+            let old = name_at_cursor(call)?;
+            let title = format!("Without a language server, replace the word {old} with");
+            let new = match call.arguments() {
+                "" => ask::text(call, &title, &old).await?,
+                given => Some(given.into()),
+            };
+
+            match new {
+                Some(new) if !new.is_empty() && new != old => {
+                    let form = Form::of_word(old, new);
+                    self.propose_replacement(call, root, form).await
+                }
+                _ => Ok(()),
+            }
+        })
+    }
+
+    async fn propose_replacement(&self, call: &Call, root: String, form: Form) -> Result {
+        let findings = inquiry::search(&root, form).await?;
+        if findings.plan.changes.is_empty() {
+            let parts = ["found nothing to replace".into()].into_iter();
+            let parts = Vec::from_iter(parts.chain(findings.omission));
+            return Err(Error::failed(parts.join("; ")));
+        }
+        self.open(call, Kind::Replace, root, findings)
     }
 
     /// Runs a command that belongs to an open panel.

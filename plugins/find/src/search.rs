@@ -13,15 +13,12 @@ use crate::listing::{check_complete, finish_picker};
 use crate::pattern::{self, Pattern};
 use crate::results::{Results, label};
 use crate::roots::Roots;
+use crate::symbols::partial_definition;
 use crate::windows::Windows;
 
 const PANEL_HINT: &str = "Alt-?: keep in a panel";
+const LAST_HINT: &str = "Alt-?: the last search, in a panel";
 const SYMBOLS: &str = "GrepSymbols";
-/// What precedes the name in a definition, in most languages. Go's methods have a receiver.
-const DEFINITION: &str = concat!(
-    r"\b(?:class|def|enum|fn|fun|func|function|interface|module|struct|trait|type)\s+",
-    r"(?:\([^)]*\)\s*)?\w*"
-);
 
 enum Target {
     Picker { id: u64, generation: u64 },
@@ -54,8 +51,21 @@ pub struct Searches {
     pickers: BTreeMap<u64, (String, Call)>,
     /// The searches that end once their windows have the focus, by proposal.
     opening: BTreeMap<u64, (Search, Result)>,
-    /// The UI, the root and the query of the latest picker, until a panel takes them over.
-    latest: Option<(u64, String, String)>,
+    /// It lasts until a panel takes it over.
+    latest: Option<Latest>,
+}
+
+/// The last query in a picker.
+struct Latest {
+    ui: u64,
+    root: String,
+    query: String,
+}
+
+impl Latest {
+    fn is_of(&self, call: &Call, root: &str) -> bool {
+        self.ui == call.asked_by && self.root == root
+    }
 }
 
 impl Searches {
@@ -74,9 +84,13 @@ impl Searches {
                 alternate: "edit results".into(),
             };
             let id = overlays::pick(call.call, &options)?;
-            self.latest = Some((call.asked_by, root.clone(), pattern.clone()));
+            let has_last = self.latest.iter().any(|last| last.is_of(&call, &root));
+            self.remember(&call, &root, &pattern);
             self.pickers.insert(id, (root.clone(), call));
             self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
+            if has_last && pattern.is_empty() {
+                overlays::set_status(id, LAST_HINT)?;
+            }
             return Ok(Progress::Pending);
         }
         let target = if is_edit {
@@ -88,11 +102,27 @@ impl Searches {
             .map(|()| Progress::Pending)
     }
 
+    fn remember(&mut self, call: &Call, root: &str, query: &str) {
+        // A picker that has only been opened again must not forget the search before it.
+        if query.is_empty() {
+            return;
+        }
+
+        let query = match Filters::split(query) {
+            (name, _) if call.name() == SYMBOLS => partial_definition(name) + &query[name.len()..],
+            _ => query.into(),
+        };
+        self.latest = Some(Latest {
+            ui: call.asked_by,
+            root: root.into(),
+            query,
+        });
+    }
+
     /// Returns what the user has last searched for in a picker, once.
     pub fn take_query(&mut self, call: &Call, root: &str) -> Option<String> {
-        let is_own = |(ui, own, _): &mut (u64, String, _)| *ui == call.asked_by && own == root;
-        let (_, _, query) = self.latest.take_if(is_own)?;
-        (!query.is_empty()).then_some(query)
+        let latest = self.latest.take_if(|latest| latest.is_of(call, root))?;
+        Some(latest.query)
     }
 
     pub fn picker_event(&mut self, picker: u64, event: OverlayEvent) -> Result {
@@ -106,7 +136,7 @@ impl Searches {
         outdated.for_each(|(request, _)| files::cancel(request));
         match event {
             OverlayEvent::QueryChanged { generation, query } => {
-                self.latest = Some((call.asked_by, root.clone(), query.clone()));
+                self.remember(&call, &root, &query);
                 self.pickers.insert(picker, (root.clone(), call));
                 self.search(
                     root,
@@ -142,7 +172,7 @@ impl Searches {
             Target::Script(call) | Target::Window(call) => Some(call),
         };
         let text = if call.is_some_and(|it| it.name() == SYMBOLS) && !text.is_empty() {
-            format!("{DEFINITION}{}", regex::escape(text))
+            partial_definition(text)
         } else {
             text.into()
         };

@@ -99,6 +99,25 @@ impl Form {
         }
     }
 
+    /// Returns the form that replaces exactly one word, in its own case, with plain text.
+    pub fn of_word(old: String, new: String) -> Self {
+        let filters = Filters {
+            case: Case::Matched,
+            is_whole_word: true,
+            ..Filters::default()
+        };
+        Self {
+            text: old,
+            replacement: Some(new),
+            filters,
+            is_regex: false,
+        }
+    }
+
+    pub const fn is_replacing(&self) -> bool {
+        self.replacement.is_some()
+    }
+
     pub fn pattern(&self) -> Result<Pattern> {
         if self.is_regex {
             return Pattern::new(&self.text, self.filters.clone());

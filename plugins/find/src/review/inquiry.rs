@@ -3,13 +3,13 @@
 //! The command stays unfinished throughout, so that keys typed ahead wait for the next step.
 
 use apex_sdk::files::Query;
-use apex_sdk::{Call, Error, Event, LineMatch, RequestEvent, Response, Result, ask, tasks};
+use apex_sdk::{Call, Error, LineMatch, Result, ask};
 
 use super::form::{Field, Form};
 use super::plan::{CHANGE_COUNT_MAX, Plan};
 use crate::filters::Filters;
 use crate::lines::{content, current_text};
-use crate::listing::{TOO_MANY, check_complete};
+use crate::listing::{TOO_MANY, check_complete, collect_matches};
 
 const FILTER_HINT: &str = "(TEXT in:*.EXT not:FOLDER is:word case:yes|keep)";
 
@@ -71,9 +71,7 @@ pub async fn search(root: &str, form: Form) -> Result<Findings> {
         limit: CHANGE_COUNT_MAX,
         ..pattern.query.clone()
     };
-    let (mut lines, response) = collect(form.filters.search(root, &query)?).await?;
-    // The lines of one file arrive in their order, but the files in any.
-    lines.sort_by(|a, b| a.path.cmp(&b.path));
+    let (mut lines, response) = collect_matches(form.filters.search(root, &query)?).await?;
 
     let unread = template.as_ref().and_then(|_| complete(root, &mut lines));
     let plan = Plan::new(lines, &pattern, template.as_ref());
@@ -86,23 +84,6 @@ pub async fn search(root: &str, form: Form) -> Result<Findings> {
         form,
         plan,
     })
-}
-
-async fn collect(request: u64) -> Result<(Vec<LineMatch>, Response)> {
-    let mut lines = Vec::new();
-    let result = tasks::until(|event| match event {
-        Event::Request(id, RequestEvent::Matched(more)) if *id == request => {
-            lines.extend_from_slice(more);
-            None
-        }
-        Event::Request(id, RequestEvent::Finished(result)) if *id == request => {
-            Some(result.clone())
-        }
-        _ => None,
-    });
-
-    let response = result.await?;
-    Ok((lines, response))
 }
 
 /// Returns the selection as a query, if it is short and within one line.

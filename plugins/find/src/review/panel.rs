@@ -79,7 +79,7 @@ impl Review {
             },
             on_check: "LeaveOut".into(),
             on_drop: String::new(),
-            multiple: self.is_replacing(),
+            multiple: self.findings.form.is_replacing(),
         };
         self.bind_keys()?;
 
@@ -87,7 +87,7 @@ impl Review {
         let current = goes_to_results.then(|| sheet.first_result().id(self.serial));
         panels::show_table(&table, &sheet.rows(), current.as_deref(), Some(call.call))?;
 
-        if self.is_replacing() && !self.findings.plan.changes.is_empty() {
+        if self.findings.form.is_replacing() && !self.findings.plan.changes.is_empty() {
             return self.compare(call, 0);
         }
         comparisons::close(&self.comparison_name())
@@ -126,8 +126,10 @@ impl Review {
     /// Acts on a row that is neither a field nor a switch.
     pub fn activate(&mut self, call: &Call, subject: Subject) -> Result {
         match subject {
-            Subject::Change(index) if !self.is_replacing() => self.visit(index),
-            Subject::Change(_) | Subject::File(_) if self.is_replacing() => self.follow(call),
+            Subject::Change(index) if !self.findings.form.is_replacing() => self.visit(index),
+            Subject::Change(_) | Subject::File(_) if self.findings.form.is_replacing() => {
+                self.follow(call)
+            }
             _ => self.fold(subject),
         }
     }
@@ -147,14 +149,14 @@ impl Review {
     /// Shows the comparison for the current row, if it has one.
     pub fn follow(&self, call: &Call) -> Result {
         match self.selected(call).first() {
-            Some(changes) if self.is_replacing() => self.compare(call, changes.start),
+            Some(changes) if self.findings.form.is_replacing() => self.compare(call, changes.start),
             _ => Ok(()),
         }
     }
 
     pub fn leave_out(&mut self, call: &Call) -> Result {
         let groups = self.selected(call);
-        let Some(first) = groups.first().filter(|_| self.is_replacing()) else {
+        let Some(first) = groups.first().filter(|_| self.findings.form.is_replacing()) else {
             return Err(Error::failed("there is no change here; move to one"));
         };
 
@@ -167,7 +169,7 @@ impl Review {
         let Findings { plan, omission, .. } = &self.findings;
         let edits = plan.edits();
 
-        let problem = if !self.is_replacing() {
+        let problem = if !self.findings.form.is_replacing() {
             "there is no replacement yet; choose `GrepRow replace`"
         } else if plan.changes.is_empty() {
             "there is nothing to replace"
@@ -191,7 +193,7 @@ impl Review {
                 .map(|(keys, line)| Binding::to_command(keys, line));
             keymaps::bind(&Scope::Output(name), &Vec::from_iter(keys))
         };
-        if !self.is_replacing() {
+        if !self.findings.form.is_replacing() {
             comparisons::follow_rows(&self.name, "")?;
             return bind(self.name.clone(), &KEYS);
         }
@@ -280,10 +282,6 @@ impl Review {
             serial: self.serial,
             folds: &self.folds,
         }
-    }
-
-    const fn is_replacing(&self) -> bool {
-        self.findings.form.replacement.is_some()
     }
 
     fn comparison_name(&self) -> String {

@@ -14,14 +14,14 @@ const DIM: &str = "ui.virtual";
 const EXPANDED_COUNT_MAX: usize = 2000;
 /// The most bytes in the rows of files and matches. A panel has room for 2 MiB.
 const LISTED_LEN_MAX: usize = 1_500_000;
-/// What a row takes besides its text: indentation, a box and padding.
+/// The room that a row takes besides its text: indentation, a box and padding.
 const ROW_LEN: usize = 32;
 /// The most characters before a match. More would push it out of a narrow panel.
 const LEAD_COUNT_MAX: usize = 24;
 /// The most characters of a match, and of the rest of its line.
 const PART_COUNT_MAX: usize = 160;
 
-/// What a row stands for.
+/// The field, switch, file or change that a row stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
     Field(Field),
@@ -159,7 +159,7 @@ impl Sheet<'_> {
     fn summary(&self) -> TableRow {
         let plan = &self.findings.plan;
         let all = 0..plan.changes.len();
-        let found = match (all.len(), self.is_replacing()) {
+        let found = match (all.len(), self.findings.form.is_replacing()) {
             (0, _) => "No matches".into(),
             (total, false) => count(total, "result"),
             (total, true) => {
@@ -221,7 +221,7 @@ impl Sheet<'_> {
     }
 
     fn rest(&self, count: usize) -> TableRow {
-        let advice = if self.is_replacing() {
+        let advice = if self.findings.form.is_replacing() {
             ", but Apply changes them too"
         } else {
             "; narrow the search"
@@ -234,8 +234,11 @@ impl Sheet<'_> {
     }
 
     fn check_box(&self, changes: Range<usize>) -> CheckBox {
+        if !self.findings.form.is_replacing() || changes.is_empty() {
+            return CheckBox::Absent;
+        }
+
         match self.findings.plan.chosen_count(changes.clone()) {
-            _ if !self.is_replacing() || changes.is_empty() => CheckBox::Absent,
             0 => CheckBox::Unchecked,
             chosen if chosen == changes.len() => CheckBox::Checked,
             _ => CheckBox::Mixed,
@@ -246,10 +249,6 @@ impl Sheet<'_> {
         let plan = &self.findings.plan;
         let starts_expanded = plan.changes.len() <= EXPANDED_COUNT_MAX;
         starts_expanded != self.folds.toggled.contains(&plan.line_of(change).path)
-    }
-
-    const fn is_replacing(&self) -> bool {
-        self.findings.form.replacement.is_some()
     }
 }
 

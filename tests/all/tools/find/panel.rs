@@ -31,7 +31,7 @@ fn the_pickers_results_stay_in_a_panel_while_they_are_visited() {
     editor.ui.wait_for("pin one");
     assert_eq!(editor.home.ok(&["cat", "a.txt"]), "new\nfirst\npin one\n");
 
-    editor.ui.keys("\x0bS\rq");
+    editor.ui.keys("\x0bEF\rq");
     editor.ui.wait_gone("3 results");
 }
 
@@ -153,4 +153,54 @@ fn a_definition_is_found_by_its_keyword() {
     editor.ui.wait_for("2/2");
     editor.ui.wait_for("a.py:2: class BigShop");
     editor.ui.wait_for("b.go:1: func");
+}
+
+#[test]
+fn a_name_leads_to_its_definition_and_its_uses_without_a_server() {
+    let mut editor = project();
+    editor.home.file("a.shop", b"Shop()\nplace = Shop(Till)\n");
+    editor.home.file("b.shop", b"# Shops\nclass Shop:\n");
+    editor.home.add_tool("lsp");
+    editor.home.ok(&["trust"]);
+    editor.command("New a.shop");
+    editor.ui.wait_for("place = Shop");
+
+    editor.command("Refs");
+    editor.ui.wait_for("Lines with the word Shop");
+    editor.ui.wait_for("3/3");
+    editor.ui.keys(ESC);
+
+    editor.command("Def");
+    editor.ui.wait_for("# Shops");
+    editor.ui.keys("Big");
+    editor.ui.wait_for("class BigShop:");
+}
+
+#[test]
+fn renaming_without_a_server_is_a_replacement_to_review() {
+    let mut editor = project();
+    editor.home.file("a.shop", b"till tills Till\n");
+    editor.home.file("b.shop", b"(till)\n");
+    editor.home.add_tool("lsp");
+    editor.home.ok(&["trust"]);
+    editor.command("New a.shop");
+    editor.ui.wait_for("till tills");
+
+    editor.command("Rename");
+    editor.ui.keys("$1\r");
+    editor.ui.wait_for("2 of 2 changes");
+    editor.ui.keys("a");
+    editor.ui.wait_for("Changed 2 lines");
+    assert_eq!(editor.home.ok(&["cat", "a.shop"]), "$1 tills Till\n");
+}
+
+#[test]
+fn a_picker_that_is_opened_again_still_hands_over_the_last_search() {
+    let mut editor = project();
+    editor.ui.keys("\x1b/needle");
+    editor.ui.wait_for("3/3");
+    editor.ui.keys(&format!("{ESC}\x1b/"));
+    editor.ui.wait_for("the last search");
+    editor.ui.keys("\x1b?\r");
+    editor.ui.wait_for("3 results in 2 files");
 }

@@ -1,0 +1,163 @@
+//! Finds a name's definition and its uses by their text, for files that no language server serves.
+
+use apex_sdk::overlays::{Item, Location};
+use apex_sdk::positions;
+use apex_sdk::proposals::Change;
+use apex_sdk::{Call, Error, ErrorKind, LineMatch, Progress, Result, ask, session, tasks};
+
+use crate::filters::{Case, Filters};
+use crate::listing::collect_matches;
+use crate::pattern;
+use crate::results::label;
+
+/// The keywords before the name in a definition, in most languages. Go's methods have a receiver.
+const KEYWORD: &str = concat!(
+    r"\b(?:class|def|enum|fn|fun|func|function|interface|module|struct|trait|type)\s+",
+    r"(?:\([^)]*\)\s*)?"
+);
+/// The start of a line that declares a constant or a variable outside any function.
+const GLOBAL: &str = r"^(?:(?:pub\S*|export|static|const|let|var|val|#define)\s+)*";
+
+/// Returns the pattern for the definitions of names that contain a text.
+pub fn partial_definition(text: &str) -> String {
+    format!(r"{KEYWORD}\w*{}", regex::escape(text))
+}
+
+fn definition(name: &str) -> String {
+    format!(r"{KEYWORD}{name}\b|{GLOBAL}{name}\s*(?::[^=]+)?=[^=]")
+}
+
+/// Runs `GrepDefinition`.
+pub fn go_to_definition(call: Call, root: String) -> Progress {
+    call.spawn(async move |call| {
+        let name = name_at_cursor(call)?;
+        let found = search(&root, &definition(&name)).await?;
+        let title = format!("Definitions of {name}, by keyword");
+
+        match &found[..] {
+            [] => Err(not_found(&format!("definition of {name}"))),
+            [only] if call.is_interactive() => {
+                let Location { path, line, column } = location(&root, only, &name);
+                let address = format!("{path}:{line}:{column}");
+                tasks::propose(&[Change::Open(address)]).await.map(drop)
+            }
+            all => present(call, &title, &root, all, &name).await,
+        }
+    })
+}
+
+/// Runs `GrepUses`.
+pub fn list_uses(call: Call, root: String) -> Progress {
+    call.spawn(async move |call| {
+        let name = name_at_cursor(call)?;
+        let found = search(&root, &format!(r"\b{name}\b")).await?;
+        if found.is_empty() {
+            return Err(not_found(&format!("use of {name}")));
+        }
+
+        let title = format!("Lines with the word {name}");
+        present(call, &title, &root, &found, &name).await
+    })
+}
+
+/// Returns the word at the cursor. It has no characters that are special in a pattern.
+pub fn name_at_cursor(call: &Call) -> Result<String> {
+    let buffer = call.body()?.id;
+    let at = positions::to_line_column(buffer, call.body_selection.q0, 0)?;
+    let line = session::lines(buffer, at.line, 1)?.concat();
+
+    word_at(&line, at.column as usize)
+        .ok_or_else(|| Error::failed("there is no name at the cursor; move it to one"))
+}
+
+fn word_at(line: &str, column: usize) -> Option<String> {
+    let is_word = |c: &&char| c.is_alphanumeric() || **c == '_';
+    let chars = Vec::from_iter(line.chars());
+    let (before, _) = chars.split_at_checked(column)?;
+
+    let start = column - before.iter().rev().take_while(is_word).count();
+    let word = String::from_iter(chars[start..].iter().take_while(is_word));
+    (!word.is_empty()).then_some(word)
+}
+
+async fn search(root: &str, source: &str) -> Result<Vec<LineMatch>> {
+    let filters = Filters {
+        case: Case::Matched,
+        ..Filters::default()
+    };
+    let request = filters.search(root, &pattern::query(source, true, &filters))?;
+    Ok(collect_matches(request).await?.0)
+}
+
+/// The UI adds the reason why no language server has answered.
+fn not_found(subject: &str) -> Error {
+    let message = format!("a search of the project has found no {subject}");
+    Error::new(ErrorKind::Unsupported, message)
+}
+
+async fn present(call: &Call, title: &str, root: &str, all: &[LineMatch], name: &str) -> Result {
+    if !call.is_interactive() {
+        let line = |found: &LineMatch| format!("{}{}\n", label(found), found.text);
+        return call.print(&String::from_iter(all.iter().map(line)));
+    }
+
+    let item = |found: &LineMatch| Item {
+        label: format!("{} {}", label(found), found.text.trim()),
+        detail: String::new(),
+        location: Some(location(root, found, name)),
+    };
+    let items = Vec::from_iter(all.iter().map(item));
+    ask::pick(call, title, &items).await.map(drop)
+}
+
+/// Returns the place of the name itself, which in a definition comes after the keyword.
+fn location(root: &str, found: &LineMatch, name: &str) -> Location {
+    let length = found.text.chars().count();
+    let is_name = |column: &usize| word_at(&found.text, *column).is_some_and(|word| word == name);
+    let column = (found.at.q0 as usize..length).find(is_name).unwrap_or(0);
+
+    Location {
+        path: format!("{root}/{}", found.path),
+        line: found.line as u32 + 1,
+        column: column as u32 + 1,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use regex::Regex;
+
+    use super::*;
+
+    #[test]
+    fn a_definition_has_a_keyword_or_is_a_global() {
+        let pattern = Regex::new(&definition("shop")).unwrap();
+        let definitions = [
+            "    async def shop(self):",
+            "func (s *T) shop() {",
+            "pub(crate) const shop: u8 = 1;",
+            "export const shop = () => {",
+            "shop = 1",
+        ];
+        for line in definitions {
+            assert!(pattern.is_match(line), "{line}");
+        }
+        for line in ["def shops():", "    shop = 1", "shop == 1", "x = shop()"] {
+            assert!(!pattern.is_match(line), "{line}");
+        }
+    }
+
+    #[test]
+    fn the_cursor_may_be_at_either_end_of_a_name() {
+        let words = [0, 2, 4, 6, 7, 9].map(|column| word_at("é_a1 (b)", column));
+        let expected = [
+            Some("é_a1"),
+            Some("é_a1"),
+            Some("é_a1"),
+            Some("b"),
+            Some("b"),
+            None,
+        ];
+        assert_eq!(words.each_ref().map(Option::as_deref), expected);
+    }
+}
