@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::lists::{self, List};
+use super::lists::{self, COLUMN_GAP, List};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Then, ThenWith};
 use crate::exec::effect::{Effect, Step};
@@ -130,8 +130,8 @@ fn list(cx: &mut Context<'_>, words: String, current: String, then: impl Then) -
         if rows.is_empty() {
             return Err(Error::hint("no tool matches; `Tools` alone lists all"));
         }
-        for row in rows.iter().filter(|_| current.is_empty()) {
-            cx.capture(&row.text);
+        if current.is_empty() {
+            lists::capture(cx, &rows);
         }
         if cx.task().script.is_some() {
             return then(cx);
@@ -174,7 +174,12 @@ fn rows(listing: &Listing) -> Vec<Row> {
             tool.details().join("\n"),
         ]
         .join("\n"),
-        text: format!("{:width$}  {:9}  {}", tool.name, tool.label(), tool.summary),
+        text: format!(
+            "{:width$}{COLUMN_GAP}{:9}{COLUMN_GAP}{}",
+            tool.name,
+            tool.label(),
+            tool.summary
+        ),
     });
     problems.chain(tools).collect()
 }

@@ -11,8 +11,8 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::comparison::{Row, SEPARATOR};
-use crate::model::entry::BufferKind;
-use crate::model::panel::{self, Dock, Expander, Side};
+use crate::model::entry::{BufferKind, BufferOp};
+use crate::model::panel::{self, COLUMN_SEPARATOR, Dock, Expander, Side};
 use crate::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
 use crate::replica::buffers;
 use crate::replica::windows::{self, Placement, sides};
@@ -22,6 +22,8 @@ use crate::text::Span;
 pub(super) const FOLLOW_COMPARISON: &str = "Compare -row";
 /// The height of a long list of comparisons.
 pub(super) const ROWS_MAX: u16 = 8;
+/// Ends each column but the last. A page aligns its columns by the tabs.
+pub(super) const COLUMN_GAP: &str = " \t";
 
 #[derive(Default)]
 pub(crate) struct List {
@@ -35,6 +37,8 @@ pub(crate) struct List {
     pub(crate) activate: &'static str,
     /// The command line that runs when the user moves to another row.
     pub(crate) follow: &'static str,
+    /// The command line for a row's check box, if the rows have any.
+    pub(crate) on_check: &'static str,
     /// Keys and their command lines.
     pub(crate) keys: &'static [(&'static str, &'static str)],
     pub(crate) is_private: bool,
@@ -54,6 +58,38 @@ impl List {
             follow: FOLLOW_COMPARISON,
             ..Self::default()
         }
+    }
+}
+
+/// Makes rows in columns from the id and the cells of each item.
+pub(super) fn aligned<T, const N: usize>(
+    items: impl IntoIterator<Item = T>,
+    describe: impl Fn(T) -> (String, [String; N]),
+) -> Vec<Row> {
+    /// One long path must not push the other rows' cells off the screen.
+    const WIDTH_MAX: usize = 40;
+    let described: Vec<_> = items.into_iter().map(describe).collect();
+    let widths: [usize; N] = core::array::from_fn(|column| {
+        let widths = described
+            .iter()
+            .map(|(_, cells)| cells[column].chars().count());
+        widths.max().unwrap_or(0).min(WIDTH_MAX)
+    });
+    let row = |(id, cells): (String, [String; N])| {
+        let padded = cells
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| format!("{cell:width$}{COLUMN_GAP}"));
+        let text = padded.collect::<String>().trim_end().into();
+        Row { id, text }
+    };
+    described.into_iter().map(row).collect()
+}
+
+/// Gives a script the rows as plain text.
+pub(super) fn capture(cx: &mut Context<'_>, rows: &[Row]) {
+    for row in rows {
+        cx.capture(&row.text.replace(COLUMN_GAP, "  "));
     }
 }
 
@@ -123,6 +159,7 @@ fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
     let mut dock = Dock::new("", list.side.unwrap_or(Side::Bottom));
     dock.size = list.size;
     dock.activate = list.activate;
+    dock.on_check = list.on_check;
     let node = cx.env.node_mut();
     for setting in [
         LIST_ROWS.set(&ids.join(SEPARATOR)),
@@ -161,10 +198,19 @@ fn buffer_for(cx: &mut Context<'_>, list: &List) -> Result<BufferId> {
             .windows_of(old)
             .try_for_each(|it| windows::close_window(node, it))?;
     }
-    Ok(buffers::new_fixed(node, &list.name, list.is_private)?)
+
+    let id = buffers::new_fixed(node, &list.name, list.is_private)?;
+    // The cells are padded already, so a terminal must give each tab only one cell.
+    let narrow_tabs = BufferOp::Setting {
+        key: "tab".into(),
+        value: Some("1".into()),
+    };
+    node.append_buffer(id, narrow_tabs)?;
+    Ok(id)
 }
 
 fn line(row: &Row) -> String {
+    let is_hidden = |c: char| c.is_control() && c != COLUMN_SEPARATOR;
     let prefix = panel::prefix(0, Expander::Leaf, false, row.text.chars().next());
-    format!("{prefix}{}\n", row.text.replace(char::is_control, "?"))
+    format!("{prefix}{}\n", row.text.replace(is_hidden, "?"))
 }

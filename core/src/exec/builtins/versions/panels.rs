@@ -15,6 +15,7 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::comparison::{Description, Mode, Row};
+use crate::model::panel::Check;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use crate::protocol::v2::extension::timeline::Since;
@@ -23,10 +24,11 @@ use crate::text::name;
 
 type Keys = &'static [(&'static str, &'static str)];
 
+const SELECT: &str = "History select";
 const FILE_KEYS: Keys = &[("r", "History restore")];
 const PROJECT_KEYS: Keys = &[
     ("r", "History restore"),
-    ("Space", "History select"),
+    ("Space", SELECT),
     ("Shift-R", "History restore all"),
 ];
 const MOMENTS: &str = "+Since";
@@ -94,6 +96,7 @@ fn new_list(name: String, rows: Vec<Row>) -> List {
     List {
         activate: "History -enter",
         follow: "History -row",
+        on_check: if is_of_project(&name) { SELECT } else { "" },
         keys: keys(&name),
         is_private: true,
         ..List::of_comparisons(name, rows)
@@ -114,9 +117,7 @@ fn keys(list: &str) -> Keys {
 }
 
 fn open(cx: &mut Context<'_>, list: List) -> Result {
-    for row in &list.rows {
-        cx.capture(&row.text);
-    }
+    lists::capture(cx, &list.rows);
     if !cx.env.has_ui() {
         return Ok(());
     }
@@ -213,7 +214,7 @@ pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, takes_all: bool) 
                     .filter(|_| takes_all)
                     .map(String::from),
             );
-            let is_selected = row.text.starts_with(rows::SELECTED);
+            let is_selected = row.text.starts_with(Check::On.mark());
             let is_wanted = |it: &Subject| is_selected || takes_all && it.label != rows::TRANSIENT;
             subjects.extend(Subject::parse(&list, &row.id).filter(is_wanted));
         }

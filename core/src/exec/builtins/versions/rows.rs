@@ -7,7 +7,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::exec::builtins::lists::aligned;
 use crate::model::comparison::Row;
+use crate::model::panel::Check;
 use crate::protocol::v2::extension::timeline::Remark;
 use crate::protocol::v2::extension::versions::{
     FileChange, FileVersion, HistoryMark, ProjectChanges,
@@ -20,8 +22,6 @@ pub(super) const TIMELINE: &str = "+Timeline";
 pub(super) const OPERATION: &str = "+Operation";
 /// Starts the id of a row that stands for a change which no version can take back.
 pub(super) const PROBLEM: &str = "!";
-pub(super) const SELECTED: &str = "[x]";
-const UNSELECTED: &str = "[ ]";
 /// The label of a file that was both created and deleted since the moment.
 pub(super) const TRANSIENT: &str = "last version";
 const TIMES: [(&str, &str); 5] = [
@@ -80,7 +80,7 @@ pub(super) fn of_changes(changes: &ProjectChanges, root: &str) -> Vec<Row> {
             None => format!("\t{}\t{path}", changes.since),
         };
         let cells = [
-            format!("{UNSELECTED} {path}"),
+            [Check::Off.mark(), path].concat(),
             it.status().into(),
             format!("+{} -{}", it.added, it.removed),
             it.authors.join(", "),
@@ -112,34 +112,9 @@ pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<Row> {
 }
 
 pub(super) fn toggle(row: &mut Row) {
-    if let Some(rest) = row.text.strip_prefix(SELECTED) {
-        row.text = [UNSELECTED, rest].concat();
-    } else if let Some(rest) = row.text.strip_prefix(UNSELECTED) {
-        row.text = [SELECTED, rest].concat();
+    if let Some(rest) = row.text.strip_prefix(Check::On.mark()) {
+        row.text = [Check::Off.mark(), rest].concat();
+    } else if let Some(rest) = row.text.strip_prefix(Check::Off.mark()) {
+        row.text = [Check::On.mark(), rest].concat();
     }
-}
-
-/// Makes rows in columns from the id and the cells of each item.
-pub(super) fn aligned<T, const N: usize>(
-    items: impl IntoIterator<Item = T>,
-    describe: impl Fn(T) -> (String, [String; N]),
-) -> Vec<Row> {
-    /// One long path must not push the other rows' cells off the screen.
-    const WIDTH_MAX: usize = 40;
-    let described: Vec<_> = items.into_iter().map(describe).collect();
-    let widths: [usize; N] = core::array::from_fn(|column| {
-        let widths = described
-            .iter()
-            .map(|(_, cells)| cells[column].chars().count());
-        widths.max().unwrap_or(0).min(WIDTH_MAX)
-    });
-    let row = |(id, cells): (String, [String; N])| {
-        let padded = cells
-            .iter()
-            .zip(widths)
-            .map(|(cell, width)| format!("{cell:width$}  "));
-        let text = padded.collect::<String>().trim_end().into();
-        Row { id, text }
-    };
-    described.into_iter().map(row).collect()
 }

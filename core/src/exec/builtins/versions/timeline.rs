@@ -10,8 +10,8 @@ use alloc::vec::Vec;
 
 use super::panels::close_others;
 use super::requests::{ask_timeline, counted};
-use super::rows::{OPERATION, TIMELINE, aligned};
-use crate::exec::builtins::lists::{self, List};
+use super::rows::{OPERATION, TIMELINE};
+use crate::exec::builtins::lists::{self, List, aligned};
 use crate::exec::builtins::{comparisons, tools};
 use crate::exec::context::Context;
 use crate::exec::effect::{Effect, Step};
@@ -128,9 +128,7 @@ fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Res
 }
 
 fn open(cx: &mut Context<'_>, list: List, then: fn(&mut Context<'_>, ViewId) -> Result) -> Result {
-    for row in &list.rows {
-        cx.capture(&row.text);
-    }
+    lists::capture(cx, &list.rows);
     if !cx.env.has_ui() {
         return Ok(());
     }
