@@ -312,13 +312,15 @@ fn rows(turn: &Turn, files: &[ChangedFile]) -> Vec<Row> {
 }
 
 fn bind_keys(root: &str) -> Result {
-    let keys = [
+    let mut keys = vec![
         Binding::to_command("r", "Agent revert"),
         Binding::to_command("Shift-R", "Agent revert all"),
-        Binding::to_command("q", "Agent done"),
     ];
-    for suffix in [LIST_SUFFIX, DIFF_SUFFIX] {
-        keymaps::bind(&Scope::Output(format!("{root}{suffix}")), &keys)?;
-    }
+    keymaps::bind(&Scope::Output(format!("{root}{LIST_SUFFIX}")), &keys)?;
+
+    // The key that closes every panel does not apply in a comparison.
+    keys.push(Binding::to_command("q", "Agent done"));
+    keymaps::bind(&Scope::Output(format!("{root}{DIFF_SUFFIX}")), &keys)?;
+
     comparisons::follow_rows(&format!("{root}{LIST_SUFFIX}"), "Agent row")
 }

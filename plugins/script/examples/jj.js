@@ -31,7 +31,7 @@
 //     words = "jj commit", icon = "check", in = "palette title" },
 //   { run = "JjUndo", label = "Undo in jj", menu = "g Z", group = "Change", hint = "undo" },
 //   { run = "JjRedo", label = "Redo in jj", menu = "g Y", group = "Change" },
-//   { run = "JjClose", label = "Close", when = "panel|comparison", hint = "close", in = "" },
+//   { run = "JjClose", label = "Close", when = "comparison", hint = "close", in = "" },
 //   { run = "NextHunk", label = "Next change in jj", menu = "l h", group = "List", when = "file" },
 //   { run = "PrevHunk", label = "Previous change in jj", menu = "l H", group = "List",
 //     when = "file" },
@@ -105,7 +105,7 @@ const LOG_TEMPLATE = jsonTemplate({
 
 /** @type {Record<string, string>} */
 const LETTER_STYLES = { A: "diff.plus", D: "diff.minus", U: "error" };
-const PANEL_KEYS = { e: "JjDescribe", a: "JjNew", c: "Commit", "Shift-Z": "JjUndo", q: "JjClose" };
+const PANEL_KEYS = { e: "JjDescribe", a: "JjNew", c: "Commit", "Shift-Z": "JjUndo" };
 
 /** @type {Map<Buffer, { key: string, text: string }>} The parent's text of each marked file. */
 const baselines = new Map();

@@ -3,8 +3,10 @@
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::{Error, Result};
 
+/// The argument of `Test` that has no key, because apex closes every panel with `q`.
+const HIDE: &str = "hide";
 /// A key and its argument of `Test`.
-const KEYS: [(&str, &str); 12] = [
+const KEYS: [(&str, &str); 11] = [
     ("t", "cursor"),
     ("f", "file"),
     ("p", "package"),
@@ -15,20 +17,15 @@ const KEYS: [(&str, &str); 12] = [
     ("n", "next"),
     ("r", "results"),
     ("o", "output"),
-    ("q", "hide"),
     ("c", "clear"),
 ];
 
 pub fn bind_panel(name: &str) -> Result {
-    // apex closes every panel with that key.
-    let own = KEYS.iter().filter(|(_, argument)| *argument != "hide");
-    let keys = own.map(|(key, argument)| Binding::to_command(key, &format!("Test {argument}")));
-    keymaps::bind(&Scope::Output(name.into()), &Vec::from_iter(keys))
+    let keys = KEYS.map(|(key, argument)| Binding::to_command(key, &format!("Test {argument}")));
+    keymaps::bind(&Scope::Output(name.into()), &keys)
 }
 
 pub fn usage() -> Error {
-    Error::failed(format!(
-        "use Test with one of {}",
-        KEYS.map(|it| it.1).join(", ")
-    ))
+    let arguments = KEYS.map(|(_, argument)| argument).join(", ");
+    Error::failed(format!("use Test with one of {arguments}, {HIDE}"))
 }
