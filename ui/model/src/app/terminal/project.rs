@@ -19,6 +19,7 @@ pub(crate) fn has_focus(ws: &Workspace) -> bool {
 pub(crate) fn toggle(ws: &mut Workspace) -> Result<Option<Intent>> {
     if has_focus(ws) {
         if ws.has_panes() {
+            ws.geometry.panes.close_bottom();
             panes::close_panel(ws);
         } else {
             windows::show_previous(ws)?;

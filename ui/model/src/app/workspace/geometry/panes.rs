@@ -269,6 +269,13 @@ impl Panes {
         self.catalog.list_only(kept);
     }
 
+    /// Keeps the tools' panels at the bottom out of sight, unless the screen would then be empty.
+    pub(crate) const fn close_bottom(&mut self) {
+        if self.active.is_some() {
+            self.fronts.close_bottom();
+        }
+    }
+
     /// Hides a tool's panel in this UI, until it gets the focus.
     pub(crate) fn hide_dock(&mut self, window: WindowId) {
         self.docks.insert(window, false);
