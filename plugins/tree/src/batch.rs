@@ -19,7 +19,7 @@ pub enum Step {
     Trash(String),
 }
 
-/// What happens to files that are dropped or pasted.
+/// The way in which dropped or pasted files reach their directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transfer {
     Move,

@@ -41,7 +41,7 @@ pub struct Ended {
     pub result: Result,
 }
 
-/// What an open prompt or question is about.
+/// The subject of an open prompt or question.
 enum Asked {
     /// The path is that of the renamed file, or of the new one's directory.
     Name(Naming, String),
@@ -80,8 +80,9 @@ impl Operations {
         }
 
         let (name, place) = (paths::split(&target).1, place(&call, &target));
+        let way_up = way_to_root(&call, &target);
         let (title, text) = match naming {
-            Naming::File => (format!("New file in {place} (or directory/)"), ""),
+            Naming::File => (format!("New file in {place} (or directory/){way_up}"), ""),
             Naming::Folder => (format!("New folder in {place}"), ""),
             Naming::Rename => (format!("Rename {name} to"), name),
         };
@@ -321,6 +322,18 @@ fn place(call: &Call, directory: &str) -> String {
     match directory.strip_prefix(&root) {
         Some(below) if !root.is_empty() && below.starts_with('/') => format!("{}/", &below[1..]),
         _ => format!("{}/", paths::split(directory).1),
+    }
+}
+
+/// Says how a name can start at the project's root, unless it does anyway.
+fn way_to_root(call: &Call, directory: &str) -> String {
+    let root = call.project().unwrap_or_default();
+    match directory.strip_prefix(&root) {
+        Some(below) if !root.is_empty() && below.starts_with('/') => {
+            let steps = "../".repeat(below.matches('/').count());
+            format!("; {steps} leads to the project's root")
+        }
+        _ => String::new(),
     }
 }
 

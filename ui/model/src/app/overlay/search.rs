@@ -200,6 +200,15 @@ impl Search {
         let (_, buffer, shown) = ws.text(view).ok_or(Failure::Evident)?;
         let text = buffer.text();
         let mut dot = shown.dot;
+
+        // In other editors, Ctrl-N opens a new file.
+        let may_mean_new = self.pattern.is_none() && is_forward && habits::has_standard_keys(ws);
+        let advice = if may_mean_new {
+            "; for a new file, choose `New`"
+        } else {
+            ""
+        };
+
         if self.pattern.is_none() {
             dot = if dot.is_empty() {
                 word_at(text, dot.q0)
@@ -213,11 +222,8 @@ impl Search {
             }
         }
         let Some(pattern) = &self.pattern else {
-            // In other editors, Ctrl-N opens a new file.
-            let is_habit = is_forward && habits::has_standard_keys(ws);
-            let other = if is_habit { ", or choose `New`" } else { "" };
             return miss(format!(
-                "nothing to search for yet; find some text first{other}"
+                "nothing to search for yet; find some text first{advice}"
             ));
         };
         let Some(found) = pattern.beside(text, dot, is_forward)? else {
@@ -225,7 +231,7 @@ impl Search {
         };
         let note = pattern.position(text, found) + wrap_note(found.cmp(&dot), is_forward);
         self.show(ws, view, found);
-        Ok(note)
+        Ok(note + advice)
     }
 
     fn show(&mut self, ws: &mut Workspace, view: ViewId, found: Span) {

@@ -281,12 +281,14 @@ pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result 
         Some(None) if has_tabs => next_panel(ws)?,
         Some(None) => {
             let advice = habits::instead_of_focusing(ws, direction);
+            // Someone who meant to move a line would go on typing in another file.
+            if let (Some(advice), Direction::Up | Direction::Down) = (advice, direction) {
+                return miss(format!("{NO_PANE}; {advice}"));
+            }
+
             let stepped = step(ws, matches!(direction, Direction::Right | Direction::Down));
             match (advice, stepped) {
                 (Some(advice), Err(_)) => return miss(format!("{NO_OTHER_FILE}; {advice}")),
-                (Some(advice), Ok(())) if direction != Direction::Left => {
-                    ws.mention(format!("went to another file; {advice}"));
-                }
                 (_, stepped) => stepped?,
             }
         }

@@ -114,3 +114,13 @@ fn alt_shift_i_leaves_cursors_that_replace_nothing() {
     world.keys("Alt-Shift-I x");
     assert_eq!(world.text_of("/t/f").unwrap(), "ax\nbcx\nd");
 }
+
+#[test]
+fn alt_up_and_down_stay_in_the_file_and_esc_leaves_its_tag() {
+    let mut world = project(120, 24, &["a.rs", "b.rs"]);
+    let body = world.uis[0].app.ws.focus;
+    for keys in ["Alt-Up", "Alt-Down", "F4 Esc"] {
+        world.keys(keys);
+        assert_eq!(world.uis[0].app.ws.focus, body, "{keys}");
+    }
+}
