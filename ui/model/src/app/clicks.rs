@@ -113,13 +113,12 @@ impl Clicks {
 
     /// Returns the row or the tab on which the first button is released after a drag.
     pub(super) fn drop_target(&self, ws: &Workspace, mouse: Mouse) -> Option<Handle> {
-        // What lies under a pointer that has not moved may have changed with the press.
+        // The press may have put something else under a pointer that has not moved.
         let pressed = self.pressed?;
         match self.hotspots.at(mouse) {
             Some(&Hotspot::Tab(window)) => (mouse.x != pressed.x).then_some(Handle::Tab(window)),
             Some(Hotspot::Window(_)) | None if mouse.y != pressed.y => {
-                let click = rows::Click::at(ws, mouse)?;
-                Some(Handle::Row(click.view(), click.row(ws)?))
+                Hit::Row(rows::Click::at(ws, mouse)?).handle(ws)
             }
             _ => None,
         }

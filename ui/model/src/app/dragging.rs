@@ -18,7 +18,7 @@ pub(super) enum Handle {
     Tab(WindowId),
 }
 
-/// What the pointer holds.
+/// A tab or a row that the pointer holds.
 #[derive(Debug, Default)]
 pub(super) enum Drag {
     #[default]

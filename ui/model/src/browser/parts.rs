@@ -140,7 +140,7 @@ pub struct List {
     pub(crate) rows: Vec<Row>,
 }
 
-/// What the user can do with the rows of a list, besides choosing one.
+/// The gestures that the rows of a list take, besides a choice of one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Abilities {

@@ -231,8 +231,10 @@ fn launcher(offers: Offers<'_>) -> Vec<Button> {
         !tool.is_empty() && docks.any(|dock| dock.tool == tool)
     };
     let button = |row: &Row| {
+        // Files are chosen in a picker, so a panel of the same tool belongs to another button.
+        let is_picker = ToolRole::of_command(row.name()) == Some(ToolRole::Files);
         Some(Button {
-            is_current: is_shown(&row.tool),
+            is_current: is_shown(&row.tool) && !is_picker,
             ..offers.button_with_key(row)?
         })
     };

@@ -3,8 +3,8 @@
 use apex_config::actions::Place;
 
 use crate::app::bindings::Bindings;
-use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS};
 use crate::app::screen::hints::Hints;
+use crate::app::screen::hints::is_of_all_lists;
 use crate::app::table::{Row, capitalized};
 use crate::app::workspace::Workspace;
 use crate::browser::parts::Button;
@@ -77,12 +77,8 @@ impl<'a> Offers<'a> {
     pub(super) fn hints(self, place: Option<control::Place>) -> Vec<Button> {
         let run = |command| Control::Run(place, vec![command]);
         let usable = self.hints.hinted().iter();
-        let only_looks = |input: &Input| {
-            let changes_panel = [CLOSE_PANEL, FILTER_ROWS]
-                .map(Input::action)
-                .contains(input);
-            matches!(input, Input::Action(_)) && !changes_panel
-        };
+        let only_looks =
+            |input: &Input| matches!(input, Input::Action(_)) && !is_of_all_lists(input);
         let usable = usable.filter(|it| self.can_act || only_looks(&it.input));
         let buttons = usable.filter_map(|offer| {
             let control = run(Command::of(&self.bindings.keymap, &offer.input)?);

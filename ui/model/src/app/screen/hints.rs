@@ -244,7 +244,7 @@ pub(crate) fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
     offers
 }
 
-fn is_of_all_lists(input: &Input) -> bool {
+pub(crate) fn is_of_all_lists(input: &Input) -> bool {
     [CLOSE_PANEL, FILTER_ROWS]
         .map(Input::action)
         .contains(input)

@@ -48,7 +48,7 @@ pub(crate) struct Click {
     aim: Aim,
 }
 
-/// What a click on a row asks for.
+/// The purpose of a click on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Aim {
     Activate,

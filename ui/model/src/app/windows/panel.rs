@@ -60,6 +60,14 @@ enum Progress {
     Succeeded,
 }
 
+/// The command whose output is announced.
+#[derive(Clone, Copy, Debug, Default)]
+struct Cause {
+    has_failed: bool,
+    /// A tool's answer is in apex's own words, even if it does not name its author.
+    is_tool: bool,
+}
+
 /// An output window at the last update.
 #[derive(Clone, Copy, Debug, Default)]
 struct Output {
@@ -143,10 +151,11 @@ impl Panel {
             let output = ws.buffer(ViewId::Body(window)).zip(from);
             self.message =
                 output.and_then(|(buffer, from)| Some((window, as_message(ws, buffer, from)?)));
-            announce(ws, window, from, self.command == Progress::Failed);
-            // A tool's answer is in apex's own words, even if it does not name its author.
-            ws.topic
-                .take_if(|topic| awaits_tool && *topic == Topic::Output);
+            let cause = Cause {
+                has_failed: self.command == Progress::Failed,
+                is_tool: awaits_tool,
+            };
+            announce(ws, window, from, cause);
         }
         self.uncover_explanation(ws);
         self.fit(ws);
@@ -160,7 +169,7 @@ impl Panel {
             subject.is_some_and(|tool| text.starts_with(&format!("{tool}: ")))
         };
         if let Some((window, _)) = self.message.take_if(is_covered) {
-            announce(ws, window, None, false);
+            announce(ws, window, None, Cause::default());
         }
     }
 
@@ -326,7 +335,7 @@ fn adopt_answers(
 }
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.
-fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed: bool) {
+fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, cause: Cause) {
     let panel = ws.geometry.panes.shown.visible_panel();
     let found = ws.text(ViewId::Body(window));
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
@@ -352,14 +361,14 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
     };
     let author = text.split_once(": ").map(|(name, _)| name);
     let mut attached = ws.state().meta().attachments.values();
-    let is_from_tool = attached.any(|tool| Some(tool.name.as_str()) == author);
+    let is_from_tool = cause.is_tool || attached.any(|tool| Some(tool.name.as_str()) == author);
     let is_from_program = ws.unseen_error().is_none() && !is_from_tool && !text.is_empty();
 
     match ws.unseen_error() {
         _ if text.is_empty() => {}
         // The output of a failed command starts with its error. Other output must not hide that.
         Some(error) if !text.starts_with(&ws.relative(error)) => {}
-        None if !has_failed => ws.info(text),
+        None if !cause.has_failed => ws.info(text),
         _ => ws.error(&text),
     }
     if is_from_program {
