@@ -80,7 +80,7 @@ pub struct Apply {
     loaded: BTreeMap<BufferId, Vec<Edit>>,
     on_disk: DiskEdits,
     proposed: Vec<Edit>,
-    /// The first change in each file.
+    /// The start of the first changed line in each file.
     starts: Vec<(BufferId, u64)>,
     /// A line of output for each edit that cannot be applied.
     skipped: Vec<String>,
@@ -273,7 +273,8 @@ impl Apply {
                 }
             }
             if let Some(first) = splices.first() {
-                self.starts.push((*buffer, first.at.q0));
+                self.starts
+                    .push((*buffer, start_of_line(*buffer, first.at.q0)?));
                 changes.push(change(*buffer, splices)?);
             }
         }
@@ -418,17 +419,37 @@ fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
     }
     let column = current[..at.start].chars().count() as u64;
     let q0 = positions::from_line_column(buffer, LineColumn { line, column }, 0)?;
-    let at = Span {
-        q0,
-        q1: q0 + text.chars().count() as u64,
-    };
     let previous = if current.ends_with('\n') {
         String::new()
     } else {
         session::lines(buffer, line.saturating_sub(1), 1)?.concat()
     };
-    let text = with_endings(&edit.text, &current, &previous);
-    Ok(Some(Splice { at, text }))
+    let new = with_endings(&edit.text, &current, &previous);
+    Ok(Some(difference(q0, text, &new)))
+}
+
+/// Returns the splice that turns a text at `start` into another. It spares their common ends, so
+/// that cursors there stay, and Undo selects no more than what has changed.
+fn difference(start: u64, old: &str, new: &str) -> Splice {
+    let old = Vec::from_iter(old.chars());
+    let new = Vec::from_iter(new.chars());
+    let is_same = |(a, b): &(&char, &char)| a == b;
+
+    let before = old.iter().zip(&new).take_while(is_same).count();
+    let ends = old[before..].iter().rev().zip(new[before..].iter().rev());
+    let after = ends.take_while(is_same).count();
+
+    Splice {
+        at: Span {
+            q0: start + before as u64,
+            q1: start + (old.len() - after) as u64,
+        },
+        text: String::from_iter(&new[before..new.len() - after]),
+    }
+}
+
+fn start_of_line(buffer: BufferId, position: u64) -> Result<u64> {
+    Ok(position - positions::to_line_column(buffer, position, 0)?.column)
 }
 
 fn change(buffer: BufferId, splices: Vec<Splice>) -> Result<Change> {

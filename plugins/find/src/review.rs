@@ -109,13 +109,9 @@ impl Reviews {
         })
     }
 
+    /// The panel opens even without a match. Otherwise its keys, typed ahead, would edit the file.
     async fn propose_replacement(&self, call: &Call, root: String, form: Form) -> Result {
         let findings = inquiry::search(&root, form).await?;
-        if findings.plan.changes.is_empty() {
-            let parts = ["found nothing to replace".into()].into_iter();
-            let parts = Vec::from_iter(parts.chain(findings.omission));
-            return Err(Error::failed(parts.join("; ")));
-        }
         self.open(call, Kind::Replace, root, findings)
     }
 
@@ -141,8 +137,9 @@ impl Reviews {
                 _ => {}
             }
 
-            let findings = inquiry::search(&root, form).await?;
+            let mut findings = inquiry::search(&root, form).await?;
             let mut review = self.review(call)?;
+            findings.plan.leave_out_as(&review.findings.plan);
             (review.findings, review.serial) = (findings, self.next_serial());
             review.open(call, !matches!(part, Some(Subject::Switch(_))))
         })

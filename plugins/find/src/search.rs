@@ -17,7 +17,7 @@ use crate::symbols::partial_definition;
 use crate::windows::Windows;
 
 const PANEL_HINT: &str = "Alt-?: keep in a panel";
-const LAST_HINT: &str = "Alt-?: the last search, in a panel";
+const LAST_HINT: &str = "Alt-?: the last search";
 const SYMBOLS: &str = "GrepSymbols";
 
 enum Target {
@@ -84,12 +84,18 @@ impl Searches {
                 alternate: "edit results".into(),
             };
             let id = overlays::pick(call.call, &options)?;
+
+            // A picker that has only been opened again must not forget the search before it.
             let has_last = self.latest.iter().any(|last| last.is_of(&call, &root));
-            self.remember(&call, &root, &pattern);
+            let keeps_last = has_last && pattern.is_empty();
+            if !keeps_last {
+                self.remember(&call, &root, &pattern);
+            }
+
             self.pickers.insert(id, (root.clone(), call));
             self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
-            if has_last && pattern.is_empty() {
-                overlays::set_status(id, LAST_HINT)?;
+            if keeps_last {
+                overlays::set_status(id, &format!("{USAGE}; {LAST_HINT}"))?;
             }
             return Ok(Progress::Pending);
         }
@@ -103,15 +109,16 @@ impl Searches {
     }
 
     fn remember(&mut self, call: &Call, root: &str, query: &str) {
-        // A picker that has only been opened again must not forget the search before it.
         if query.is_empty() {
+            self.latest = None;
             return;
         }
 
-        let query = match Filters::split(query) {
-            (name, _) if call.name() == SYMBOLS => partial_definition(name) + &query[name.len()..],
-            _ => query.into(),
-        };
+        let mut query = query.to_owned();
+        if call.name() == SYMBOLS {
+            let name = Filters::split(&query).0;
+            query = partial_definition(name) + &query[name.len()..];
+        }
         self.latest = Some(Latest {
             ui: call.asked_by,
             root: root.into(),

@@ -6,7 +6,7 @@ use apex_sdk::proposals::Change;
 use apex_sdk::{Call, Error, ErrorKind, LineMatch, Progress, Result, ask, session, tasks};
 
 use crate::filters::{Case, Filters};
-use crate::listing::collect_matches;
+use crate::listing::{check_complete, collect_matches};
 use crate::pattern;
 use crate::results::label;
 
@@ -16,7 +16,7 @@ const KEYWORD: &str = concat!(
     r"(?:\([^)]*\)\s*)?"
 );
 /// The start of a line that declares a constant or a variable outside any function.
-const GLOBAL: &str = r"^(?:(?:pub\S*|export|static|const|let|var|val|#define)\s+)*";
+const GLOBAL: &str = r"^(?:(?:pub\S*|export|static|const|let|var|val)\s+)*";
 
 /// Returns the pattern for the definitions of names that contain a text.
 pub fn partial_definition(text: &str) -> String {
@@ -24,24 +24,30 @@ pub fn partial_definition(text: &str) -> String {
 }
 
 fn definition(name: &str) -> String {
-    format!(r"{KEYWORD}{name}\b|{GLOBAL}{name}\s*(?::[^=]+)?=[^=]")
+    format!(r"{KEYWORD}{name}\b|{GLOBAL}{name}\s*(?::[^=]+)?=[^=]|^#\s*define\s+{name}\b")
+}
+
+/// The lines in which a search has found a name.
+struct Found {
+    root: String,
+    name: String,
+    lines: Vec<LineMatch>,
+    /// Says that the search has left something out, or is empty.
+    omission: String,
 }
 
 /// Runs `GrepDefinition`.
 pub fn go_to_definition(call: Call, root: String) -> Progress {
     call.spawn(async move |call| {
-        let name = name_at_cursor(call)?;
-        let found = search(&root, &definition(&name)).await?;
-        let title = format!("Definitions of {name}, by keyword");
+        let found = Found::search(root, name_at_cursor(call)?, definition).await?;
 
-        match &found[..] {
-            [] => Err(not_found(&format!("definition of {name}"))),
-            [only] if call.is_interactive() => {
-                let Location { path, line, column } = location(&root, only, &name);
+        match &found.lines[..] {
+            [only] if call.is_interactive() && found.omission.is_empty() => {
+                let Location { path, line, column } = found.location(only);
                 let address = format!("{path}:{line}:{column}");
                 tasks::propose(&[Change::Open(address)]).await.map(drop)
             }
-            all => present(call, &title, &root, all, &name).await,
+            _ => found.present(call, "lines that seem to define").await,
         }
     })
 }
@@ -49,14 +55,9 @@ pub fn go_to_definition(call: Call, root: String) -> Progress {
 /// Runs `GrepUses`.
 pub fn list_uses(call: Call, root: String) -> Progress {
     call.spawn(async move |call| {
-        let name = name_at_cursor(call)?;
-        let found = search(&root, &format!(r"\b{name}\b")).await?;
-        if found.is_empty() {
-            return Err(not_found(&format!("use of {name}")));
-        }
-
-        let title = format!("Lines with the word {name}");
-        present(call, &title, &root, &found, &name).await
+        let whole_word = |name: &str| format!(r"\b{name}\b");
+        let found = Found::search(root, name_at_cursor(call)?, whole_word).await?;
+        found.present(call, "lines with the word").await
     })
 }
 
@@ -80,46 +81,59 @@ fn word_at(line: &str, column: usize) -> Option<String> {
     (!word.is_empty()).then_some(word)
 }
 
-async fn search(root: &str, source: &str) -> Result<Vec<LineMatch>> {
-    let filters = Filters {
-        case: Case::Matched,
-        ..Filters::default()
-    };
-    let request = filters.search(root, &pattern::query(source, true, &filters))?;
-    Ok(collect_matches(request).await?.0)
-}
+impl Found {
+    async fn search(root: String, name: String, source: fn(&str) -> String) -> Result<Self> {
+        let filters = Filters {
+            case: Case::Matched,
+            ..Filters::default()
+        };
+        let request = filters.search(&root, &pattern::query(&source(&name), true, &filters))?;
+        let (lines, response) = collect_matches(request).await?;
 
-/// The UI adds the reason why no language server has answered.
-fn not_found(subject: &str) -> Error {
-    let message = format!("a search of the project has found no {subject}");
-    Error::new(ErrorKind::Unsupported, message)
-}
-
-async fn present(call: &Call, title: &str, root: &str, all: &[LineMatch], name: &str) -> Result {
-    if !call.is_interactive() {
-        let line = |found: &LineMatch| format!("{}{}\n", label(found), found.text);
-        return call.print(&String::from_iter(all.iter().map(line)));
+        let omission = match check_complete(&response) {
+            Ok(()) => String::new(),
+            Err(error) => format!(" ({})", error.message),
+        };
+        Ok(Self {
+            root,
+            name,
+            lines,
+            omission,
+        })
     }
 
-    let item = |found: &LineMatch| Item {
-        label: format!("{} {}", label(found), found.text.trim()),
-        detail: String::new(),
-        location: Some(location(root, found, name)),
-    };
-    let items = Vec::from_iter(all.iter().map(item));
-    ask::pick(call, title, &items).await.map(drop)
-}
+    async fn present(&self, call: &Call, kind: &str) -> Result {
+        let subject = format!("{kind} {}{}", self.name, self.omission);
+        if self.lines.is_empty() {
+            // The UI then adds the reason why no language server has answered.
+            let message = format!("the project has no {subject}");
+            return Err(Error::new(ErrorKind::Unsupported, message));
+        }
+        if !call.is_interactive() {
+            let line = |found: &LineMatch| format!("{}{}\n", label(found), found.text);
+            return call.print(&String::from_iter(self.lines.iter().map(line)));
+        }
 
-/// Returns the place of the name itself, which in a definition comes after the keyword.
-fn location(root: &str, found: &LineMatch, name: &str) -> Location {
-    let length = found.text.chars().count();
-    let is_name = |column: &usize| word_at(&found.text, *column).is_some_and(|word| word == name);
-    let column = (found.at.q0 as usize..length).find(is_name).unwrap_or(0);
+        let item = |found: &LineMatch| Item {
+            label: format!("{} {}", label(found), found.text.trim()),
+            detail: String::new(),
+            location: Some(self.location(found)),
+        };
+        let items = Vec::from_iter(self.lines.iter().map(item));
+        ask::pick(call, &format!("The {subject}"), &items).await?;
+        Ok(())
+    }
 
-    Location {
-        path: format!("{root}/{}", found.path),
-        line: found.line as u32 + 1,
-        column: column as u32 + 1,
+    /// Returns the place of the name itself, which in a definition comes after the keyword.
+    fn location(&self, found: &LineMatch) -> Location {
+        let is_name = |column: &usize| word_at(&found.text, *column).as_ref() == Some(&self.name);
+        let mut columns = found.at.q0 as usize..found.at.q1 as usize;
+
+        Location {
+            path: format!("{}/{}", self.root, found.path),
+            line: found.line as u32 + 1,
+            column: columns.find(is_name).unwrap_or(0) as u32 + 1,
+        }
     }
 }
 
@@ -138,6 +152,7 @@ mod tests {
             "pub(crate) const shop: u8 = 1;",
             "export const shop = () => {",
             "shop = 1",
+            "#define shop 10",
         ];
         for line in definitions {
             assert!(pattern.is_match(line), "{line}");

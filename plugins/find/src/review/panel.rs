@@ -156,7 +156,7 @@ impl Review {
 
     pub fn leave_out(&mut self, call: &Call) -> Result {
         let groups = self.selected(call);
-        let Some(first) = groups.first().filter(|_| self.findings.form.is_replacing()) else {
+        let (Some(first), true) = (groups.first(), self.findings.form.is_replacing()) else {
             return Err(Error::failed("there is no change here; move to one"));
         };
 

@@ -1,5 +1,6 @@
 //! The matches of a search, their replacements, and which of them the user has left out.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use apex_sdk::LineMatch;
@@ -29,6 +30,16 @@ pub struct Change {
     pub at: Range<usize>,
     pub text: String,
     pub is_chosen: bool,
+}
+
+/// Recognizes a match in a later search, even if its line has moved.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Identity<'a> {
+    path: &'a str,
+    line_text: &'a str,
+    start: usize,
+    /// The number of earlier matches in the file that agree in all the rest.
+    repetition: usize,
 }
 
 /// A file as it would be.
@@ -97,6 +108,42 @@ impl Plan {
         for change in groups.iter().cloned().flatten() {
             self.changes[change].is_chosen = is_chosen;
         }
+    }
+
+    /// Leaves out the matches and the whole files that the user has left out of an earlier plan.
+    pub fn leave_out_as(&mut self, earlier: &Self) {
+        let all = earlier.identities().zip(&earlier.changes);
+        let left_out = all.filter(|(_, change)| !change.is_chosen);
+        let matches = BTreeSet::from_iter(left_out.map(|(identity, _)| identity));
+        if matches.is_empty() {
+            return;
+        }
+
+        let is_left_out = |file: &Range<usize>| earlier.chosen_count(file.clone()) == 0;
+        let files = earlier.files().filter(is_left_out);
+        let paths = BTreeSet::from_iter(files.map(|file| &*earlier.line_of(file.start).path));
+
+        let is_chosen = |own: Identity<'_>| !paths.contains(own.path) && !matches.contains(&own);
+        let choices = Vec::from_iter(self.identities().map(is_chosen));
+        for (change, is_chosen) in self.changes.iter_mut().zip(choices) {
+            change.is_chosen = is_chosen;
+        }
+    }
+
+    fn identities(&self) -> impl Iterator<Item = Identity<'_>> {
+        let mut counts = BTreeMap::new();
+        self.changes.iter().map(move |change| {
+            let LineMatch { path, text, .. } = &self.lines[change.line];
+            let count = counts.entry((path, text, change.at.start)).or_insert(0);
+            *count += 1;
+
+            Identity {
+                path,
+                line_text: text,
+                start: change.at.start,
+                repetition: *count - 1,
+            }
+        })
     }
 
     /// Returns an edit for each line that has a chosen change.

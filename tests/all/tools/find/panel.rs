@@ -166,7 +166,7 @@ fn a_name_leads_to_its_definition_and_its_uses_without_a_server() {
     editor.ui.wait_for("place = Shop");
 
     editor.command("Refs");
-    editor.ui.wait_for("Lines with the word Shop");
+    editor.ui.wait_for("lines with the word Shop");
     editor.ui.wait_for("3/3");
     editor.ui.keys(ESC);
 
@@ -203,4 +203,33 @@ fn a_picker_that_is_opened_again_still_hands_over_the_last_search() {
     editor.ui.wait_for("the last search");
     editor.ui.keys("\x1b?\r");
     editor.ui.wait_for("3 results in 2 files");
+}
+
+#[test]
+fn the_keys_for_a_replacement_without_matches_stay_out_of_the_file() {
+    let mut editor = project();
+    editor.command("GrepReplace (?<=absent)");
+    editor.ui.keys("new\ra");
+    editor.ui.wait_for("there is nothing to replace");
+    editor.ui.wait_for("searched as text");
+    editor.ui.keys("qtyped ");
+    editor.ui.wait_for("typed START");
+}
+
+#[test]
+fn a_change_stays_left_out_when_the_replacement_changes() {
+    let mut editor = project();
+    editor.home.file("twins", b"x pin\nx pin\n");
+    editor.command("GrepReplace pin");
+    editor.ui.keys("nail\r ");
+    editor.ui.wait_for("1 of 2 changes");
+
+    editor.home.file("twins", b"\nx pin\nx pin\n");
+    editor.ui.keys("rtack\ra");
+    editor.ui.wait_for("Changed 1 line");
+    assert_eq!(editor.home.ok(&["cat", "twins"]), "\nx pin\nx tack\n");
+
+    // Undo selects the text that it restores, which must not be the whole line.
+    editor.ui.keys("\x1aZ");
+    editor.ui.wait_for("3 x Z");
 }
