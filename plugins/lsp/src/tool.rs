@@ -109,17 +109,9 @@ impl Tool for Lsp {
             call.name(),
             "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
         );
-        let lists_symbols = matches!(call.name(), "Symbols" | "AllSymbols");
-        let opens_picker = lists_symbols && call.arguments().is_empty() && call.is_interactive();
-        let has_fallback = opens_picker || call.name() == "Format";
         let supplier = self.workspace.supplier(&body).filter(|_| navigates);
-        let served = match supplier.map_or_else(|| self.workspace.require(body.id), Ok) {
-            Err(error) if has_fallback => return Err(fallback::without_server(error)),
-            Err(error) if fallback::is_searchable(&call) => {
-                return Err(fallback::after_notice(error));
-            }
-            served => served?,
-        };
+        let served = supplier.map_or_else(|| self.workspace.require(body.id), Ok);
+        let served = fallback::servers_for(&call, served)?;
         let context = Rc::new(Context::new(call, served));
         let (signatures, servers) = (
             Rc::clone(&self.signatures),

@@ -14,9 +14,6 @@ use crate::server::diagnostics::Item;
 use crate::tasks::Slot;
 use crate::workspace::Served;
 
-/// apex's limit.
-const TEXT_LEN_MAX: usize = 16 << 10;
-
 /// Answers for the pointer. The user has not asked, so it never waits for a server that is
 /// starting, and never reports a failure. apex adds the diagnostics.
 #[derive(Default)]
@@ -55,15 +52,13 @@ async fn describe_pointed(request: PointerRequest, served: &Served) -> Option<()
     let (spans, parts): (Vec<Option<Span>>, Vec<Prose>) = answers.unzip();
 
     let prose = markup::paragraphs(parts);
+    if prose.text.is_empty() {
+        return None;
+    }
+
     let at = spans.into_iter().flatten().next();
-    let text = markup::clip(&prose.text, TEXT_LEN_MAX);
-    hovers::answer(
-        request.id,
-        at.unwrap_or((0..0).into()),
-        text,
-        &prose.blocks(),
-    )
-    .ok()
+    let at = at.unwrap_or((0..0).into());
+    hovers::answer(request.id, at, &prose.text, &prose.blocks()).ok()
 }
 
 pub async fn run(context: &Context) -> Result {

@@ -7,18 +7,13 @@ use serde_json::json;
 use super::context::{Context, Need, position_params};
 use super::places::{Locator, PLACE_COUNT_MAX, Places, present};
 use super::several::ask_in_turn;
-use super::{fallback, sources};
+use super::sources;
 use crate::protocol::message::List;
 use crate::protocol::types::Location;
 use crate::protocol::uri;
 
 /// Jumps to the only result of a request, or lists the results.
 pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
-    if fallback::is_searchable(&context.call) {
-        let able = context.server(method).await;
-        able.map_err(fallback::after_notice)?;
-    }
-
     let is_references = method == References::METHOD;
     let need = if is_references {
         Need::AllResults
