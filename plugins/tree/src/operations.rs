@@ -126,6 +126,8 @@ impl Operations {
             return Ok(Progress::Done);
         }
         directories::check_writable(directory)?;
+        // A drop that cannot even be a copy is refused without a question.
+        batch::transfer(&sources, directory, Transfer::Copy)?;
 
         let question = Question {
             title: format!(
@@ -318,23 +320,23 @@ fn is_acme() -> bool {
 
 /// Names a directory by its path from the project's root. A package often has its project's name.
 fn place(call: &Call, directory: &str) -> String {
-    let root = call.project().unwrap_or_default();
-    match directory.strip_prefix(&root) {
-        Some(below) if !root.is_empty() && below.starts_with('/') => format!("{}/", &below[1..]),
-        _ => format!("{}/", paths::split(directory).1),
-    }
+    let name = below_root(call, directory).unwrap_or(paths::split(directory).1);
+    format!("{name}/")
 }
 
 /// Says how a name can start at the project's root, unless it does anyway.
 fn way_to_root(call: &Call, directory: &str) -> String {
-    let root = call.project().unwrap_or_default();
-    match directory.strip_prefix(&root) {
-        Some(below) if !root.is_empty() && below.starts_with('/') => {
-            let steps = "../".repeat(below.matches('/').count());
-            format!("; {steps} leads to the project's root")
-        }
-        _ => String::new(),
-    }
+    let Some(below) = below_root(call, directory) else {
+        return String::new();
+    };
+    let steps = "../".repeat(below.split('/').count());
+    format!("; {steps} leads to the project's root")
+}
+
+/// Returns a directory's path from the root of the command's project, if it is inside.
+fn below_root<'a>(call: &Call, directory: &'a str) -> Option<&'a str> {
+    let root = call.project().ok()?;
+    directory.strip_prefix(&root)?.strip_prefix('/')
 }
 
 /// Returns the path itself if it is a directory, or else the one that contains it.

@@ -265,6 +265,23 @@ fn selected_files_are_copied_moved_and_deleted_together() {
 }
 
 #[test]
+fn a_folder_does_not_expand_while_it_is_dragged() {
+    let mut editor = project(true);
+    editor.home.file("out/main.txt", b"another\n");
+    editor.ui.keys(TREE);
+    let [from, to] = ["▸ out", "▾ src"].map(|text| editor.ui.wait_for(text));
+    let report = |(x, y): (u16, u16), end| format!("\x1b[<0;{};{}{end}", x + 4, y + 1);
+
+    editor.ui.keys(&report(from, 'M'));
+    editor.sync();
+    editor.ui.keys(&report(to, 'm'));
+    editor.ui.wait_for("Move all of out/ into src/?");
+    editor.ui.keys("\x1b[27u");
+    editor.ui.wait_gone("Move all of");
+    assert_eq!(editor.ui.wait_for("▸ out"), from);
+}
+
+#[test]
 fn a_dragged_file_moves_after_a_question_and_replaces_none() {
     let mut editor = project(true);
     let files = editor.home.files();

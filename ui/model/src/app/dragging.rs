@@ -23,7 +23,7 @@ pub(super) enum Handle {
 pub(super) enum Drag {
     #[default]
     Nothing,
-    /// The rows may move meanwhile, as when the press expands a branch.
+    /// The rows may move meanwhile, when their tool updates the panel.
     Rows(MarkedRows),
     Tab(WindowId),
 }

@@ -566,6 +566,9 @@ impl Router {
         let mouse = self.pointer.resolve_alt_click(ws, mouse);
         if mouse.kind == MouseKind::Up(Button::First) {
             let drag = std::mem::take(&mut self.contents.drag);
+            if let Some(intent) = self.contents.rows.release(ws, mouse)? {
+                return self.route(ws, Some(intent));
+            }
             let target = self.clicks.drop_target(ws, mouse);
             if let Some(target) = target.filter(|_| self.pointer.is_idle()) {
                 let intent = drag.drop_on(ws, target)?;

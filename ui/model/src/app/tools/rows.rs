@@ -28,6 +28,8 @@ const GONE: &str = "the row that you clicked is gone";
 pub(crate) struct Rows {
     /// The last click that ran a command.
     last_click: Option<Click>,
+    /// Whether that click has yet to act, when its button is released.
+    awaits_release: bool,
     pub(crate) focus: RowFocus,
     /// The visible panels at the last update.
     shown: BTreeMap<ViewId, Shown>,
@@ -113,6 +115,7 @@ impl Rows {
         click: Click,
         mouse: Mouse,
     ) -> Result<Option<Intent>> {
+        self.awaits_release = false;
         let (view, aim) = (click.view, click.aim);
         let Some(row) = click.row(ws) else {
             ws.info(GONE);
@@ -145,7 +148,28 @@ impl Rows {
         }
 
         self.last_click = Some(click);
+
+        // If a press expanded a branch, the targets of a drag would move away from the pointer.
+        let may_expand = matches!(aim, Aim::Activate | Aim::Toggle) && is_branch(ws, view, row);
+        if may_expand && can_drag(ws, view) {
+            self.awaits_release = true;
+            row_marks::clear(ws);
+            select(ws, view, row);
+            return Ok(None);
+        }
         self.act(ws, view, row, aim)
+    }
+
+    /// Takes a release of the first button, which completes a click unless it has left its row.
+    pub(crate) fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
+        let is_awaited = std::mem::take(&mut self.awaits_release);
+        match &self.last_click {
+            Some(click) if is_awaited && click.cell.1 == mouse.y => match click.row(ws) {
+                Some(row) => self.act(ws, click.view, row, click.aim),
+                None => miss(GONE),
+            },
+            _ => Ok(None),
+        }
     }
 
     /// Does what a click on a row asks for.
@@ -246,6 +270,10 @@ impl Click {
         let at = self.row.exact(ws.node()).filter(|at| !at.is_empty())?;
         panel::row_at(text(ws, self.view)?, at.q0)
     }
+}
+
+fn is_branch(ws: &Workspace, view: ViewId, row: u64) -> bool {
+    text(ws, view).is_some_and(|text| panel::outline(text, row).0 != Expander::Leaf)
 }
 
 pub(crate) fn can_drag(ws: &Workspace, view: ViewId) -> bool {
