@@ -1,6 +1,6 @@
 //! The rows of `+Stack`: threads, frames, breakpoints and kinds of exception.
 
-use apex_sdk::panels::Row;
+use apex_sdk::panels::{Row, TableRow};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -26,7 +26,7 @@ impl Item {
     }
 }
 
-pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<Row> {
+pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<TableRow> {
     let mut rows = run.map(threads).unwrap_or_default();
     rows.push(Row::new("breakpoints", 0).text("Breakpoints", "keyword"));
     for (path, point) in workspace.breakpoints.of(root) {
@@ -41,14 +41,11 @@ pub fn rows(run: Option<&Run>, workspace: &Workspace, root: &str) -> Vec<Row> {
                 .text(note, NOTE),
         );
     }
+
+    let mut rows = Vec::from_iter(rows.into_iter().map(TableRow::from));
     for (index, filter) in workspace.filters.iter().enumerate() {
-        let mark = if workspace.preferences.stops_on(filter) {
-            'x'
-        } else {
-            ' '
-        };
-        let label = format!("[{mark}] {}", brief(&filter.label, 80));
-        rows.push(Row::new(Item::Filter(index).id(), 1).text(label, ""));
+        let row = Row::new(Item::Filter(index).id(), 1).text(brief(&filter.label, 80), "");
+        rows.push(TableRow::from(row).check(workspace.preferences.stops_on(filter)));
     }
     rows
 }

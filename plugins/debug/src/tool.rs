@@ -194,9 +194,9 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
     // The old locals stay until the new ones arrive, so that the user keeps their row.
     let is_loading = run.is_some_and(|it| it.awaits(|it| matches!(it, Purpose::Children(_))));
     if !is_loading || workspace.variables.locals().next().is_some() {
-        windows
-            .variables
-            .update(workspace.variables.rows(selected.is_some()), None)?;
+        let rows = workspace.variables.rows(selected.is_some());
+        let rows = rows.into_iter().map(Into::into).collect();
+        windows.variables.update(rows, None)?;
     }
     let current = selected.map(|it| Item::Frame(it).id());
     windows

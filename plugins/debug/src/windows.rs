@@ -3,7 +3,7 @@
 //! They outlast the program, or one F5 too many would execute the word at the cursor.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::panels::{self, Panel, Table, TableRow};
 use apex_sdk::{Call, ErrorKind, Event, Result, consoles, input, session, status, tasks};
 
 use crate::console::Console;
@@ -55,7 +55,7 @@ pub struct Windows {
 /// A panel and the rows that it shows.
 pub struct List {
     name: String,
-    rows: Option<Vec<Row>>,
+    rows: Option<Vec<TableRow>>,
     current: Option<String>,
 }
 
@@ -147,26 +147,30 @@ impl List {
     }
 
     pub fn show(&self, focus: Option<&Call>) -> Result {
-        let options = Panel {
+        let panel = Panel {
             name: self.name.clone(),
             side: LEFT,
             size: PANEL_WIDTH,
             activate: "DebugRow".into(),
             toggle: String::new(),
         };
+        let options = Table {
+            on_check: "DebugRow".into(),
+            ..panel.into()
+        };
         let rows = self.rows.as_deref().unwrap_or_default();
-        panels::show(&options, rows, None, focus.map(|it| it.call))
+        panels::show_table(&options, rows, None, focus.map(|it| it.call))
     }
 
     /// Replaces the rows. `current` applies when it changes, unless the user is in the panel.
-    pub fn update(&mut self, rows: Vec<Row>, current: Option<String>) -> Result {
+    pub fn update(&mut self, rows: Vec<TableRow>, current: Option<String>) -> Result {
         if self.rows.as_ref() == Some(&rows) {
             return Ok(());
         }
         let is_new = std::mem::replace(&mut self.current, current) != self.current;
         let is_focused = panels::window_of(&self.name) == Some(session::focus());
         let current = self.current.as_deref().filter(|_| is_new && !is_focused);
-        match panels::update(&self.name, self.rows.insert(rows), current) {
+        match panels::update_table(&self.name, self.rows.insert(rows), current) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             result => result,
         }
