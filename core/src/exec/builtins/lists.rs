@@ -12,7 +12,7 @@ use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::comparison::{Row, SEPARATOR};
 use crate::model::entry::{BufferKind, BufferOp};
-use crate::model::panel::{self, COLUMN_SEPARATOR, Dock, Expander, Side};
+use crate::model::panel::{self, Dock, Expander, Side};
 use crate::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
 use crate::replica::buffers;
 use crate::replica::windows::{self, Placement, sides};
@@ -210,7 +210,8 @@ fn buffer_for(cx: &mut Context<'_>, list: &List) -> Result<BufferId> {
 }
 
 fn line(row: &Row) -> String {
-    let is_hidden = |c: char| c.is_control() && c != COLUMN_SEPARATOR;
     let prefix = panel::prefix(0, Expander::Leaf, false, row.text.chars().next());
-    format!("{prefix}{}\n", row.text.replace(is_hidden, "?"))
+    let cells = row.text.split(COLUMN_GAP);
+    let cells = Vec::from_iter(cells.map(|cell| cell.replace(char::is_control, "?")));
+    format!("{prefix}{}\n", cells.join(COLUMN_GAP))
 }
