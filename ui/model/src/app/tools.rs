@@ -77,7 +77,7 @@ pub(super) fn command_on(ws: &Workspace, tool: &str, occasion: &str) -> Option<S
     commands::on(ws.state().meta(), tool, occasion).filter(|_| ws.session.is_live())
 }
 
-/// Reads the setting that allows unrequested help, such as completions.
+/// Interprets the value of a setting that allows unrequested help, such as completions.
 pub(super) fn is_switched_on(value: &str) -> bool {
     !matches!(value, "off" | "no" | "false")
 }

@@ -266,7 +266,7 @@ pub(crate) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
 }
 
 /// Focuses the neighbouring pane or the panel. Without one, steps through the open files, or
-/// through the tabs at the bottom.
+/// through the tabs at the bottom. With the standard keys, Up and Down never leave a file that way.
 pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result {
     let window = ws.focused_window();
     let panes = &ws.geometry.panes;

@@ -10,6 +10,8 @@ use crate::input::vim::command::Way;
 use crate::input::{Action, Edit, Input};
 use crate::view::floating::key_footer;
 
+/// A narrower screen has no room to name the key for the previous match.
+const WIDE_SCREEN_WIDTH_MIN: u16 = 125;
 const CONFIRMATIONS: [(&str, &str); 4] = [("y", "yes"), ("n", "no"), ("a", "all"), ("q", "quit")];
 
 /// Returns the meaning of a key that has another one outside the bar.
@@ -61,7 +63,9 @@ fn key_hint(ws: &Workspace, bar: &Bar, switches: Switches) -> String {
         Some(format!("{}: {name}, ", key_of(ws, bar, switch)?))
     };
     let hints = String::from_iter(Switch::ALL.into_iter().filter_map(hint));
+    let is_wide = ws.geometry.size.width >= WIDE_SCREEN_WIDTH_MIN;
     let next = match bar.stage {
+        Stage::Find if bar.is_stepping && is_wide => "Enter: next, Shift-F3: previous, ",
         Stage::Find if bar.is_stepping => "Enter: next, ",
         _ => "",
     };
