@@ -24,7 +24,7 @@ scenario("the pointer shows a tool's text as text, until it leaves the word", as
   await tab.waitFor("four");
   await command(tab, "Ready");
   await tab.waitFor("it runs");
-  const popup = tab.page.getByText("<b>position</b> 14");
+  const popup = tab.page.getByText("<b>position</b> 14", { exact: true });
 
   const word = await find(tab, "four");
   await tab.page.mouse.move(word.x, word.y);
