@@ -103,7 +103,8 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-V, Ctrl-Shift-V")
             .spare("Shift-Insert")
             .label("Paste", "").menu("E p", "Clipboard").listed(CONTEXT).when("text|terminal"),
-        edit("escape", "Esc", "cancel, deselect or leave a tag", Edit::Escape)
+        edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text or leave",
+            Edit::Escape)
             .reserved()
             .label("Cancel or deselect", ""),
         call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",

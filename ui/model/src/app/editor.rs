@@ -355,6 +355,21 @@ impl Editor {
         open.map_or_else(|| ws.node_mut().new_group(), |step| step.group)
     }
 
+    /// Returns whether Esc goes from a tag back to the body. With the standard keys it first has to
+    /// select the text that was just typed there, or to drop the selection.
+    pub(super) fn escape_leaves_tag(&self, ws: &Workspace) -> bool {
+        let Some(tag @ ViewId::Tag(_)) = ws.focus else {
+            return false;
+        };
+        if ws.has_vim_keys() {
+            return true;
+        }
+
+        let dot = ws.dot(tag);
+        let has_typed = !ws.pending.is_empty() || self.typed_from.is_some_and(|from| from < dot.q0);
+        !ws.session.is_acme() && dot.is_empty() && !has_typed
+    }
+
     fn escape(&mut self, ws: &mut Workspace, view: ViewId) -> Option<Intent> {
         if ws.selections(view).len() > 1 {
             ws.set_dot(view, ws.dot(view));

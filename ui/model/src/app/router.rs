@@ -533,7 +533,7 @@ impl Router {
             Edit::Escape | Edit::Copy if self.commands.engine.is_cancellable() => {
                 self.call_engine(ws, Engine::cancel);
             }
-            Edit::Escape if leaves_tag(ws) => {
+            Edit::Escape if self.editor.escape_leaves_tag(ws) => {
                 windows::tag_or_body(ws);
             }
             Edit::Escape => {
@@ -747,9 +747,4 @@ impl Router {
         }
         self.route(ws, next)
     }
-}
-
-/// Returns whether Esc goes back to the body. In acme it selects what was just typed in the tag.
-fn leaves_tag(ws: &Workspace) -> bool {
-    matches!(ws.focus, Some(ViewId::Tag(_))) && (ws.has_vim_keys() || !ws.session.is_acme())
 }
