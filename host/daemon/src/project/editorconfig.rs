@@ -54,7 +54,8 @@ pub(super) fn properties(file: &Path) -> Result<BTreeMap<String, String>, Projec
     Ok(pairs.collect())
 }
 
-/// Rewrites forms that ec4rs rejects (empty values, CR line endings) and refuses costly patterns.
+/// Rewrites forms that ec4rs rejects or misreads (empty or quoted values, CR line endings) and
+/// refuses costly patterns.
 fn normalize(path: &Path, text: &str) -> Result<String, ProjectError> {
     let mut normalized = String::new();
     for (index, line) in text.lines().flat_map(|line| line.split('\r')).enumerate() {
@@ -66,6 +67,8 @@ fn normalize(path: &Path, text: &str) -> Result<String, ProjectError> {
                 problem: "the pattern has more than 8 wildcards; simplify it",
             });
         }
+        let unquoted = without_quotes(line);
+        let line = unquoted.as_deref().unwrap_or(line);
         normalized.push_str(line);
         if matches!(line.split_once('='), Some((_, ""))) {
             normalized.push_str("unset");
@@ -73,6 +76,22 @@ fn normalize(path: &Path, text: &str) -> Result<String, ProjectError> {
         normalized.push('\n');
     }
     Ok(normalized)
+}
+
+/// Removes the quotes around the value of a standard property, which no valid value has. Other
+/// programs' properties keep theirs.
+fn without_quotes(line: &str) -> Option<String> {
+    let (key, value) = line.split_once('=')?;
+    let key = key.trim().to_lowercase();
+    let is_known =
+        STANDARD_KEYS.contains(&key.as_str()) || key == "max_line_length" || key == "root";
+    if !is_known {
+        return None;
+    }
+
+    let inside = |quote: char| value.trim().strip_prefix(quote)?.strip_suffix(quote);
+    let value = inside('"').or_else(|| inside('\''))?;
+    Some(format!("{key}={}", value.trim()))
 }
 
 /// Counts the wildcards and brace groups in the most complex alternative of a pattern.
@@ -128,6 +147,16 @@ mod tests {
             );
         }
         assert!(resolve(b"root = true\n").unwrap().is_empty());
+    }
+
+    #[test]
+    fn quotes_around_a_standard_value_are_ignored() {
+        let config = b"root = \"true\"\n[*]\nIndent_Style = \"Tab\"\nindent_size = '2'\n\
+            max_line_length = \"90\"\ncharset = \"\"\nother = \"a\"";
+        let found = resolve(config).unwrap();
+        let keys = ["indent_style", "tab_width", "max_line_length", "other"];
+        assert_eq!(keys.map(|key| &found[key]), ["tab", "2", "90", "\"a\""]);
+        assert!(!found.contains_key("outer"));
     }
 
     #[test]
