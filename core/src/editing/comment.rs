@@ -12,16 +12,14 @@ use super::context::Context;
 use super::language::Property;
 use super::plan::{Plan, PlanError};
 use super::selection::Selection;
-use super::syntax::Syntax;
+use super::syntax::{JSX_MARKS, Marks, Syntax, Template};
 use super::{lines, tags};
 use crate::sort::Sort;
 use crate::text::edit::Splice;
 use crate::text::{Span, Text};
 
-const JSX_MARKS: Marks<'static> = ["{/*", "*/}"];
-
-/// The marks that start and end a comment. The second is empty for a line comment.
-type Marks<'a> = [&'a str; 2];
+/// The marks for HTML that contains PHP, which would still run inside `<!-- -->`.
+const PHP_MARKS: Marks<'static> = ["<?php /*", "*/ ?>"];
 
 /// Uncomments each block of adjacent lines if all are comments, and otherwise comments them at
 /// their common margin.
@@ -34,7 +32,7 @@ pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
     if blocks.is_empty() {
         return Ok(cx.selections.clone().into());
     }
-    let syntax = Syntax::of(cx).ok_or(PlanError::NoCommentSyntax)?;
+    let syntax = Syntax::of_line(cx).ok_or(PlanError::NoCommentSyntax)?;
     let usual = syntax.comment_marks().ok_or(PlanError::NoCommentSyntax)?;
     let (code, is_jsx) = (
         Code::at_selections(cx, syntax, LOOKAHEAD_COUNT),
@@ -44,7 +42,14 @@ pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
     for lines in &blocks {
         let start = code.index(lines[0].q0).filter(|_| is_jsx);
         let is_child = start.is_some_and(|at| tags::is_jsx_child(&code, at));
-        let marks = if is_child { JSX_MARKS } else { usual };
+        let has_php = |line: &Span| cx.text.slice(*line).contains("<?");
+        let marks = if is_child {
+            JSX_MARKS
+        } else if syntax.php_markup() == Some(Template::Php) && lines.iter().any(has_php) {
+            PHP_MARKS
+        } else {
+            usual
+        };
         splices.extend(toggle_block(&cx.text, &code, lines, marks)?);
     }
     splices.order_by_key(|splice| splice.at);
@@ -87,9 +92,10 @@ fn is_block(region: &Region) -> bool {
 
 /// Removes the marks of the block comments in some lines, if those contain nothing else.
 fn unwrap_all(text: &Text, code: &Code, lines: Span, marks: Marks<'_>) -> Option<Vec<Splice>> {
-    let braces = usize::from(marks == JSX_MARKS);
     let mut splices = Vec::new();
     let mut q = skip_blanks(text, lines.q0);
+    // In MDX, the braces are part of the comment.
+    let braces = usize::from(marks == JSX_MARKS && code.region_of(code.index(q)?).is_none());
     loop {
         let comment = code.region_of(code.index(q)? + braces).filter(is_block)?;
         let start = code.position(comment.start.checked_sub(braces)?);
@@ -190,7 +196,7 @@ fn uncomment(text: &Text, line: Span, marks @ [open, close]: Marks<'_>) -> Optio
 /// Returns the places where the marks in a text are broken by backslashes, or would be, in
 /// characters. Each comes with whether it has one.
 fn nested_marks(text: &str, marks: Marks<'_>) -> Vec<(u64, bool)> {
-    let [open, close] = if marks == JSX_MARKS {
+    let [open, close] = if marks == JSX_MARKS || marks == PHP_MARKS {
         ["/*", "*/"]
     } else {
         marks

@@ -3,6 +3,7 @@
 //! In a text, `|` is a cursor, `«ab»` a selection and `»ab«` one whose head is at its start. The
 //! last is the primary, unless `†` precedes another. In the keys, `<name>` is an action.
 
+mod embedded;
 mod pasting;
 mod prefixes;
 

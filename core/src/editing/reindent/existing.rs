@@ -21,8 +21,10 @@ impl<'a> Reindenter<'a> {
         let syntax = Syntax::of(cx)?;
         let rules = Rules::new(syntax);
         let mut ends = cx.selections.spans().flat_map(|it| [it.q0, it.q1]);
-        let is_uniform = ends.all(|q| Syntax::at(cx, q).is_some_and(|it| it.start == syntax.start));
-        (is_uniform && !rules.is_prose).then(|| Self {
+        let is_uniform = ends.all(|q| Syntax::at(cx, q).is_some_and(|other| other.is_same(syntax)));
+        // The rules of HTML would flatten the code between the two ends.
+        let may_contain_code = syntax.php_markup().is_some();
+        (is_uniform && !may_contain_code && !rules.is_prose).then(|| Self {
             margins: Margins::new(cx, rules),
             levels: BTreeMap::new(),
         })
