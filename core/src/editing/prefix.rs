@@ -122,6 +122,10 @@ impl<'a> Prefixes<'a> {
 
     /// Types a slash directly after the star of an empty line, where it closes the comment.
     pub(super) fn close(&self, out: &mut Builder, cursor: Selection) -> Option<Selection> {
+        if let Some(extra) = self.second_star(cursor) {
+            return Some(out.insert(cursor.with_span(extra), "/"));
+        }
+
         let (line, _) = self
             .unused(cursor)
             .filter(|(_, it)| it.kind == Kind::Star)?;
@@ -132,6 +136,20 @@ impl<'a> Prefixes<'a> {
         let is_open = comment.mark_lens[1] == 0 || rest.windows(2).any(|it| it == b"/*");
         let blanks = Span::new(skip_blanks_back(&self.cx.text, line.q1), line.q1);
         is_open.then(|| out.insert(cursor.with_span(blanks), "/"))
+    }
+
+    /// Returns the star before a cursor, with the blanks before it, if nothing else was typed after
+    /// the star that [`Self::break_line`] supplied.
+    fn second_star(&self, cursor: Selection) -> Option<Span> {
+        let line = self.reader.line_content(cursor.head);
+        let follows_star = self.reader.chars_before(cursor.head).next() == Some('*');
+        if cursor.span() != Span::at(line.q1) || !follows_star {
+            return None;
+        }
+
+        let prefix = self.read(line)?;
+        let is_alone = prefix.kind == Kind::Star && text::count(&prefix.own) + 1 == line.len();
+        is_alone.then(|| Span::new(skip_blanks_back(&self.cx.text, line.q1 - 1), line.q1))
     }
 
     /// Returns the prefix for a new line above that of a position.

@@ -2,6 +2,8 @@
 
 mod docstrings;
 
+mod dialect;
+
 mod rules;
 
 mod statements;
@@ -25,7 +27,7 @@ use core::cell::OnceCell;
 use ecow::EcoString;
 
 use self::margins::Margins;
-use self::rules::{Lead, Margin, Rules};
+use self::rules::{Lead, Margin, Rules, Style};
 use super::cells::is_blank;
 use super::code::narrow;
 use super::context::Context;
@@ -36,9 +38,12 @@ use super::syntax::Syntax;
 use crate::text::Span;
 use crate::text::reader::Reader;
 
-/// The characters at the start of a line that can decide its indentation, before a final colon.
+/// The characters at the start of a line that can decide its indentation, before a final mark.
 const LEAD_COUNT_MAX: usize = 12;
+/// The characters before one of [`CLAUSE_MARKS`] that can do so.
 const CLAUSE_COUNT_MAX: usize = 256;
+/// The marks that show what a line is, as in `case a:`, `a ->` and `a =`, or what it is not.
+const CLAUSE_MARKS: [char; 4] = [':', '>', '=', '<'];
 
 /// Indents the lines of many cursors. It reads the code only when a cursor needs that.
 pub(super) struct Indenter<'a> {
@@ -150,7 +155,7 @@ impl<'a> Indenter<'a> {
         let start = line.q0 + own.len() as u64;
         let len = usize::try_from(at.q0 - start).ok()?;
         if len
-            > if typed == ':' {
+            > if CLAUSE_MARKS.contains(&typed) {
                 CLAUSE_COUNT_MAX
             } else {
                 LEAD_COUNT_MAX
@@ -171,7 +176,12 @@ impl<'a> Indenter<'a> {
         let old = rules.lead(&text);
         text.push(narrow(typed));
         let new = rules.lead(&text);
-        let is_forced = matches!(new, Lead::Closer(_) | Lead::Clause(_));
+        let is_forced = match new {
+            Lead::Closer(_) => true,
+            // Elsewhere, the word may be the start of a name.
+            Lead::Clause(_) => rules.style == Style::Offside,
+            _ => false,
+        };
         if new == old || !is_forced && !is_at_end {
             return None;
         }

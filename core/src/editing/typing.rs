@@ -6,6 +6,7 @@ use ecow::EcoString;
 
 use super::cells::{self, Ruler, margin, skip_blanks};
 use super::context::Context;
+use super::delimiters::is_closer;
 use super::indent::Indent;
 use super::lines;
 use super::motion::{self, Target};
@@ -67,10 +68,19 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
         if let Some(after) = prefixes.as_ref().and_then(|it| it.close(out, selection)) {
             return after;
         }
+
+        // A closer that is stepped over moves its line, like one that is inserted.
+        let is_at_closer = selection.closers > 0
+            && selection.is_empty()
+            && is_closer(typed)
+            && cx.text.char_at(selection.head) == Some(typed);
+        if is_at_closer && let Some(indenter) = &indenter {
+            indenter.align(out, selection.span(), typed);
+        }
         if let Some(after) = pairs.as_mut().and_then(|it| it.type_over(out, selection)) {
             return after;
         }
-        if let Some(indenter) = &indenter {
+        if !is_at_closer && let Some(indenter) = &indenter {
             indenter.align(out, selection.span(), typed);
         }
         if let Some(after) = pairs.as_mut().and_then(|it| it.open(out, selection)) {

@@ -69,6 +69,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (LongStrings, "\""), (RawStrings, "' '"), (OpensWith, "case else"),
         (OpensAfter, "then do"), (ClosesWith, "fi done esac else elif"), (Formatter, "shfmt"),
         (FormatOnSave, "off"), (Servers, "bash-language-server"), (Heredocs, "on"),
+        (FlushCases, "on"),
     ]),
     Language::new("json", "json jsonc json5 jsonl ndjson geojson webmanifest ipynb \
                 code-workspace code-snippets", "//").with(&[
@@ -124,7 +125,10 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Interpreters, "make"), (Aliases, "makefile"), (NeedsTabs, "on"),
     ]),
     Language::new("cmake", "cmake", "#").with(&[
-        (Files, "CMakeLists.txt"), (Servers, "neocmakelsp"),
+        (Files, "CMakeLists.txt"), (Servers, "neocmakelsp"), (LongStrings, "\""),
+        (RawStrings, "[[ ]] [=[ ]=] [==[ ]==]"), (BlockComment, "#[[ ]]"),
+        (OpensWith, "if elseif else foreach while function macro block"),
+        (ClosesWith, "elseif else endif endforeach endwhile endfunction endmacro endblock"),
     ]),
     Language::new("dockerfile", "dockerfile containerfile", "#").with(&[
         (Files, "Dockerfile Containerfile Dockerfile.* Containerfile.*"), (Aliases, "docker"),
@@ -135,9 +139,9 @@ pub(super) const LANGUAGES: &[Language] = &[
             .irbrc"),
         (Interpreters, "ruby"), (Aliases, "rb"), (RegexLiterals, "on"), (Heredocs, "on"),
         (OpensWith, "def class module if unless while until for case begin else elsif \
-            when rescue ensure"),
-        (OpensAfter, "do"), (ClosesWith, "end else elsif when rescue ensure"), (IndentUnit, "2"),
-        (Servers, "ruby-lsp|solargraph"),
+            when in rescue ensure"),
+        (OpensAfter, "do"), (ClosesWith, "end else elsif when in rescue ensure"),
+        (IndentUnit, "2"), (Servers, "ruby-lsp|solargraph"),
     ]),
     Language::new("php", "php phtml", "//").with(&[
         (Interpreters, "php"), (BlockComment, "/* */"), (LongStrings, "\" '"),
@@ -250,7 +254,8 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("elixir", "ex exs", "#").with(&[
         (Files, "mix.lock"), (Interpreters, "elixir"), (LongStrings, "\"\"\""),
-        (OpensWith, "else"), (OpensAfter, "do fn ->"), (ClosesWith, "end else"),
+        (OpensWith, "else rescue catch after"), (OpensAfter, "do fn ->"),
+        (ClosesWith, "end else rescue catch after"),
         (IndentUnit, "2"), (Formatter, "mix"), (FormatOnSave, "off"), (Servers, "elixir-ls"),
     ]),
     Language::new("elm", "elm", "--").with(&[(BlockComment, "{- -}"), (CharLiterals, "on")]),

@@ -3,6 +3,17 @@
 //! Every answer is relative to a nearby line, so the text's own style continues and a mistake
 //! further up does not spread.
 
+mod keywords;
+
+mod shell;
+
+mod make;
+
+mod nix;
+
+mod haskell;
+
+use super::dialect::Dialect;
 use super::docstrings::Docstring;
 use super::entries;
 use super::offside::Blocks;
@@ -63,6 +74,9 @@ impl<'a> Margins<'a> {
             return self.inside(region, at, lead);
         }
         let end = statements.previous(at);
+        if let Some(margin) = end.and_then(|end| self.in_dialect(at, end, lead)) {
+            return Some(margin);
+        }
         match lead {
             Lead::Plain | Lead::Markup(_) => {
                 let usual = end.map_or(Some(Margin::new()), |end| self.after(end))?;
@@ -95,8 +109,37 @@ impl<'a> Margins<'a> {
         }
     }
 
+    /// Returns the margin of a line if its language has a rule of its own for it.
+    fn in_dialect(&self, at: usize, end: usize, lead: Lead) -> Option<Margin> {
+        match (self.statements.rules.dialect?, lead) {
+            (Dialect::Elixir, _) => self.in_elixir(at, end, lead),
+            (Dialect::Make, Lead::Closer(_)) => None,
+            (Dialect::Make, _) => self.in_makefile(at, end, lead),
+            (Dialect::Haskell, _) => self.in_haskell(at, end, lead),
+            (Dialect::Shell, Lead::Clause(_)) => self.of_esac(at),
+            (Dialect::Nix, Lead::Clause(opener)) => {
+                let usual = self.after(end)?;
+                let partner = self.partner(at, &usual, opener);
+                Some(partner.map_or(usual, |line| self.of(line)))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether the line directly below an index is indented.
+    fn is_above_indented(&self, at: usize) -> bool {
+        let below = self.code().next_line(at);
+        below.is_some_and(|line| !self.code().margin(line).is_empty())
+    }
+
     /// Returns the margin of the line after a blank one, if the gap ends a block.
     pub(super) fn after_blank_line(&self, at: usize, own: &[u8]) -> Option<Margin> {
+        if let Some(Dialect::Make | Dialect::Haskell) = self.statements.rules.dialect {
+            let code = self.code();
+            let is_enclosed = code.enclosing(at).is_some() || code.region_around(at).is_some();
+            return (!is_enclosed && !self.is_above_indented(at)).then(Margin::new);
+        }
+
         let (blocks, gap) = (self.blocks()?, gap(self.code(), at));
         let Some(region) = self.code().region_around(at) else {
             return blocks.after_gap(at, gap + 1, own);
@@ -118,6 +161,17 @@ impl<'a> Margins<'a> {
         }
         if let Some(opener) = enclosing.filter(|opener| *opener >= head) {
             return self.after_opener(opener, end);
+        }
+        match statements.rules.dialect {
+            Some(dialect @ (Dialect::Ruby | Dialect::Elixir | Dialect::Shell | Dialect::CMake)) => {
+                return self.after_keywords(dialect, end);
+            }
+            Some(Dialect::Nix) => return self.after_nix(end),
+            Some(Dialect::Haskell) => return self.after_haskell(end),
+            Some(dialect) if dialect.opens_section(text) => {
+                return Some(self.deeper_if(true, head));
+            }
+            _ => {}
         }
         if statements.is_unfinished(end) {
             let is_in_list = enclosing.is_some_and(|opener| code.bytes[opener] == b'(');
@@ -188,6 +242,9 @@ impl<'a> Margins<'a> {
     /// Indents a docstring, or lines up the stars of a block comment. Elsewhere, the text decides.
     fn inside(&self, region: Region, at: usize, lead: Lead) -> Option<Margin> {
         let code = self.code();
+        if self.statements.rules.dialect == Some(Dialect::Nix) && region.class == Class::String {
+            return self.in_nix_string(region, at, lead);
+        }
         if let Some(docstring) = self.docstring(region) {
             return match lead {
                 Lead::Markup(markup) => docstring.margin(at, Some(markup), gap(code, at)),

@@ -1,5 +1,9 @@
 //! Finds the lines on which statements start. Positions are indices into a [`Code`].
 
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::dialect::{Dialect, outline};
 use super::rules::{Lead, Rules, Style, first_word, lists};
 use crate::editing::code::Code;
 
@@ -58,6 +62,10 @@ impl Statements<'_> {
 
     /// Returns whether the code that ends at an index needs the next line.
     pub(super) fn is_unfinished(&self, end: usize) -> bool {
+        if let Some(dialect) = self.rules.dialect {
+            return self.ends_in_operator(dialect, end);
+        }
+
         let last = self.code.bytes[end - 1];
         if b",;:()[]{}".contains(&last) || self.last(end) == b'"' {
             return false;
@@ -71,6 +79,35 @@ impl Statements<'_> {
             Style::Braces | Style::Offside => text.ends_with(b"\\"),
             Style::Plain | Style::Entries => false,
         }
+    }
+
+    fn ends_in_operator(&self, dialect: Dialect, end: usize) -> bool {
+        let text = &self.code.bytes[..end];
+        match (dialect, self.last(end)) {
+            (_, b'"') => false,
+            // In brackets, a comma ends an item, unless that is a clause of `with` or `for`.
+            (Dialect::Ruby | Dialect::Elixir, b',') => {
+                let has_arrow = |line: &[u8]| line.windows(4).any(|part| part == b" <- ");
+                self.code.enclosing(end).is_none() || self.own_line(end).is_some_and(has_arrow)
+            }
+            (Dialect::Ruby, b'.') => !text.ends_with(b".."),
+            _ => {
+                let mut operators = dialect.trailing_operators().iter();
+                operators.any(|operator| text.ends_with(operator.as_bytes()))
+            }
+        }
+    }
+
+    /// Returns the code in a range without comments, and without the contents of its strings and
+    /// brackets.
+    pub(super) fn outline(&self, range: Range<usize>) -> Vec<u8> {
+        outline(&self.code.masked(range))
+    }
+
+    /// Like [`Self::outline`], for the line that starts at an index.
+    pub(super) fn line_outline(&self, line: usize) -> Vec<u8> {
+        let start = line + self.code.written_margin(line).len();
+        self.outline(start..start + self.code.line(line).len())
     }
 
     /// Returns whether the code that ends at an index is a condition whose body has no brace yet.
@@ -167,6 +204,11 @@ impl Statements<'_> {
             depth = depth.min(own);
             is_outer
         })
+    }
+
+    /// Returns the nearest statement before a line that is indented less than a margin.
+    pub(super) fn parent(&self, line: usize, margin: &[u8]) -> Option<usize> {
+        self.outward(line, margin.len().checked_sub(1)?).next()
     }
 
     fn own_line(&self, end: usize) -> Option<&[u8]> {

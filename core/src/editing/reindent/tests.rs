@@ -1,5 +1,7 @@
 //! Types well-formatted code without its indentation, and compares the result.
 
+mod dialects;
+
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
