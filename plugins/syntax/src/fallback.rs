@@ -1,5 +1,5 @@
-//! Colours for the languages that have no grammar. They are worked out line by line, so there are
-//! no folds, outline or nodes.
+//! Colours and outlines for the languages that have no grammar, and for files that are too long
+//! for theirs. They are worked out line by line, so there are no folds or nodes.
 
 mod styles;
 
@@ -16,3 +16,9 @@ pub mod segments;
 pub mod texts;
 
 pub mod buffers;
+
+mod marks;
+
+pub mod names;
+
+pub mod outline;

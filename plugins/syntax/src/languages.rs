@@ -17,11 +17,33 @@ const TOML_TAGS: &str = "
     (table_array_element [(bare_key) (dotted_key) (quoted_key)] @name) @definition.table";
 const YAML_TAGS: &str = "(block_mapping_pair key: (_) @name value: (block_node)) @definition.key";
 const MARKDOWN_TAGS: &str = "
-    (atx_heading (inline) @name) @definition.heading
+    (section . (atx_heading (inline) @name)) @definition.heading
     (setext_heading (paragraph) @name) @definition.heading";
 const CSS_TAGS: &str = "
     (rule_set (selectors) @name) @definition.rule
     (keyframes_statement (keyframes_name) @name) @definition.keyframes";
+
+// The tags queries of these lack private members, fields or some kinds of types.
+const SCRIPT_TAGS: &str = "
+    (class_body (method_definition name: (_) @name) @definition.method)";
+const JAVASCRIPT_TAGS: &str = "(field_definition property: (_) @name) @definition.field";
+const TYPESCRIPT_TAGS: &str = "
+    (public_field_definition name: (_) @name) @definition.field
+    (interface_body (property_signature name: (_) @name) @definition.field)
+    (enum_declaration name: (_) @name) @definition.enum
+    (type_alias_declaration name: (_) @name) @definition.type
+    (internal_module name: (_) @name) @definition.module";
+const JAVA_TAGS: &str = "
+    (enum_declaration name: (_) @name) @definition.enum
+    (record_declaration name: (_) @name) @definition.class
+    (constructor_declaration name: (_) @name) @definition.method
+    (field_declaration declarator: (variable_declarator name: (_) @name)) @definition.field";
+const RUST_TAGS: &str = "
+    (impl_item type: [(type_identifier) @name (generic_type type: (_) @name)]) @definition.impl
+    (function_signature_item name: (_) @name) @definition.method
+    (const_item name: (_) @name) @definition.constant
+    (static_item name: (_) @name) @definition.constant
+    (field_declaration name: (_) @name) @definition.field";
 
 // The crates' queries for these lack scripts in other languages, or are written for Neovim.
 const HTML_HIGHLIGHTS: &str = include_str!("../queries/html/highlights.scm");
@@ -35,7 +57,7 @@ pub static LANGUAGES: [Language; 18] = [
         "rust",
         || rust::LANGUAGE.into(),
         &[rust::HIGHLIGHTS_QUERY],
-        &[rust::TAGS_QUERY],
+        &[rust::TAGS_QUERY, RUST_TAGS],
     ),
     Language::new(
         "c",
@@ -66,13 +88,13 @@ pub static LANGUAGES: [Language; 18] = [
         "javascript",
         || js::LANGUAGE.into(),
         &[js::HIGHLIGHT_QUERY, js::JSX_HIGHLIGHT_QUERY],
-        &[js::TAGS_QUERY],
+        &[js::TAGS_QUERY, SCRIPT_TAGS, JAVASCRIPT_TAGS],
     ),
     Language::new(
         "typescript",
         || ts::LANGUAGE_TYPESCRIPT.into(),
         &[js::HIGHLIGHT_QUERY, ts::HIGHLIGHTS_QUERY],
-        &[js::TAGS_QUERY, ts::TAGS_QUERY],
+        &[js::TAGS_QUERY, ts::TAGS_QUERY, SCRIPT_TAGS, TYPESCRIPT_TAGS],
     ),
     Language::new(
         "tsx",
@@ -82,13 +104,13 @@ pub static LANGUAGES: [Language; 18] = [
             js::JSX_HIGHLIGHT_QUERY,
             ts::HIGHLIGHTS_QUERY,
         ],
-        &[js::TAGS_QUERY, ts::TAGS_QUERY],
+        &[js::TAGS_QUERY, ts::TAGS_QUERY, SCRIPT_TAGS, TYPESCRIPT_TAGS],
     ),
     Language::new(
         "java",
         || java::LANGUAGE.into(),
         &[java::HIGHLIGHTS_QUERY],
-        &[java::TAGS_QUERY],
+        &[java::TAGS_QUERY, JAVA_TAGS],
     ),
     Language::new(
         "bash",

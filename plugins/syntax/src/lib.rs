@@ -1,5 +1,5 @@
 //! The bundled syntax tool: the engine in `engine/`, with the most used grammars, and a fallback
-//! that colours the other languages.
+//! that colours and outlines the other languages.
 
 mod languages;
 
@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use apex_sdk::{BufferId, BufferInfo, Event, Result};
+use syntax_engine::definitions::Listing;
 use syntax_engine::highlight::Run;
 use syntax_engine::{Grammars, Language, Syntax};
 
@@ -44,6 +45,10 @@ impl Grammars for Bundled {
 
     fn colour_buffer(&mut self, buffer: &BufferInfo, chars: &Range<usize>) -> Option<Vec<Run>> {
         self.fallback.runs(buffer, chars)
+    }
+
+    fn outline_buffer(buffer: &BufferInfo) -> Result<Option<Listing>> {
+        fallback::outline::of_buffer(buffer)
     }
 
     fn wants_edits(&self, buffer: BufferId) -> bool {

@@ -2,6 +2,7 @@ mod dialect;
 mod excerpts;
 mod fallback;
 mod folding;
+mod outlines;
 mod services;
 
 use std::ops::Range;
@@ -58,7 +59,7 @@ const SAMPLES: &[[&str; 3]] = &[
     ],
     [
         "java",
-        "class area {\n  // é\n  int w = f(\"a\", 1);\n}\n",
+        "class area {\n  // é\n  { int w = f(\"a\", 1); }\n}\n",
         "class=keyword area=type é=comment",
     ],
     [

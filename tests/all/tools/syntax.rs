@@ -122,12 +122,27 @@ fn colours_follow_scrolling_and_the_language() {
 }
 
 #[test]
-fn an_oversized_file_stays_plain() {
+fn a_language_without_a_grammar_has_an_outline() {
+    let mut editor = open("a.rb", "class Shop\n  def open\n    run\n  end\nend\n");
+    editor.ui.keys("\x1b[B\x1b[B\x1bu");
+    editor.ui.wait_for("the cursor is in Shop.open");
+
+    let path = text(&editor.path);
+    let printed = editor.window(&["exec", "Structure"]).text();
+    assert_eq!(printed, format!("{path}:1:7: Shop\n{path}:2:7: open\n"));
+}
+
+#[test]
+fn a_file_that_is_too_long_for_its_grammar_has_colours_and_an_outline() {
     let editor = open("a.rs", &SOURCE.repeat(32_000));
     Peer::follow(&editor.home).wait_buffer(&editor.path, |buffer| buffer.saved().is_some());
-    let refused = editor.window(&["exec", "Structure"]);
+    let refused = editor.window(&["exec", "Expand"]);
     assert!(refused.stderr.contains("2000000 characters"), "{refused:?}");
-    wait_colours(&editor, ["struct", "remark"], true);
+    wait_colours(&editor, ["struct", "remark"], false);
+
+    // How far the outline gets depends on the machine.
+    let listed = editor.window(&["exec", "Structure"]);
+    assert!(listed.text().contains(": area\n"), "{}", listed.stderr);
 }
 
 #[test]

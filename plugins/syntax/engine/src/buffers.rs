@@ -63,6 +63,13 @@ impl Buffers {
     /// Loads a buffer if necessary, and parses until it is done or `budget` has passed. Also
     /// returns whether it is done.
     pub fn parse(&mut self, buffer: &BufferInfo, budget: Duration) -> Result<(&Document, bool)> {
+        // This is not remembered, so a file that shrinks gets its tree at once.
+        if is_too_long(buffer) {
+            self.remove(buffer.id);
+            return Err(Error::failed(format!(
+                "files of more than {CHAR_COUNT_MAX} characters are not parsed"
+            )));
+        }
         if self
             .get(buffer.id)
             .is_some_and(|old| old.mirror().version() != buffer.version)
@@ -127,6 +134,12 @@ pub fn language_of(buffer: &BufferInfo) -> Result<String> {
     Ok(settings.remove("language").unwrap_or_default())
 }
 
+/// Internal: returns whether a buffer is too long for any grammar.
+#[doc(hidden)]
+pub const fn is_too_long(buffer: &BufferInfo) -> bool {
+    buffer.length > CHAR_COUNT_MAX
+}
+
 pub fn grammar_of(buffer: &BufferInfo) -> Result<&'static Language> {
     let name = language_of(buffer)?;
     Language::find(&name, Some(buffer.id)).ok_or_else(|| {
@@ -138,11 +151,6 @@ pub fn grammar_of(buffer: &BufferInfo) -> Result<&'static Language> {
 }
 
 fn load(buffer: &BufferInfo) -> Result<Document> {
-    if buffer.length > CHAR_COUNT_MAX {
-        return Err(Error::failed(format!(
-            "files of more than {CHAR_COUNT_MAX} characters are not parsed"
-        )));
-    }
     let document = Document::new(grammar_of(buffer)?, Mirror::load(buffer)?);
     if document.is_too_deep() {
         return Err(Error::failed("the file is nested too deeply to parse"));

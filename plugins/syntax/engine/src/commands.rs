@@ -2,17 +2,14 @@
 
 use std::ops::Range;
 
-use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::positions::{self, LineColumn};
 use apex_sdk::{BufferInfo, Call, Error, Result, Rope, Selector, Span, editor};
 
 use crate::document::Parsed;
 use crate::languages::{Language, Run, properties_of};
-use crate::structure::{self, Definition};
+use crate::picker::{excerpt, line_and_column};
+use crate::structure;
 
-const DEFINITION_COUNT_MAX: usize = 50_000;
-const PICKER_BATCH_COUNT: usize = 1024;
-const EXCERPT_COUNT_MAX: usize = 80;
 const STYLES_CHAR_COUNT_MAX: usize = 20_000;
 /// The unit of a column in `positions`.
 const CODE_POINTS: u32 = 0;
@@ -61,52 +58,6 @@ impl Expansion {
         }
         current
     }
-}
-
-/// Shows the definitions in a picker, or prints them for a script.
-pub fn structure(call: &Call, buffer: &BufferInfo, parsed: Parsed) -> Result {
-    let text = parsed.text;
-    let mut all = structure::outline(parsed);
-    all.truncate(DEFINITION_COUNT_MAX);
-    if !call.is_interactive() {
-        let line = |Definition { name, .. }| {
-            let (line, column) = line_and_column(text, name.start);
-            format!("{}:{line}:{column}: {}\n", buffer.name, excerpt(text, name))
-        };
-        return call.print(&all.into_iter().map(line).collect::<String>());
-    }
-    let options = Picker {
-        title: "Structure".into(),
-        query: call.arguments().into(),
-        directory: buffer.directory.clone(),
-        live: false,
-        alternate: String::new(),
-    };
-    let picker = overlays::pick(call.call, &options)?;
-    let item = |(definition, owner): (&Definition, Option<&Definition>)| {
-        let (line, column) = line_and_column(text, definition.name.start);
-        let owner = owner.map(|owner| excerpt(text, owner.name.clone()) + ".");
-        let source = excerpt(text, text.line_to_char(line as usize - 1)..text.len_chars());
-        Item {
-            label: owner.unwrap_or_default() + &excerpt(text, definition.name.clone()),
-            detail: format!("{line}: {source}"),
-            location: Some(Location {
-                path: buffer.name.clone(),
-                line,
-                column,
-            }),
-        }
-    };
-    let items = Vec::from_iter(all.iter().zip(structure::owners(&all)).map(item));
-    for batch in items.chunks(PICKER_BATCH_COUNT) {
-        overlays::add_items(picker, 0, batch, false)?;
-    }
-
-    let cursor = call.body_selection.range().start;
-    if let Some(index) = all.iter().rposition(|it| it.whole.contains(&cursor)) {
-        overlays::set_status(picker, &format!("the cursor is in {}", items[index].label))?;
-    }
-    overlays::add_items(picker, 0, &[], true)
 }
 
 /// Prints the style names in the selection, or else in the cursor's line.
@@ -164,17 +115,4 @@ pub fn language(call: &Call, buffer: &BufferInfo) -> Result {
         }
     };
     editor::set_buffer_setting(buffer.id, "language", value.as_deref())
-}
-
-/// Both count from 1.
-fn line_and_column(text: &Rope, at: usize) -> (u32, u32) {
-    let line = text.char_to_line(at);
-    (line as u32 + 1, (at - text.line_to_char(line)) as u32 + 1)
-}
-
-/// Returns the start of a range's first line.
-fn excerpt(text: &Rope, range: Range<usize>) -> String {
-    let start = text.slice(range).chars().take(EXCERPT_COUNT_MAX);
-    let line: String = start.take_while(|c| *c != '\n').collect();
-    line.trim_start_matches('\u{feff}').trim().to_owned()
 }

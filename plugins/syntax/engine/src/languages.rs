@@ -7,6 +7,7 @@ use std::sync::OnceLock;
 use apex_sdk::{BufferId, BufferInfo, Event, Result, Settings, highlighting};
 use tree_sitter::{Parser, Query, QueryError};
 
+use crate::definitions::Listing;
 use crate::{dialect, draft};
 
 /// The tool's table. Embedded code and previews look their grammar up here by name.
@@ -47,6 +48,12 @@ pub trait Grammars: Default + 'static {
     /// Colours a range of code points in a buffer, or returns `None` to leave it to a grammar.
     fn colour_buffer(&mut self, _buffer: &BufferInfo, _chars: &Range<usize>) -> Option<Vec<Run>> {
         None
+    }
+
+    /// Internal: lists a buffer's definitions, or returns `None` to leave that to a grammar.
+    #[doc(hidden)]
+    fn outline_buffer(_buffer: &BufferInfo) -> Result<Option<Listing>> {
+        Ok(None)
     }
 
     /// Internal: returns whether [`Self::event`] needs the edits of a buffer without a grammar.

@@ -1,11 +1,14 @@
 //! Syntax highlighting, folds, selection and outlines from tree-sitter, for any set of grammars.
 //!
 //! The bundled tool `syntax` and every language package are this engine with their own grammars.
-//! Only `buffers`, `commands` and `tool` call apex. The bundled tool tests the others natively.
+//! Only `buffers` and the modules after it call apex. The bundled tool tests the others natively.
 
 mod dialect;
 
 mod draft;
+
+#[doc(hidden)]
+pub mod definitions;
 
 pub mod languages;
 
@@ -32,6 +35,9 @@ pub mod service;
 pub mod sample;
 
 pub mod buffers;
+
+#[doc(hidden)]
+pub mod picker;
 
 mod commands;
 

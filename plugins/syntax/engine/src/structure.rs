@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use apex_sdk::Rope;
+use tree_sitter::QueryCapture;
 
+use crate::definitions::{Definition, Kind, Listing, owners};
 use crate::document::Parsed;
 use crate::embedded::Injection;
 
@@ -50,57 +52,81 @@ pub(crate) fn inside_brackets(text: &Rope, outer: &Range<usize>) -> Option<Range
     Some(first..filled.next_back().unwrap_or(first) + 1)
 }
 
-/// Ranges of code points.
-pub(crate) struct Definition {
-    pub name: Range<usize>,
-    pub whole: Range<usize>,
-}
-
 /// Returns the name of each definition as a range of code points, in order.
 pub fn definitions(parsed: Parsed) -> Vec<Range<usize>> {
-    outline(parsed).into_iter().map(|it| it.name).collect()
+    let all = outline(parsed).definitions.into_iter();
+    all.map(|definition| definition.name).collect()
 }
 
-/// Returns the definitions in the order of their names.
-pub(crate) fn outline(parsed: Parsed) -> Vec<Definition> {
-    let query = parsed.language.tags();
+/// Internal: returns the definitions that are not local to a function.
+#[doc(hidden)]
+pub fn outline(parsed: Parsed) -> Listing {
     let mut all = Vec::new();
+    collect(parsed, &mut all);
+    all.sort_by_key(|definition| definition.name.start);
+    all.dedup_by_key(|definition| definition.name.clone());
+
+    Listing {
+        text: parsed.text.clone(),
+        definitions: without_locals(all),
+        stopped_after: None,
+    }
+}
+
+fn collect(parsed: Parsed, all: &mut Vec<Definition>) {
+    let query = parsed.language.tags();
+    let name_of = |capture: &QueryCapture| query.capture_names()[capture.index as usize];
     parsed.matches(query, 0..parsed.text.len_bytes(), |found| {
         let captured = |prefix: &str| {
             let mut captures = found.captures().iter();
-            captures
-                .find(|capture| query.capture_names()[capture.index as usize].starts_with(prefix))
+            captures.find(|capture| name_of(capture).starts_with(prefix))
         };
         if let Some((whole, name)) = captured("definition.").zip(captured("name")) {
             all.push(Definition {
                 name: parsed.chars(name.node.byte_range()),
                 whole: parsed.chars(whole.node.byte_range()),
+                kind: kind_of(name_of(whole), whole.node.kind()),
             });
         }
     });
     Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
-        all.extend(outline(part));
+        collect(part, all);
     });
-    all.sort_by_key(|it| it.name.start);
-    all.dedup_by_key(|it| it.name.clone());
-    all
 }
 
-/// Returns for each definition the innermost earlier one that contains it.
-pub(crate) fn owners(all: &[Definition]) -> Vec<Option<&Definition>> {
-    let mut open: Vec<&Definition> = Vec::new();
-    let mut owners = Vec::new();
-
-    for definition in all {
-        // Several names can share one declaration.
-        let is_owner = |outer: &&Definition| {
-            outer.whole.start < definition.whole.start && definition.whole.end <= outer.whole.end
+fn kind_of(capture: &str, node: &str) -> Kind {
+    // JavaScript's query calls a variable or a key a function if its value is one.
+    if matches!(
+        node,
+        "variable_declarator" | "pair" | "assignment_expression"
+    ) {
+        return if capture == "definition.key" {
+            Kind::Container
+        } else {
+            Kind::Value
         };
-        open.truncate(open.iter().rposition(is_owner).map_or(0, |at| at + 1));
-        owners.push(open.last().copied());
-        open.push(definition);
     }
-    owners
+    match capture.trim_start_matches("definition.") {
+        "function" | "method" => Kind::Function,
+        "constant" | "field" | "property" | "variable" => Kind::Value,
+        _ => Kind::Container,
+    }
+}
+
+/// Drops the values in functions and in other values, with whatever they contain.
+fn without_locals(all: Vec<Definition>) -> Vec<Definition> {
+    let mut is_local: Vec<bool> = Vec::new();
+    for (definition, owner) in all.iter().zip(owners(&all)) {
+        is_local.push(owner.is_some_and(|owner| {
+            let is_in_body = all[owner].kind != Kind::Container;
+            is_local[owner] || is_in_body && definition.kind == Kind::Value
+        }));
+    }
+
+    let marked = all.into_iter().zip(is_local);
+    marked
+        .filter_map(|(definition, is_local)| (!is_local).then_some(definition))
+        .collect()
 }
 
 #[cfg(test)]
@@ -124,15 +150,5 @@ mod tests {
                 inside
             );
         }
-    }
-
-    #[test]
-    fn a_definition_belongs_to_the_innermost_one_around_it() {
-        let all = [0..50, 5..30, 10..20, 35..50, 60..70, 60..70].map(|whole| Definition {
-            name: whole.clone(),
-            whole,
-        });
-        let starts = owners(&all).into_iter().map(|it| Some(it?.whole.start));
-        assert!(starts.eq([None, Some(0), Some(5), Some(0), None, None]));
     }
 }

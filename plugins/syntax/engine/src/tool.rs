@@ -21,7 +21,7 @@ use crate::commands::{self, Expansion};
 use crate::document::{Document, Parsed};
 use crate::languages::Grammars;
 use crate::outline::Outline;
-use crate::{folds, highlight, sample, service};
+use crate::{folds, highlight, picker, sample, service, structure};
 
 const LAYER: &str = "syntax";
 const FOLD_LAYER: &str = "folds";
@@ -106,11 +106,13 @@ impl<G: Grammars> Tool for Syntax<G> {
         if call.name() == "Styles" {
             return self.styles(&call, &buffer).map(|()| Progress::Done);
         }
+        if call.name() == "Structure" {
+            return self.structure(&call, &buffer).map(|()| Progress::Done);
+        }
         let parsed = wait_for_tree(&mut self.buffers, &buffer)?;
         match call.name() {
             "Expand" => self.expansion.expand(&call, &buffer, parsed),
-            "Shrink" => self.expansion.shrink(&call, &buffer),
-            _ => commands::structure(&call, &buffer, parsed),
+            _ => self.expansion.shrink(&call, &buffer),
         }?;
         Ok(Progress::Done)
     }
@@ -213,6 +215,14 @@ impl<G: Grammars> Tool for Syntax<G> {
 }
 
 impl<G: Grammars> Syntax<G> {
+    fn structure(&mut self, call: &Call, buffer: &BufferInfo) -> Result {
+        let listing = match G::outline_buffer(buffer)? {
+            Some(listing) => listing,
+            None => structure::outline(wait_for_tree(&mut self.buffers, buffer)?),
+        };
+        picker::show(call, buffer, listing)
+    }
+
     fn styles(&mut self, call: &Call, buffer: &BufferInfo) -> Result {
         commands::styles(call, buffer, |chars| {
             match self.grammars.colour_buffer(buffer, chars) {

@@ -8,12 +8,10 @@ use std::time::{Duration, Instant};
 
 use apex_sdk::types::Edited;
 use apex_sdk::{BufferId, BufferInfo, Event, Layer, Result, decorations, session, timers};
-use syntax_engine::Language;
-use syntax_engine::buffers::language_of;
+use syntax_engine::buffers::is_too_long;
 use syntax_engine::highlight::Run;
 
 use super::choice;
-use super::lexer::Lexer;
 use super::segments::{Segments, Step, Text};
 
 const LAYER: &str = "fallback";
@@ -40,6 +38,7 @@ struct Entry {
     /// The version that the segments describe, or `None` if they must start over.
     version: Option<u64>,
     is_language_checked: bool,
+    was_too_long: bool,
     last_use: u64,
 }
 
@@ -116,9 +115,14 @@ impl Buffers {
         let entry = self.entries.entry(buffer.id).or_default();
         self.use_count += 1;
         entry.last_use = self.use_count;
+        if entry.was_too_long != is_too_long(buffer) {
+            entry.was_too_long = is_too_long(buffer);
+            entry.is_language_checked = false;
+        }
+
         let is_current = entry.version.replace(buffer.version) == Some(buffer.version);
         if !std::mem::replace(&mut entry.is_language_checked, true) || !is_current {
-            let lexer = lexer_of(buffer);
+            let lexer = choice::lexer_of(buffer);
             let both = entry.segments.as_ref().zip(lexer.as_ref());
             if !is_current || !both.is_some_and(|(old, lexer)| old.starts_with(lexer)) {
                 if entry.segments.is_some() {
@@ -153,10 +157,4 @@ impl Text for BufferInfo {
     fn part(&self, at: Range<usize>) -> String {
         self.read(at.into()).unwrap_or_default()
     }
-}
-
-fn lexer_of(buffer: &BufferInfo) -> Option<Lexer> {
-    let name = language_of(buffer).ok()?;
-    let lacks_grammar = Language::named(&name).is_none();
-    lacks_grammar.then(|| choice::lexer(&name, Some(buffer.id)))?
 }

@@ -1,7 +1,8 @@
 //! Chooses how a language is coloured.
 
-use apex_sdk::BufferId;
+use apex_sdk::{BufferId, BufferInfo};
 use syntax_engine::Language;
+use syntax_engine::buffers::{is_too_long, language_of};
 #[cfg(not(test))]
 use syntax_engine::languages::properties_of;
 
@@ -48,5 +49,21 @@ pub fn lexer(name: &str, buffer: Option<BufferId>) -> Option<Lexer> {
     match choose(name, buffer)? {
         Choice::Grammar(_) => None,
         Choice::Lexer(lexer) => Some(lexer),
+    }
+}
+
+/// Returns the lexer of a buffer that has no grammar, or is too long for it.
+pub fn lexer_of(buffer: &BufferInfo) -> Option<Lexer> {
+    let name = language_of(buffer).ok()?;
+    let choice = match Language::named(&name) {
+        Some(grammar) => Choice::Grammar(grammar),
+        None => choose(&name, Some(buffer.id))?,
+    };
+    match choice {
+        Choice::Lexer(lexer) => Some(lexer),
+        Choice::Grammar(grammar) if is_too_long(buffer) => {
+            Some(Lexer::new(Rules::Sublime(Parser::new(grammar.name())?)))
+        }
+        Choice::Grammar(_) => None,
     }
 }

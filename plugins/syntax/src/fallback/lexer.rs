@@ -54,6 +54,14 @@ impl Lexer {
         at + count
     }
 
+    /// Returns its parser, if the language has a syntax.
+    pub fn into_parser(self) -> Option<sublime::Parser> {
+        match self.rules {
+            Rules::Sublime(parser) => Some(parser),
+            Rules::Basic(_) => None,
+        }
+    }
+
     /// Returns how deeply the position is nested, or `None` inside a comment or a string.
     pub fn depth(&self) -> Option<usize> {
         match &self.rules {

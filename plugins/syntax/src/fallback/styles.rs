@@ -59,3 +59,8 @@ pub fn of(scopes: &[Scope]) -> Option<&'static str> {
     let (_, style) = scopes.iter().rev().find_map(own)?;
     Some(*style).filter(|style| *style != PLAIN)
 }
+
+/// Returns whether the innermost of these scopes is in a comment or a string.
+pub fn is_comment_or_string(scopes: &[Scope]) -> bool {
+    matches!(of(scopes), Some("comment" | "string"))
+}

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use syntect::parsing::{ParseState, ScopeStack, SyntaxSet};
+use syntect::parsing::{ParseState, Scope, ScopeStack, SyntaxSet};
 
 use super::styles;
 
@@ -15,8 +15,10 @@ pub const RENAMED: &[(&str, &str)] = &[
     ("asp", "HTML (ASP)"),
     ("assembly", "x86_64 Assembly"),
     ("authorized-keys", "Authorized Keys"),
+    ("bash", "Bourne Again Shell (bash)"),
     ("batch", "Batch File"),
     ("cmake-cache", "CMakeCache"),
+    ("cpp", "C++"),
     ("csharp", "C#"),
     ("csv", "Separated Values"),
     ("dockerfile", "Dockerfile (with bash)"),
@@ -63,10 +65,12 @@ pub const RENAMED: &[(&str, &str)] = &[
     ("textproto", "Protocol Buffer (TEXT)"),
     ("todo-txt", "Todo.txt"),
     ("tsv", "Tab Separated Values"),
+    ("tsx", "TypeScriptReact"),
     ("twig", "HTML (Twig)"),
     ("vim", "VimL"),
     ("vim-help", "VimHelp"),
     ("visual-basic", "ASP"),
+    ("vue", "Vue Component"),
     ("yaws", "HTML (Erlang)"),
 ];
 /// A search that backtracks more often, which takes a few milliseconds, counts as finding nothing.
@@ -82,6 +86,7 @@ static SYNTAXES: LazyLock<SyntaxSet> = LazyLock::new(|| {
 /// The parser's state between two lines.
 #[derive(Clone, PartialEq)]
 pub struct Parser {
+    syntax_name: &'static str,
     contexts: ParseState,
     scopes: ScopeStack,
 }
@@ -94,13 +99,23 @@ impl Parser {
         let mut all = SYNTAXES.syntaxes().iter().filter(|it| !it.hidden);
         let syntax = all.find(|it| it.name.eq_ignore_ascii_case(name))?;
         Some(Self {
+            syntax_name: &syntax.name,
             contexts: ParseState::new(syntax),
             scopes: ScopeStack::new(),
         })
     }
 
+    pub const fn syntax_name(&self) -> &'static str {
+        self.syntax_name
+    }
+
     /// Calls `paint` with the end, in bytes, and the style of each part of a line.
     pub fn line(&mut self, line: &str, mut paint: impl FnMut(usize, Option<&'static str>)) {
+        self.scan(line, |end, scopes| paint(end, styles::of(scopes)));
+    }
+
+    /// Calls `visit` with the end, in bytes, and the scopes of each part of a line.
+    pub fn scan(&mut self, line: &str, mut visit: impl FnMut(usize, &[Scope])) {
         let mut contexts = self.contexts.clone();
         // A few syntaxes refer to others that are missing. Such a line is skipped.
         let Ok(operations) = contexts.parse_line(line, &SYNTAXES) else {
@@ -110,12 +125,12 @@ impl Parser {
         let mut done = 0;
         for (at, operation) in operations {
             if at > done {
-                paint(at, styles::of(self.scopes.as_slice()));
+                visit(at, self.scopes.as_slice());
                 done = at;
             }
             self.scopes.apply(&operation).ok();
         }
-        paint(line.len(), styles::of(self.scopes.as_slice()));
+        visit(line.len(), self.scopes.as_slice());
     }
 
     /// Returns how deeply the position is nested, or `None` inside a comment, a string or the like.
