@@ -58,6 +58,12 @@ pub fn understands(formatter: &str, path: &str) -> bool {
         && describe(formatter, "except").is_none_or(|patterns| !is_listed(patterns, path))
 }
 
+/// Returns whether a project can be assumed to use a formatter without saying so.
+pub fn is_standard(formatter: &str) -> bool {
+    let table = FORMATTERS.get(formatter);
+    table.is_some_and(|table| table.get_ref().get("standard").is_some())
+}
+
 /// Returns a value of a formatter's table.
 pub fn describe(formatter: &str, key: &str) -> Option<&'static str> {
     let table = FORMATTERS.get(formatter)?.get_ref();

@@ -18,6 +18,7 @@ use apex_sdk::{
 use formatting::scope::ALL_LINES;
 
 use crate::command;
+use crate::formatters::is_standard;
 use crate::run::{Outcome, Run};
 
 const HOOK_ORDER: u32 = 200;
@@ -162,6 +163,15 @@ impl Fmt {
             return Ok(());
         }
 
+        if let Some(formatter) = unchosen_formatter(&settings) {
+            let reason = format!(
+                "the project does not use {formatter}; run Format, or set the language's \
+                 format-on-save to on"
+            );
+            log_skipped(&task.save.path, &reason);
+            return Ok(());
+        }
+
         if buffer.version != task.save.version {
             self.retry(task);
             return Ok(());
@@ -256,6 +266,18 @@ fn has_other_formatter(buffer: BufferId, settings: &Settings) -> bool {
 fn is_only_on_request(settings: &Settings) -> bool {
     let value = settings.get("language.format-on-save");
     value.is_some_and(|value| matches!(&**value, "off" | "false" | "no"))
+}
+
+/// Returns the language's default formatter, if it would impose a style that nobody has asked for.
+fn unchosen_formatter(settings: &Settings) -> Option<&str> {
+    let formatter = settings.get("language.formatter")?;
+    let on_save = settings.get("language.format-on-save");
+    let is_asked_for = on_save.is_some_and(|value| matches!(&**value, "on" | "true" | "yes"));
+
+    // apex sets this if the user's settings or the project's files name the formatter.
+    let is_chosen = settings.contains_key("project.formatter");
+    let is_wanted = is_asked_for || is_chosen || is_standard(formatter);
+    (!is_wanted && !formatter.is_empty()).then_some(formatter)
 }
 
 fn show_errors(save: &Save, text: String) -> Result {

@@ -100,6 +100,7 @@ fn f12_and_one_answer_reach_a_definition_and_the_other_tools_need_nothing_more()
     home.file("shapes.py", b"changed  =  2");
     ui.wait_for("changed  =  2");
 
+    home.ok(&["set", "language.python.format-on-save", "on"]);
     ui.keys("\x1bpFormatOnSave\ron\r");
     for tool in ["fmt", "tidy"] {
         let granted = format!("{tool}: granted\n");

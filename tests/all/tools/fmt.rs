@@ -188,6 +188,34 @@ fn a_save_spares_templates_conflicts_and_the_line_in_which_another_user_is_typin
 }
 
 #[test]
+fn a_save_runs_a_formatter_that_is_not_standard_only_if_the_project_uses_it() {
+    let home = Home::new();
+    let _daemon = daemon(&home);
+    let programs = home.path().join("bin");
+    fs::copy(programs.join("gofmt"), programs.join("black")).unwrap();
+    let mut peer = Peer::follow(&home);
+    peer.wait_attached("fmt");
+
+    let path = home.file("a.py", b"a  = 1\n");
+    home.ok(&["open", "a.py"]);
+    home.ok(&["put", "a.py"]);
+    home.wait_tool("fmt", |_| {
+        home.ok(&["tool", "log", "fmt"])
+            .contains("the project does not use black")
+    });
+    assert_eq!(on_disk(&path), "a  = 1\n");
+
+    home.ok(&["window", "-w", &home.window_id("a.py"), "exec", "Fmt"]);
+    assert_eq!(home.ok(&["cat", text(&path)]), "a = 1\n");
+
+    home.file("pyproject.toml", b"[tool.black]\n");
+    let path = home.file("b.py", b"b  = 1\n");
+    home.ok(&["open", "b.py"]);
+    home.ok(&["put", "b.py"]);
+    peer.wait_buffer(&path, |buffer| *buffer.text() == "b = 1\n".into());
+}
+
+#[test]
 fn only_the_selected_lines_are_formatted() {
     let home = Home::new();
     let _daemon = daemon(&home);

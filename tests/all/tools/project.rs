@@ -39,6 +39,7 @@ impl Fixture {
             home,
         };
         fixture.write("p/.git/HEAD", "");
+        fixture.write("p/.prettierrc", "");
         fixture
     }
 
@@ -182,6 +183,7 @@ fn trust_does_not_extend_to_nested_or_linked_projects_and_a_denial_ends_the_ques
     fixture.script("bin/prettier", UPPERCASE);
     fixture.script("bin/rustfmt", UPPERCASE);
     fixture.write("p/clone/.git/HEAD", "");
+    fixture.write("p/clone/.prettierrc", "");
     fixture.write("other/rust-toolchain.toml", "toolchain.path = '/own'");
     symlink(fixture.path("other"), fixture.path("p/link")).unwrap();
     fixture.home.ok(&["trust", "p"]);

@@ -76,6 +76,7 @@ fn the_usual_keys_the_menu_vim_and_agents_reach_each_role() {
     });
     press(&mut ui, "\x1b[24~", "def area(side):   pass");
     press(&mut ui, "\x1b=", "def area(side): pass");
+    home.ok(&["set", "language.python.format-on-save", "on"]);
     exec("FormatOnSave");
     press(&mut ui, &format!("\x1b[1;5Fx   =  1{PUT}"), "x = 1");
 
