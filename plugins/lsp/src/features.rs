@@ -1,6 +1,7 @@
 //! The commands, and the features that react to typing and saving.
 
 mod context;
+mod outline;
 mod places;
 mod several;
 pub mod switches;

@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::context::{Context, Need, position_params};
-use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
+use super::places::{Form, Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
 use crate::markup::one_line;
 use crate::protocol::uri;
 use crate::server::Server;
@@ -192,7 +192,7 @@ impl Hierarchy<'_> {
             project: self.context.project().into(),
             items,
             omitted,
-            is_named: true,
+            form: Form::Names,
         }
     }
 

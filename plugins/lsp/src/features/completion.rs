@@ -1,22 +1,28 @@
 //! Answers the UI's completion requests, resolves the selected item, and runs its command.
 
+mod extent;
+
 mod items;
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{CompletionRequest, Error, Result, Span, Splice, WindowId, highlighting, overlays};
+use apex_sdk::proposals::{Change, Edit};
+use apex_sdk::{
+    CompletionRequest, Error, Level, Result, Span, Splice, WindowId, highlighting, overlays,
+};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use lsp_types::request::{Completion, Request as _, ResolveCompletionItem};
-use lsp_types::{Command, CompletionItem, CompletionTriggerKind};
+use lsp_types::{Command, CompletionItem, CompletionTriggerKind, Range, TextEdit};
+use ropey::Rope;
 use serde_json::json;
 
 use self::items::{Candidates, Cursor};
 use super::actions;
-use super::context::{Context, Need, is_trigger, position_params};
+use super::context::{Context, Need, is_trigger, notice, position_params};
 use super::several;
 use super::signature::Signatures;
 use crate::document::Document;
@@ -31,6 +37,8 @@ use crate::workspace::Served;
 const STRAGGLER_WAIT: Duration = Duration::from_millis(100);
 /// The user may still be looking at the menu before the latest.
 const MENU_COUNT_MAX: usize = 3;
+/// Each key that the user types can make a server abandon a request.
+const RESOLVE_ATTEMPT_COUNT_MAX: usize = 20;
 
 #[derive(Default)]
 pub struct Completer {
@@ -47,6 +55,8 @@ struct Menu {
     /// The command of each item that has been resolved.
     commands: RefCell<BTreeMap<u32, Option<Command>>>,
     resolved: Signal,
+    /// The items that the user has inserted.
+    accepted: RefCell<BTreeSet<u32>>,
 }
 
 impl Completer {
@@ -57,9 +67,10 @@ impl Completer {
             let requested = document.at_version(request.version);
             let cursor =
                 requested.and_then(|old| Cursor::new(&old, request.position, document.current()));
-            let Some(cursor) = cursor else {
+            let Some(mut cursor) = cursor else {
                 return overlays::complete(id, &[], true);
             };
+            cursor.is_requested = request.trigger.is_empty();
             let Candidates {
                 items,
                 originals,
@@ -75,6 +86,7 @@ impl Completer {
                     originals,
                     commands: RefCell::default(),
                     resolved: Signal::default(),
+                    accepted: RefCell::default(),
                 };
                 let mut menus = this.menus.borrow_mut();
                 menus.push_front(Rc::new(menu));
@@ -100,6 +112,7 @@ impl Completer {
     /// Runs the command of an item that the user has inserted.
     pub fn accepted(&self, request: u64, index: u32, signatures: &Rc<Signatures>) {
         if let Some(menu) = self.menu(request) {
+            menu.accepted.borrow_mut().insert(index);
             let signatures = Rc::clone(signatures);
             tasks::spawn(async move { menu.run_command(index, &signatures).await });
         }
@@ -116,41 +129,83 @@ impl Menu {
         let Some((server, original)) = self.originals.get(index as usize) else {
             return Ok(());
         };
-        let base = self.document.current();
         let item: CompletionItem = server.parse(original)?;
-        let (detail, listed_command) = (items::detail(&item), item.command.clone());
+        let detail = items::detail(&item);
         let options = server
             .options(Completion::METHOD, &self.document)
             .unwrap_or_default();
         if options["resolveProvider"] != true {
-            self.commands.borrow_mut().insert(index, listed_command);
             let known = items::documentation(&item, &detail);
-            return self.send(index, &known, base.version(), &[]);
+            self.commands.borrow_mut().insert(index, item.command);
+            return self.send(index, &known, self.document.version(), &[]);
         }
-        let reply = server
-            .request(ResolveCompletionItem::METHOD, server.parse(original)?)
-            .await;
-        let resolved = reply.and_then(|json| server.parse(&json)).unwrap_or(item);
-        let command = resolved.command.clone().or(listed_command);
+
+        let has_edits = item.additional_text_edits.iter().flatten().next().is_some();
+        let lacks_edits = || !has_edits && self.accepted.borrow().contains(&index);
+        let (resolved, base, extra) = match self.fetch(server, original).await {
+            Ok(answer) => answer,
+            Err(error) => {
+                if lacks_edits() {
+                    let message = format!(
+                        "{} may lack its import: {}; check it, or complete it again",
+                        item.label, error.message
+                    );
+                    notice(Level::Warning, &message)?;
+                }
+                (item.clone(), self.document.version(), Vec::new())
+            }
+        };
+        let documentation = items::documentation(&resolved, &detail);
+        let command = resolved.command.or(item.command);
         self.commands.borrow_mut().insert(index, command);
+
+        // apex forgets a request after a few more, which someone who types on soon makes.
+        let sent = self.send(index, &documentation, base, &extra);
+        if sent.as_ref().is_err_and(Error::is_outdated) && lacks_edits() && !extra.is_empty() {
+            let edit = Edit {
+                buffer: self.document.buffer,
+                base,
+                splices: extra,
+            };
+            return tasks::propose(&[Change::Edit(edit)]).await.map(drop);
+        }
+        sent
+    }
+
+    /// Returns a resolved item, and its extra edits with the version that they refer to.
+    async fn fetch(
+        &self,
+        server: &Server,
+        original: &Json,
+    ) -> Result<(CompletionItem, u64, Vec<Splice>)> {
+        let mut attempt_count = 0;
+        let (base, reply) = loop {
+            attempt_count += 1;
+            let base = self.document.current();
+            let params = server.parse(original)?;
+            match server.request(ResolveCompletionItem::METHOD, params).await {
+                Err(error) if error.retry && attempt_count < RESOLVE_ATTEMPT_COUNT_MAX => {}
+                reply => break (base, reply?),
+            }
+        };
+
+        // A server that has nothing to add may answer with null.
+        let resolved = server.parse::<Option<CompletionItem>>(&reply)?;
+        let resolved = resolved.map_or_else(|| server.parse(original), Ok)?;
         let edits = resolved
             .additional_text_edits
             .as_deref()
             .unwrap_or_default();
-        let extra = server
-            .encoding()
-            .splices(base.text(), edits)
-            .map_err(Error::failed)?;
-        // The server may have used the text of either request, so the edits must suit both.
-        let listed = &self.cursor.base;
-        if let Some(last) = extra.last()
-            && listed.version() != base.version()
-            && last.at.q1 > text::difference(listed.text(), base.text()).at.q0
+        let listed = self.cursor.base.text();
+        if !edits
+            .iter()
+            .all(|edit| suits_both(edit, listed, base.text()))
         {
-            return Err(server.error("dropped a completion's extra edits, as the text changed"));
+            return Err(server.error("the text changed before it answered"));
         }
-        let documentation = items::documentation(&resolved, &detail);
-        self.send(index, &documentation, base.version(), &extra)
+
+        let extra = server.encoding().splices(base.text(), edits);
+        Ok((resolved, base.version(), extra.map_err(Error::failed)?))
     }
 
     async fn run_command(&self, index: u32, signatures: &Rc<Signatures>) -> Result {
@@ -177,6 +232,26 @@ impl Menu {
         overlays::resolve_completion(self.request, index, &documentation.text, base, extra)?;
         highlighting::mark_documentation(self.request, index, &documentation.blocks())
     }
+}
+
+/// Returns whether an edit means the same in the text for which its item was listed and in the one
+/// for which it was resolved. The server may have used either.
+fn suits_both(edit: &TextEdit, listed: &Rope, resolved: &Rope) -> bool {
+    if listed == resolved {
+        return true;
+    }
+
+    let Range { start, end } = edit.range;
+    let change = text::difference(listed, resolved).at;
+    let changed_line = listed.char_to_line(change.q0 as usize);
+
+    // No encoding has fewer units than code points, so this errs on the safe side.
+    let changed_column = change.q0 as usize - listed.line_to_char(changed_line);
+    let is_before = (end.line as usize, end.character as usize) <= (changed_line, changed_column);
+
+    // A script's imports can be below the template in which the user types.
+    let is_on_later_line = start.line as usize > listed.char_to_line(change.q1 as usize);
+    is_before || is_on_later_line && listed.len_lines() == resolved.len_lines()
 }
 
 async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
@@ -251,4 +326,28 @@ pub async fn list(context: &Context) -> Result {
         .iter()
         .map(|item| format!("{}\t{}\t{}\n", item.label, item.kind, item.detail));
     context.call.print(&String::from_iter(lines))
+}
+
+#[cfg(test)]
+mod tests {
+    use lsp_types::Position;
+
+    use super::*;
+
+    #[test]
+    fn an_import_survives_typing_unless_its_place_is_ambiguous() {
+        for (resolved, line, character, expected) in [
+            ("a\nzi\nb\n", 2, 1, true),
+            ("a\nzip(\nb\n", 0, 0, true),
+            ("a\nzip(\nb\n", 1, 0, true),
+            ("a\nzip(\nb\n", 2, 0, true),
+            ("a\nzip(\n\nb\n", 2, 0, false),
+            ("a\nunzi\nb\n", 1, 2, false),
+        ] {
+            let at = Position::new(line, character);
+            let edit = TextEdit::new(Range::new(at, at), "import zip".into());
+            let suits = suits_both(&edit, &"a\nzi\nb\n".into(), &resolved.into());
+            assert_eq!(suits, expected, "{resolved:?} at {line}:{character}");
+        }
+    }
 }

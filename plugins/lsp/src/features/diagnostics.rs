@@ -5,16 +5,21 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use apex_sdk::{Result, Severity};
+use serde::Deserialize;
 
 use super::context::{Context, report};
-use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, present};
+use super::places::{Form, Locator, PLACE_COUNT_MAX, Place, Places, present};
 use crate::markup::one_line;
+use crate::protocol::types::RelatedPlace;
+use crate::protocol::uri;
 use crate::server::diagnostics::Item;
 use crate::server::{Server, Status};
 use crate::tasks;
 
 /// How long a script waits for pushed diagnostics. A server need not send unchanged ones.
 const PUSH_WAIT: Duration = Duration::from_secs(2);
+/// A failed overload in C++ can have hundreds of related places.
+const RELATED_COUNT_MAX: usize = 8;
 
 pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     if !context.call.is_interactive() {
@@ -34,7 +39,12 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
                     text,
                     ..locator.place(path, item.range.start)
                 };
-                found.push((Reverse(item.severity), place));
+                // A script gets one line for each problem.
+                let mut related = Vec::new();
+                if context.call.is_interactive() {
+                    related = related_places(item, &mut locator);
+                }
+                found.push((Reverse(item.severity), place, related));
             }
         }
     }
@@ -54,12 +64,20 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     found.truncate(PLACE_COUNT_MAX);
     let omitted = total - found.len();
     found.dedup();
-    let items = found.into_iter().map(|(_, place)| place).collect();
+
+    let mut items = Vec::new();
+    for (_, place, related) in found {
+        items.push(place);
+        items.extend(related.into_iter().map(|place| Place {
+            text: format!("related: {}", place.text),
+            ..place
+        }));
+    }
     let places = Places {
         project: context.project().into(),
         items,
         omitted,
-        is_named: false,
+        form: Form::Lines,
     };
     present(&context.call, context.project(), async { Ok(places) }).await
 }
@@ -101,6 +119,28 @@ async fn refresh(context: &Context) -> Result {
         server.pull_diagnostics(document).await?;
     }
     Ok(())
+}
+
+/// Returns the places that help to explain a diagnostic, each with its message.
+pub fn related_places(item: &Item, locator: &mut Locator<'_>) -> Vec<Place> {
+    #[derive(Default, Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Fields {
+        related_information: Vec<RelatedPlace>,
+    }
+
+    let fields: Fields = serde_json::from_str(item.original.get()).unwrap_or_default();
+    let places = fields
+        .related_information
+        .into_iter()
+        .filter_map(|related| {
+            let path = uri::to_path(&related.location.uri)?;
+            Some(Place {
+                text: one_line(&related.message),
+                ..locator.place(&path, related.location.range.start)
+            })
+        });
+    places.take(RELATED_COUNT_MAX).collect()
 }
 
 pub fn describe(item: &Item) -> String {

@@ -7,9 +7,12 @@ use lsp_types::request::{HoverRequest, Request as _};
 use serde_json::Value;
 
 use super::context::{Context, position_params};
-use super::diagnostics::describe;
+use super::diagnostics::{describe, related_places};
+use super::places::Locator;
 use super::several::ask_all;
 use crate::markup::{self, Prose};
+use crate::protocol::uri;
+use crate::server::Server;
 use crate::server::diagnostics::Item;
 use crate::tasks::Slot;
 use crate::workspace::Served;
@@ -76,7 +79,7 @@ pub async fn run(context: &Context) -> Result {
             .of(&context.document.file.path)
             .flat_map(|report| &report.items);
         let here = items.filter(|item| (item.range.start..=item.range.end).contains(&at));
-        parts.extend(here.take(5).map(explain));
+        parts.extend(here.take(5).map(|item| explain(item, server)));
     }
     for (server, reply) in answers? {
         let hover: Option<Hover> = server.parse(&reply.json)?;
@@ -88,10 +91,19 @@ pub async fn run(context: &Context) -> Result {
     }
 }
 
-/// Returns a diagnostic with the address of its rule's documentation.
-fn explain(item: &Item) -> Prose {
+/// Returns a diagnostic with its related places and the address of its rule's documentation.
+fn explain(item: &Item, server: &Server) -> Prose {
+    let mut lines = vec![describe(item)];
+    for place in related_places(item, &mut Locator::new(server)) {
+        let path = uri::relative(&place.path, &server.project).unwrap_or(&place.path);
+        lines.push(format!(
+            "{path}:{}:{}: {}",
+            place.line, place.column, place.text
+        ));
+    }
+
     let original: Value = serde_json::from_str(item.original.get()).unwrap_or_default();
     let link = original["codeDescription"]["href"].as_str();
-    let link = link.map(|link| format!("\n{}", markup::one_line(link)));
-    Prose::from(describe(item) + &link.unwrap_or_default())
+    lines.extend(link.map(markup::one_line));
+    Prose::from(lines.join("\n"))
 }

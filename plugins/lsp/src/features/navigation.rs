@@ -5,7 +5,7 @@ use lsp_types::request::{References, Request as _};
 use serde_json::json;
 
 use super::context::{Context, Need, position_params};
-use super::places::{Locator, PLACE_COUNT_MAX, Places, present};
+use super::places::{Form, Locator, PLACE_COUNT_MAX, Places, present};
 use super::several::ask_in_turn;
 use super::sources;
 use crate::protocol::message::List;
@@ -47,7 +47,7 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
         project: context.project().into(),
         items,
         omitted,
-        is_named: false,
+        form: Form::Lines,
     };
     present(&context.call, context.project(), async { Ok(places) }).await
 }

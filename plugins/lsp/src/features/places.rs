@@ -101,8 +101,21 @@ pub struct Places {
     pub items: Vec<Place>,
     /// How many more the server reported.
     pub omitted: usize,
-    /// Whether the texts are names, which the query should match instead of the paths.
-    pub is_named: bool,
+    pub form: Form,
+}
+
+/// How a picker shows places.
+pub enum Form {
+    /// Each address with its text.
+    Lines,
+    /// The texts are names, which the query should match instead of the paths.
+    Names,
+    /// The definitions in one file.
+    Outline {
+        /// The label and the detail of each place.
+        rows: Vec<(String, String)>,
+        status: Option<String>,
+    },
 }
 
 /// Lets the user pick a place or keep the list in a window. Prints the list for a script.
@@ -146,17 +159,29 @@ pub fn fill(picker: u64, generation: u64, places: &Result<Places>) -> Result {
 
 impl Places {
     fn add_to(&self, picker: u64, generation: u64) -> Result {
-        for chunk in self.items.chunks(500) {
-            let items = chunk.iter().map(|place| self.row(place));
-            overlays::add_items(picker, generation, &Vec::from_iter(items), false)?;
+        let mut rows = (0..self.items.len())
+            .map(|index| self.row(index))
+            .peekable();
+        while rows.peek().is_some() {
+            let batch = Vec::from_iter(rows.by_ref().take(500));
+            overlays::add_items(picker, generation, &batch, false)?;
         }
+
         if self.omitted > 0 {
             overlays::set_status(picker, &format!("{} more are not shown", self.omitted))?;
+        } else if let Form::Outline {
+            status: Some(status),
+            ..
+        } = &self.form
+        {
+            overlays::set_status(picker, status)?;
         }
         Ok(())
     }
 
-    fn row(&self, place: &Place) -> Item {
+    fn row(&self, index: usize) -> Item {
+        let place = &self.items[index];
+
         // The end of the path leaves room for the text. The preview's title has all of it.
         let path = self.relative(&place.path);
         let start = path
@@ -164,10 +189,10 @@ impl Places {
             .nth(1)
             .map_or(0, |(slash, _)| slash + 1);
         let address = format!("{}:{}", &path[start..], place.line);
-        let (label, detail) = if self.is_named {
-            (place.text.clone(), address)
-        } else {
-            (format!("{address}: {}", place.text), String::new())
+        let (label, detail) = match &self.form {
+            Form::Lines => (format!("{address}: {}", place.text), String::new()),
+            Form::Names => (place.text.clone(), address),
+            Form::Outline { rows, .. } => rows[index].clone(),
         };
         let location = Location {
             path: place.path.clone(),

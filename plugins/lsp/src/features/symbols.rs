@@ -5,16 +5,19 @@ use std::time::Duration;
 
 use apex_sdk::overlays::{self, Picker};
 use apex_sdk::{OverlayEvent, Result, ask};
+use lsp_types::SymbolKind;
 use lsp_types::request::{DocumentSymbolRequest, Request as _, WorkspaceSymbolRequest};
 use serde_json::{Value, json};
 
 use super::context::{Context, Need};
-use super::places::{Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
+use super::outline::{self, Entry};
+use super::places::{Form, Locator, PLACE_COUNT_MAX, Place, Places, fill, picker, present};
 use super::several::ask_in_turn;
 use crate::markup::one_line;
 use crate::protocol::message::List;
 use crate::protocol::types::Symbol;
 use crate::protocol::uri;
+use crate::server::Server;
 use crate::tasks::{self, Slot};
 
 const QUERY_DELAY: Duration = Duration::from_millis(40);
@@ -23,13 +26,7 @@ pub async fn run(context: &Rc<Context>) -> Result {
     let call = &context.call;
     let arguments = call.arguments();
     if arguments.is_empty() && call.name() == "Symbols" {
-        let params = json!({"textDocument": context.document.identifier()});
-        let in_file_order = async {
-            let mut places = fetch(context, DocumentSymbolRequest::METHOD, params).await?;
-            places.items.sort();
-            Ok(places)
-        };
-        return present(call, context.project(), in_file_order).await;
+        return list_file(context).await;
     }
     let mut query = arguments.to_owned();
     if !call.is_interactive() {
@@ -56,53 +53,78 @@ pub async fn run(context: &Rc<Context>) -> Result {
     }
 }
 
-async fn search(context: &Context, query: &str) -> Result<Places> {
-    fetch(
-        context,
-        WorkspaceSymbolRequest::METHOD,
-        json!({"query": query}),
-    )
-    .await
+/// Shows the file's outline, or prints it for a script.
+async fn list_file(context: &Context) -> Result {
+    let outline = async {
+        let params = json!({"textDocument": context.document.identifier()});
+        let (server, list) = ask(context, DocumentSymbolRequest::METHOD, params).await?;
+        let unread_count = list.total - list.items.len();
+        let mut entries = outline::entries(list.items);
+        let omitted = unread_count + entries.len().saturating_sub(PLACE_COUNT_MAX);
+        entries.truncate(PLACE_COUNT_MAX);
+
+        let mut locator = Locator::new(server);
+        let (mut items, mut rows) = (Vec::new(), Vec::new());
+        for entry in &entries {
+            let place = locator.place(&context.document.file.path, entry.start);
+            rows.push((entry.label(), format!("{}: {}", place.line, place.text)));
+            let text = describe(&entry.name, entry.kind, entry.owner.as_deref());
+            items.push(Place { text, ..place });
+        }
+
+        let selection = context.call.body_selection;
+        let cursor = server
+            .encoding()
+            .position(context.base.text(), selection.q0);
+        let has_cursor = |entry: &&Entry| (entry.whole.start..entry.whole.end).contains(&cursor);
+        let around = entries.iter().rfind(has_cursor);
+        let status = around.map(|entry| format!("the cursor is in {}", entry.label().trim_start()));
+        Ok(Places {
+            project: context.project().into(),
+            items,
+            omitted,
+            form: Form::Outline { rows, status },
+        })
+    };
+    present(&context.call, context.project(), outline).await
 }
 
-async fn fetch(context: &Context, method: &str, params: Value) -> Result<Places> {
-    let answer = ask_in_turn(context, method, Need::AnyResult, |_, _| params.clone());
-    let (server, reply) = answer.await?;
-    let list = List::<Symbol>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
-    let (mut items, mut omitted) = (Vec::new(), list.total - list.items.len());
-    let mut pending = Vec::from_iter(list.items.into_iter().rev());
+async fn search(context: &Context, query: &str) -> Result<Places> {
+    let params = json!({"query": query});
+    let (server, list) = ask(context, WorkspaceSymbolRequest::METHOD, params).await?;
+
     let mut locator = Locator::new(server);
-    while let Some(symbol) = pending.pop() {
-        let children = symbol.children.into_iter().flatten().rev();
-        let parent = Some(one_line(&symbol.name));
-        pending.extend(children.map(|child| Symbol {
-            container_name: parent.clone(),
-            ..child
-        }));
-        let target = match symbol.location {
-            Some(location) => uri::to_path(&location.uri).zip(Some(location.range)),
-            None => Some(context.document.file.path.clone()).zip(symbol.selection_range),
-        };
-        let Some((path, range)) = target.filter(|_| items.len() < PLACE_COUNT_MAX) else {
-            omitted += 1;
-            continue;
-        };
-        let (name, kind) = (symbol.name, format!("{:?}", symbol.kind).to_lowercase());
-        let text = one_line(
-            &match symbol.container_name.filter(|name| !name.is_empty()) {
-                Some(container) => format!("{name} (in {container})"),
-                None => format!("{name} ({kind})"),
-            },
-        );
-        items.push(Place {
-            text,
-            ..locator.place(&path, range.start)
-        });
-    }
+    let located = list.items.into_iter().filter_map(|symbol| {
+        let location = symbol.location?;
+        let container = symbol.container_name.filter(|name| !name.is_empty());
+        Some(Place {
+            text: describe(&symbol.name, symbol.kind, container.as_deref()),
+            ..locator.place(&uri::to_path(&location.uri)?, location.range.start)
+        })
+    });
+    let items = Vec::from_iter(located.take(PLACE_COUNT_MAX));
     Ok(Places {
         project: context.project().into(),
+        omitted: list.total - items.len(),
         items,
-        omitted,
-        is_named: true,
+        form: Form::Names,
+    })
+}
+
+async fn ask<'a>(
+    context: &'a Context,
+    method: &str,
+    params: Value,
+) -> Result<(&'a Server, List<Symbol>)> {
+    let answer = ask_in_turn(context, method, Need::AnyResult, |_, _| params.clone());
+    let (server, reply) = answer.await?;
+    let list = List::parse(&reply.json).map_err(|error| server.invalid(&error))?;
+    Ok((server, list))
+}
+
+fn describe(name: &str, kind: SymbolKind, container: Option<&str>) -> String {
+    one_line(&match container {
+        Some(container) => format!("{name} (in {container})"),
+        None => format!("{name} ({})", format!("{kind:?}").to_lowercase()),
     })
 }

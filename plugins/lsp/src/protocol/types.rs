@@ -32,8 +32,24 @@ pub struct Symbol {
     pub kind: SymbolKind,
     pub container_name: Option<String>,
     pub location: Option<Location>,
+    pub range: Option<Range>,
     pub selection_range: Option<Range>,
     pub children: Option<Vec<Symbol>>,
+}
+
+impl Symbol {
+    /// Returns the range of the definition, with its body if the server includes that.
+    pub fn whole(&self) -> Option<Range> {
+        let located = self.location.as_ref().map(|location| location.range);
+        located.or(self.range).or(self.selection_range)
+    }
+}
+
+/// A place that helps to explain a diagnostic, such as an earlier definition.
+#[derive(Deserialize)]
+pub struct RelatedPlace {
+    pub location: Location,
+    pub message: String,
 }
 
 #[derive(Deserialize)]

@@ -5,7 +5,7 @@ use std::fs;
 use apex_tests::harness::Editor;
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::deadlines::{Deadline, with_real};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::scripted::{self, HOVER, RENAME, edit, edits, on, publish, range, received, send, uri};
 use super::{Window, assert_contains, path, wait_text};
@@ -107,6 +107,101 @@ fn completion_has_documentation_tab_stops_and_imports() {
     wait_buffer(&editor, "a.x", "import zip\none two\nthree\n😀.zip x y");
     editor.ui.keys("(");
     editor.ui.wait_for("y(count: int)");
+}
+
+#[test]
+fn a_completion_replaces_the_whole_name_with_its_punctuation() {
+    let mut editor = open();
+    let items = json!([{"label": "#secretValue", "filterText": "secretValue"}]);
+    on(
+        &editor.home,
+        "textDocument/completion",
+        &json!({"result": items}),
+    );
+
+    let left = "\x1b[D".repeat("Value".len());
+    editor.ui.keys(&format!("{TO_END}this.#Value{left}sec"));
+    wait_buffer(&editor, "a.x", "one two\nthree\nthis.#secValue");
+    editor.sync();
+    editor.ui.wait_for("#secretValue");
+    editor.ui.keys("\t");
+    wait_buffer(&editor, "a.x", "one two\nthree\nthis.#secretValue");
+}
+
+#[test]
+fn an_import_arrives_however_much_is_typed_before_the_server_answers() {
+    let mut editor = open();
+    let item = json!({"label": "zip"});
+    on(
+        &editor.home,
+        "textDocument/completion",
+        &json!({"result": [item]}),
+    );
+    let item = json!({"label": "zip", "additionalTextEdits": [edit(0, 0, 0, "import zip\n")]});
+    let script = json!({"wait": "gate", "result": item});
+    on(&editor.home, "completionItem/resolve", &script);
+
+    editor.ui.keys(&format!("{TO_END}z"));
+    editor.ui.wait_for("zip");
+    editor.ui.keys("\t");
+    wait_text("completionItem/resolve", || received(&editor.home));
+
+    // Each word is a request, and apex remembers only the latest.
+    let mut typed = String::from("one two\nthree\nzip");
+    for _ in 0..20 {
+        editor.ui.keys(" a");
+        typed += " a";
+        wait_buffer(&editor, "a.x", &typed);
+    }
+    fs::write(editor.home.path().join("gate"), "").unwrap();
+    wait_buffer(&editor, "a.x", &format!("import zip\n{typed}"));
+}
+
+#[test]
+fn the_outline_has_members_but_no_locals() {
+    let mut editor = open();
+    let symbol = |name, kind, at: Value, children: &[Value]| {
+        let mut symbol = json!({"name": name, "kind": kind, "range": at, "children": children});
+        symbol["selectionRange"] = at;
+        symbol
+    };
+    let local = symbol("local", 14, range(1, 2, 3), &[]);
+    let method = symbol("#secret", 6, range(1, 0, 5), &[local]);
+    let class = symbol("Shop", 5, range(0, 0, 3), &[method]);
+    on(
+        &editor.home,
+        "textDocument/documentSymbol",
+        &json!({"result": [class]}),
+    );
+
+    let file = path(&editor.home, "a.x").display().to_string();
+    assert_eq!(
+        Window::open(&editor.home, "a.x").exec("Symbols"),
+        format!("{file}:1:1: Shop (class)\n{file}:2:1: #secret (in Shop)\n")
+    );
+
+    editor.command("Symbols");
+    editor.ui.wait_for("  Shop.#secret");
+    editor.ui.wait_for("the cursor is in Shop");
+}
+
+#[test]
+fn a_diagnostic_shows_its_related_places() {
+    let mut editor = open();
+    let location = json!({"uri": uri(&editor.home, "b.x"), "range": range(0, 4, 7)});
+    let mut report = publish(&editor.home, "defined twice");
+    report["params"]["diagnostics"][0]["relatedInformation"] =
+        json!([{"location": location, "message": "first defined here"}]);
+    let window = Window::open(&editor.home, "a.x");
+    send(&window, &[report]);
+    editor.ui.wait_for("defined twice");
+
+    editor.window(&["select", "2"]);
+    assert_contains(&window.exec("Hover"), "\nb.x:1:5: first defined here");
+    assert_eq!(window.exec("Diagnostics").lines().count(), 1);
+
+    editor.command("Diagnostics");
+    editor.ui.wait_for("b.x:1: related: first");
 }
 
 #[test]

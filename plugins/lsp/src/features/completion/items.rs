@@ -9,6 +9,7 @@ use lsp_types::{CompletionItem, CompletionTextEdit, InsertTextFormat};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
+use super::extent::{self, Surroundings};
 use crate::markup::{self, Prose, one_line};
 use crate::protocol::message::{Json, List};
 use crate::server::Server;
@@ -23,6 +24,8 @@ pub struct Cursor {
     pub offset: u64,
     /// The number of characters typed since the request.
     pub typed_count: u64,
+    /// Whether the user asked for the menu, as opposed to typing.
+    pub is_requested: bool,
 }
 
 impl Cursor {
@@ -38,6 +41,7 @@ impl Cursor {
             base,
             offset: position + typed as u64,
             typed_count: typed as u64,
+            is_requested: false,
         })
     }
 
@@ -128,6 +132,8 @@ impl Candidates {
         });
         let mut ranked = Vec::from_iter(ranked);
         ranked.sort_by(|a, b| a.0.cmp(&b.0));
+        let is_requested = cursor.is_requested && cursor.typed_count == 0;
+        let around = Surroundings::new(cursor.base.text(), cursor.offset as usize, is_requested);
         for (_, json) in ranked {
             self.len += json.get().len();
             if self.items.len() == ITEM_COUNT_MAX || self.len > TOTAL_LEN_MAX {
@@ -135,7 +141,8 @@ impl Candidates {
                 break;
             }
             let item = server.parse(json).ok();
-            if let Some(item) = item.and_then(|item| convert(item, cursor, server.encoding())) {
+            let row = item.and_then(|item| convert(item, cursor, &around, server.encoding()));
+            if let Some(item) = row {
                 self.items.push(item);
                 self.originals.push((Rc::clone(server), json.to_owned()));
             }
@@ -160,21 +167,45 @@ pub fn distinguish(items: &mut [Completion]) {
 }
 
 /// Returns `None` for an item with invalid edits. Documentation follows when an item is selected.
-fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<Completion> {
+fn convert(
+    item: CompletionItem,
+    cursor: &Cursor,
+    around: &Surroundings,
+    encoding: Encoding,
+) -> Option<Completion> {
     let (base, detail) = (cursor.base.text(), detail(&item));
     let (range, text) = match item.text_edit {
         Some(CompletionTextEdit::Edit(edit)) => (Some(edit.range), edit.new_text),
         Some(CompletionTextEdit::InsertAndReplace(edit)) => (Some(edit.insert), edit.new_text),
         None => (None, item.insert_text.unwrap_or_else(|| item.label.clone())),
     };
-    let replace = range.map(|range| encoding.span(base, range));
+    let is_snippet = item.insert_text_format == Some(InsertTextFormat::SNIPPET);
+    let name = extent::name_in(&text, is_snippet);
+    let lead = around.lead(&name);
+
+    let count = |text: &str| text.chars().count() as u64;
+    let name_start = cursor.offset - count(around.word()) - count(lead);
+    let mut at = match range {
+        Some(range) => encoding.span(base, range),
+        None => Span {
+            q0: name_start,
+            q1: cursor.offset,
+        },
+    };
+    // A server that has looked beyond the cursor knows better.
+    if at.q1 == cursor.offset {
+        at.q1 += count(around.trail(&name));
+    }
+
+    // The menu matches all of the replaced text, but TypeScript's filter for `#a` is `a`.
+    let mut filter = item.filter_text.unwrap_or_else(|| item.label.clone());
+    if at.q0 == name_start && !filter.starts_with(lead) {
+        filter.insert_str(0, lead);
+    }
+
     let mut extra = encoding
         .splices(base, &item.additional_text_edits.unwrap_or_default())
         .ok()?;
-    let at = replace.unwrap_or(Span {
-        q0: cursor.offset,
-        q1: cursor.offset,
-    });
     if range.is_some_and(|range| range.start.line != range.end.line)
         || !(at.q0..=at.q1).contains(&cursor.offset)
         || extra.len() > 256
@@ -197,10 +228,10 @@ fn convert(item: CompletionItem, cursor: &Cursor, encoding: Encoding) -> Option<
             .unwrap_or_default(),
         detail,
         documentation: String::new(),
-        filter: item.filter_text.unwrap_or(item.label),
-        replace: replace.map(|span| cursor.rewind(span)),
+        filter,
+        replace: Some(cursor.rewind(at)),
         text,
-        snippet: item.insert_text_format == Some(InsertTextFormat::SNIPPET),
+        snippet: is_snippet,
         extra,
     })
 }
