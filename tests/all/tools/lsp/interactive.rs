@@ -174,10 +174,9 @@ fn the_outline_has_members_but_no_locals() {
         &json!({"result": [class]}),
     );
 
-    let file = path(&editor.home, "a.x").display().to_string();
     assert_eq!(
         Window::open(&editor.home, "a.x").exec("Symbols"),
-        format!("{file}:1:1: Shop (class)\n{file}:2:1: #secret (in Shop)\n")
+        "a.x:1:1: Shop (class)\na.x:2:1: #secret (in Shop)\n"
     );
 
     editor.command("Symbols");
@@ -373,7 +372,7 @@ fn the_resting_pointer_shows_the_type_and_takes_no_key() {
     editor.ui.wait_for("a number");
     let asked = received(&editor.home);
     let request = asked.lines().rfind(|line| line.contains(HOVER)).unwrap();
-    let request: serde_json::Value = serde_json::from_str(request).unwrap();
+    let request: Value = serde_json::from_str(request).unwrap();
     let position = json!({"line": 0, "character": 4});
     assert_eq!(request["params"]["position"], position);
 
