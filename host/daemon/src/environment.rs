@@ -19,6 +19,7 @@ use tokio::process::Command;
 use self::agent::AgentLink;
 use crate::lock::lock;
 use crate::project;
+use crate::storage::disk::umask::Umask;
 use crate::storage::files::path_of;
 use crate::systemd;
 
@@ -327,6 +328,21 @@ impl Environments {
 
     pub(crate) fn clear_overrides(&self) {
         lock(&self.0).overrides.clear();
+    }
+}
+
+/// Finds the umask for what a client creates. It is the one that the client's commands would get.
+#[derive(Clone, Debug)]
+pub(crate) struct Umasks {
+    pub(crate) environments: Environments,
+    pub(crate) ui: Option<ConnectionId>,
+}
+
+impl Umasks {
+    /// Returns the umask for a new file or directory. Accesses the disk.
+    pub(crate) fn for_entry(&self, path: &Path) -> Umask {
+        let directory = path.parent().unwrap_or(path);
+        Umask(self.environments.lookup_for(self.ui, directory).umask)
     }
 }
 

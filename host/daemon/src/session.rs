@@ -69,7 +69,6 @@ use self::waiters::Waiters;
 use crate::channels::daemon;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
-use crate::environment::Environments;
 use crate::mailbox::Mailbox;
 use crate::storage::files::known::KnownFiles;
 use crate::tasks;
@@ -107,7 +106,6 @@ pub(crate) struct Failure {
 struct Session {
     ctx: Context,
     config: Config,
-    environments: Environments,
     settings: Settings,
     projects: ProjectSettings,
     files: Files,
@@ -155,6 +153,7 @@ impl Session {
         let environments = daemon
             .environments
             .open(handle.id, config.runtime_dir(), is_new);
+        ctx.environments = environments.clone();
         let launcher = Launcher::new(environments.clone(), config.filters_dir.clone());
         let (known, journals) = (KnownFiles::default(), &config.journals_dir);
         let commands = Commands::new(events.map(Event::Commands), daemon.connections.next());
@@ -199,7 +198,6 @@ impl Session {
             commands,
             ctx,
             config,
-            environments,
             held: Vec::new(),
             active_at: Millis::default(),
             has_sent: false,
@@ -430,7 +428,7 @@ impl Session {
             Input::Disconnect(connection) => {
                 ctx.authority.disconnect(now, connection, &mut ctx.out);
                 ctx.clients.remove(connection);
-                self.environments.detach(connection);
+                self.ctx.environments.detach(connection);
                 self.unsubscribe(connection);
             }
             Input::Follow(number) => {
@@ -735,7 +733,9 @@ impl Session {
 
     /// Lets each service act on the latest state, and delivers the effects.
     fn carry_out(&mut self) {
-        self.environments.set_leader(self.ctx.leading_connection());
+        self.ctx
+            .environments
+            .set_leader(self.ctx.leading_connection());
         self.terminals.advance(&mut self.ctx);
         self.deliver();
         self.commands.advance(&mut self.ctx);

@@ -21,6 +21,7 @@ use super::clients::Clients;
 use crate::channels::reply::{Reply, Response};
 use crate::channels::subscriptions::Subscriptions;
 use crate::clock::Clock;
+use crate::environment::{Environments, Umasks};
 
 /// How prominently a notice is shown.
 #[derive(Clone, Copy, Debug)]
@@ -51,6 +52,7 @@ pub(super) struct Context {
     pub(super) subscriptions: Subscriptions,
     pub(super) clients: Clients,
     pub(super) clock: Clock,
+    pub(super) environments: Environments,
     /// The buffers of comparisons, which are unloaded when they have no window.
     pub(super) compared: BTreeSet<BufferId>,
     /// The tools that are being compiled for their first use.
@@ -66,6 +68,7 @@ impl Context {
             subscriptions: Subscriptions::default(),
             clients: Clients::default(),
             clock,
+            environments: Environments::default(),
             compared: BTreeSet::new(),
             compiling: Vec::new(),
             proposals: BTreeMap::new(),
@@ -122,6 +125,14 @@ impl Context {
     pub(super) fn role_of(&self, client: &Reply) -> Role {
         let attached = self.state().meta().attachments.get(&client.attachment);
         attached.map_or(Role::Editor, |it| Role::of(it.kind, &it.name))
+    }
+
+    /// Returns the umasks for the files that a requester creates.
+    pub(super) fn umasks_of(&self, client: &Reply) -> Umasks {
+        Umasks {
+            environments: self.environments.clone(),
+            ui: client.connection(),
+        }
     }
 
     /// Returns the connection of the leading UI.

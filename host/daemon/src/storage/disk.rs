@@ -8,6 +8,7 @@ pub(crate) mod sudo;
 pub(crate) mod temporary;
 #[cfg(test)]
 pub(crate) mod testing;
+pub(crate) mod umask;
 
 use std::fs::{File, Metadata};
 use std::io::{self, Read as _};
@@ -279,7 +280,7 @@ pub(crate) fn has_digest(path: &Path, expected: Digest) -> bool {
 /// # Errors
 /// Writing fails, or the file is read-only or not a regular file.
 pub fn write(path: &Path, pieces: impl Iterator<Item = Vec<u8>>) -> Result<Written, DiskError> {
-    save::save(path, None, pieces, None)
+    save::save(path, None, pieces, None, umask::Umask::default())
 }
 
 fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {

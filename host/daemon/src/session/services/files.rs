@@ -144,6 +144,7 @@ impl Files {
                 history.clone(),
                 backups,
                 known,
+                ctx.environments.clone(),
             ),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
@@ -244,7 +245,7 @@ impl Files {
                 ctx.answer(&reply, Ok(Answer::Done));
             }
             FileRequest::Agent(root, request) => {
-                let job = agent::job(ctx.state(), tracker, root, request);
+                let job = agent::job(ctx.state(), tracker, ctx.umasks_of(&reply), root, request);
                 self.answer_later(reply, job);
             }
             FileRequest::Locate(directory, mentions) => self.answer_later(reply, move || {

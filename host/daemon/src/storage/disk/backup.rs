@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::sync_dir;
 use super::temporary::{self, Temporary};
+use super::umask::Umask;
 
 /// The name in the temporary file of a backup that is not complete yet.
 const INCOMPLETE: &str = "backup";
@@ -28,7 +29,7 @@ impl Backup {
         };
         apex_sys::private::create_dir(directory)?;
         sync_dir(directory);
-        let copy = Temporary::beside(&directory.join(INCOMPLETE), 0o600)?;
+        let copy = Temporary::beside(&directory.join(INCOMPLETE), 0o600, Umask::default())?;
         let mut file = copy.file.try_clone()?;
         io::copy(&mut original, &mut file)?;
         apex_sys::file::sync_all(&file)?;

@@ -13,13 +13,11 @@ use apex_sys::file::sync_all;
 
 use super::backup::{Backup, copy_all};
 use super::temporary::{self, Temporary};
+use super::umask::{NEW_FILE_MODE, Umask};
 use super::{
     Digest, DiskError, READ_LEN, Stamp, WRITE, Written, check_writable, describe, follow_links,
     sync_dir, system,
 };
-
-/// The permissions of a new file, before the umask.
-const NEW_FILE_MODE: u32 = 0o666;
 
 /// Writes a file. A backup, if one is needed, goes into `backups`, or else stays in memory.
 /// A new file that is a copy of `original` gets its permissions, as from `cp`.
@@ -28,6 +26,7 @@ pub(crate) fn save(
     original: Option<&Path>,
     pieces: impl Iterator<Item = Vec<u8>>,
     backups: Option<&Path>,
+    umask: Umask,
 ) -> Result<Written, DiskError> {
     let target = follow_links(path)?;
     let fail = system(WRITE, &target);
@@ -42,7 +41,10 @@ pub(crate) fn save(
         }
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let mode = original.and_then(mode_of_copy).unwrap_or(NEW_FILE_MODE);
-            (Temporary::beside(&target, mode).map_err(&fail)?, None)
+            (
+                Temporary::beside(&target, mode, umask).map_err(&fail)?,
+                None,
+            )
         }
         Err(error) => return Err(fail(error)),
     };
@@ -78,7 +80,7 @@ fn replacement(target: &Path, old: &fs::Metadata) -> io::Result<Option<(Temporar
     if old.nlink() > 1 {
         return Ok(None);
     }
-    let copy = match Temporary::beside(target, 0o600) {
+    let copy = match Temporary::beside(target, 0o600, Umask::default()) {
         Ok(copy) => copy,
         Err(error) if forbids_replacing(&error) => return Ok(None),
         Err(error) => return Err(error),
@@ -210,7 +212,14 @@ mod tests {
             fs::set_permissions(&original, PermissionsExt::from_mode(mode)).unwrap();
 
             let copy = original.with_extension("copy");
-            save(&copy, Some(&original), std::iter::empty(), None).unwrap();
+            save(
+                &copy,
+                Some(&original),
+                std::iter::empty(),
+                None,
+                Umask::default(),
+            )
+            .unwrap();
             assert_eq!(copy.metadata().unwrap().mode() & 0o7777, expected);
         }
     }
@@ -219,11 +228,11 @@ mod tests {
     fn saving_removes_only_its_own_abandoned_temporary_files() {
         let dir = TempDir::new();
         let path = dir.path().join("a");
-        let live = Temporary::beside(&path, 0o600).unwrap();
+        let live = Temporary::beside(&path, 0o600, Umask::default()).unwrap();
         // Linux process ids are below 2^22.
         let others = [".apex-9999999-0-a", ".apex-9999999-0-b", ".apex-my-notes-a"];
         let others = others.map(|name| dir.write(name, ""));
-        save(&path, None, std::iter::empty(), None).unwrap();
+        save(&path, None, std::iter::empty(), None, Umask::default()).unwrap();
         assert_eq!(others.map(|other| other.exists()), [false, true, true]);
         assert!(live.path.exists());
     }

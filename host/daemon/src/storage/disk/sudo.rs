@@ -19,6 +19,7 @@ use tokio::process::Command;
 use super::backup::{Backup, copy_all};
 use super::save::fill;
 use super::temporary::Temporary;
+use super::umask::Umask;
 use super::{DiskError, Stamp, WRITE, Written, check_writable, describe, digest, stamp, system};
 
 const SCRIPT: &str = include_str!("sudo.sh");
@@ -109,7 +110,7 @@ fn stage() -> io::Result<Temporary> {
     let [own, shared] = ["APEX_RUNTIME_DIR", "XDG_RUNTIME_DIR"].map(xdg::environment);
     let path = xdg::runtime_dir(own, shared, rustix::process::getuid().as_raw()).join("sudo");
     super::temporary::remove_abandoned(std::slice::from_ref(&path));
-    Temporary::beside(&path, 0o600)
+    Temporary::beside(&path, 0o600, Umask::default())
 }
 
 fn run(target: &Path, new: &Path, old: &Path, password: &[u8]) -> io::Result<Output> {

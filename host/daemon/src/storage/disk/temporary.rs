@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, TryLockError};
 use std::io;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_sys::process::Process;
+
+use super::umask::Umask;
 
 const PREFIX: &str = ".apex-";
 
@@ -19,15 +20,13 @@ pub(super) struct Temporary {
 
 impl Temporary {
     /// Creates an empty file in the directory of `target`.
-    pub(super) fn beside(target: &Path, mode: u32) -> io::Result<Self> {
+    pub(super) fn beside(target: &Path, mode: u32, umask: Umask) -> io::Result<Self> {
         static COUNTER: AtomicU64 = AtomicU64::new(0);
-        let mut options = File::options();
-        options.read(true).write(true).create_new(true).mode(mode);
         loop {
             let (pid, counter) = (std::process::id(), COUNTER.fetch_add(1, Ordering::Relaxed));
             let name = format!("{PREFIX}{pid}-{counter}-{}", short_name(target));
             let path = target.with_file_name(name);
-            match options.open(&path) {
+            match umask.create_file(&path, mode) {
                 Ok(file) => {
                     // On a file system without locks, the process id alone protects the file.
                     drop(file.try_lock());

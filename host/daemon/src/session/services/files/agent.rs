@@ -22,6 +22,7 @@ use apex_core::sort::Sort;
 
 use super::tracker::Tracker;
 use super::{lookup, merge_mark};
+use crate::environment::Umasks;
 use crate::lock::lock;
 use crate::project;
 use crate::project::buffers::Buffers;
@@ -60,6 +61,7 @@ struct Loaded {
 pub(super) fn job(
     state: &State,
     tracker: &Tracker,
+    umasks: Umasks,
     root: Root,
     request: AgentRequest,
 ) -> impl FnOnce() -> Result<Answer> + use<> {
@@ -69,10 +71,16 @@ pub(super) fn job(
         loading: ids.filter(|id| tracker.loader.is_loading(*id)).collect(),
     };
     let state = state.clone();
-    move || answer(&state, &loaded, &root, request)
+    move || answer(&state, &loaded, &umasks, &root, request)
 }
 
-fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) -> Result<Answer> {
+fn answer(
+    state: &State,
+    loaded: &Loaded,
+    umasks: &Umasks,
+    root: &Root,
+    request: AgentRequest,
+) -> Result<Answer> {
     let open = state
         .buffers()
         .filter(|(_, it)| it.kind() == BufferKind::File && it.name().starts_with('/'))
@@ -91,7 +99,9 @@ fn answer(state: &State, loaded: &Loaded, root: &Root, request: AgentRequest) ->
             is_recursive,
             limit,
         } => payload::encode(&scope.list(&path, is_recursive, limit)?),
-        AgentRequest::CreateDirectory(name) => payload::encode(&scope.create_directory(&name)?),
+        AgentRequest::CreateDirectory(name) => {
+            payload::encode(&scope.create_directory(&name, umasks)?)
+        }
         _ => Err(extension::unsupported()),
     }
 }
@@ -210,7 +220,7 @@ impl Scope<'_> {
             .collect())
     }
 
-    fn create_directory(&self, name: &str) -> Result<String> {
+    fn create_directory(&self, name: &str, umasks: &Umasks) -> Result<String> {
         let path = self.check(name)?;
         let failed = |why: &dyn std::fmt::Display| {
             invalid(&format!(
@@ -221,7 +231,8 @@ impl Scope<'_> {
         if self.open.iter().any(|(open, _)| path.starts_with(open)) {
             return Err(failed(&"a file of that name is open"));
         }
-        fs::create_dir_all(&path).map_err(|error| failed(&error))?;
+        let created = umasks.for_entry(&path).create_directories(&path);
+        created.map_err(|error| failed(&error))?;
         Ok(self.relative(&path))
     }
 

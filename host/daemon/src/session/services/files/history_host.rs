@@ -1,9 +1,9 @@
 //! Gives the timeline a session's buffers, and a project's files and repository. It all blocks.
 
 use std::cell::{OnceCell, RefCell};
-use std::fs::{self, File, Permissions};
+use std::fs::{self, Permissions};
 use std::io;
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, symlink};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::{AttachmentId, BufferId};
@@ -184,17 +184,14 @@ impl Host for SessionHost<'_> {
     }
 
     fn create_file(&self, path: &Path, mode: u32) -> io::Result<()> {
-        File::options()
-            .write(true)
-            .create_new(true)
-            .mode(mode)
-            .open(path)
-            .map(drop)
+        let umask = self.session.umasks.for_entry(path);
+        umask.create_file(path, mode).map(drop)
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         let pieces = std::iter::once(bytes.to_vec());
-        save(path, None, pieces, Some(&self.session.backups)).map_err(io::Error::other)?;
+        let umask = self.session.umasks.for_entry(path);
+        save(path, None, pieces, Some(&self.session.backups), umask).map_err(io::Error::other)?;
         Ok(())
     }
 
@@ -207,7 +204,7 @@ impl Host for SessionHost<'_> {
     }
 
     fn create_directories(&self, path: &Path) -> io::Result<()> {
-        fs::create_dir_all(path)
+        self.session.umasks.for_entry(path).create_directories(path)
     }
 
     fn remove_directory(&self, path: &Path) -> io::Result<()> {

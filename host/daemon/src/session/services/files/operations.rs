@@ -20,10 +20,12 @@ use super::rebasing::{self, Names, buffers_under, new_names};
 use super::saving::job::wait_for_turn;
 use super::worker::Session;
 use crate::channels::session::Move;
+use crate::environment::Umasks;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
 use crate::storage::disk::DiskError;
 use crate::storage::disk::save::save;
+use crate::storage::disk::umask::{NEW_DIRECTORY_MODE, NEW_FILE_MODE, Umask};
 use crate::storage::files::name_of;
 
 /// The largest file whose lines are edited.
@@ -127,17 +129,24 @@ fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
 /// Returns the new names of buffers.
 fn run(session: &Session, state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
     let history = &session.history;
+    let umasks = &session.umasks;
     let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
-        Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
-        Operation::Rename(moved) => ("rename", &moved.from, rename(state, moved)),
+        Operation::Create(path, text) => (
+            "create",
+            path,
+            create(state, umasks, path, text).map(no_names),
+        ),
+        Operation::Rename(moved) => ("rename", &moved.from, rename(state, umasks, moved)),
         Operation::Follow(moved) => return Ok(new_names(state, moved)),
         Operation::Delete(path) => ("delete", path, delete(state, history, path).map(no_names)),
-        Operation::CreateDirectory(path) => {
-            ("create", path, create_directory(state, path).map(no_names))
-        }
+        Operation::CreateDirectory(path) => (
+            "create",
+            path,
+            create_directory(state, umasks, path).map(no_names),
+        ),
         Operation::Trash(path) => ("delete", path, trash(state, history, path).map(no_names)),
-        Operation::Copy { from, to } => ("copy", from, copy(state, from, to).map(no_names)),
+        Operation::Copy { from, to } => ("copy", from, copy(state, umasks, from, to).map(no_names)),
         Operation::EditLines(path, edits) => {
             let result = edit_lines(session, state, path, edits);
             ("edit", path, result.map(no_names))
@@ -158,43 +167,43 @@ fn run(session: &Session, state: &State, operation: &Operation) -> Result<Names,
     })
 }
 
-fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> {
-    prepare_target(state, path)?;
-    let mut file = fs::File::create_new(path)?;
+fn create(state: &State, umasks: &Umasks, path: &Path, text: &str) -> Result<(), OperationError> {
+    let umask = prepare_target(state, umasks, path)?;
+    let mut file = umask.create_file(path, NEW_FILE_MODE)?;
     let written = file
         .write_all(text.as_bytes())
         .and_then(|()| apex_sys::file::sync_all(&file));
     Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
 }
 
-fn create_directory(state: &State, path: &Path) -> Result<(), OperationError> {
-    prepare_target(state, path)?;
-    Ok(fs::create_dir(path)?)
+fn create_directory(state: &State, umasks: &Umasks, path: &Path) -> Result<(), OperationError> {
+    let umask = prepare_target(state, umasks, path)?;
+    Ok(umask.create_directory(path, NEW_DIRECTORY_MODE)?)
 }
 
-fn rename(state: &State, moved: &Move) -> Result<Names, OperationError> {
+fn rename(state: &State, umasks: &Umasks, moved: &Move) -> Result<Names, OperationError> {
     check_unprotected(state, &moved.from)?;
     let names = new_names(state, moved);
     if moved.to != moved.from && case::stored(moved.to.clone()) == moved.from {
         // Only the spelling changes, so the file at the new path is this one.
         fs::rename(&moved.from, &moved.to)?;
     } else {
-        prepare_target(state, &moved.to)?;
+        prepare_target(state, umasks, &moved.to)?;
         apex_sys::file::rename_new(&moved.from, &moved.to)?;
     }
     crate::storage::disk::sync_dir(&moved.to);
     Ok(names)
 }
 
-fn copy(state: &State, from: &Path, to: &Path) -> Result<(), OperationError> {
+fn copy(state: &State, umasks: &Umasks, from: &Path, to: &Path) -> Result<(), OperationError> {
     check_unprotected(state, from)?;
     check_saved(state, from)?;
     if to != from && to.starts_with(from) {
         return Err(OperationError::IntoItself);
     }
 
-    prepare_target(state, to)?;
-    Ok(copying::copy_new(from, to)?)
+    let umask = prepare_target(state, umasks, to)?;
+    Ok(copying::copy_new(from, to, umask)?)
 }
 
 fn edit_lines(
@@ -211,7 +220,13 @@ fn edit_lines(
     let _turn = wait_for_turn(path);
     let old = apex_sys::file::read_bounded(path, EDITED_LEN_MAX)?;
     let new = std::iter::once(lines::edit(&old, edits)?.into_bytes());
-    save(path, None, new, Some(&session.backups))?;
+    save(
+        path,
+        None,
+        new,
+        Some(&session.backups),
+        session.umasks.for_entry(path),
+    )?;
     Ok(())
 }
 
@@ -255,11 +270,17 @@ fn check_saved(state: &State, path: &Path) -> Result<(), OperationError> {
     Ok(())
 }
 
-fn prepare_target(state: &State, path: &Path) -> Result<(), OperationError> {
+/// Creates the directory of a new entry, and returns the umask for that entry.
+fn prepare_target(state: &State, umasks: &Umasks, path: &Path) -> Result<Umask, OperationError> {
     if buffers_under(state, path).next().is_some() {
         return Err(OperationError::Open);
     }
-    Ok(path.parent().map_or(Ok(()), fs::create_dir_all)?)
+
+    let umask = umasks.for_entry(path);
+    if let Some(parent) = path.parent() {
+        umask.create_directories(parent)?;
+    }
+    Ok(umask)
 }
 
 /// Checks a whole tree, because a new name could make a private file readable.

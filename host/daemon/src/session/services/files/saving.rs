@@ -158,21 +158,21 @@ impl Saves {
                 answer(ctx, &save, Some(&error));
             } else {
                 let reloaded = reloaded(id, &save.buffer);
-                self.write(ctx.state(), tracker, save, reloaded);
+                self.write(ctx, tracker, save, reloaded);
             }
         }
     }
 
     fn write(
         &mut self,
-        state: &State,
+        ctx: &Context,
         tracker: &Tracker,
         mut save: Prepared,
         reloaded: Option<Known>,
     ) {
         let id = save.request.buffer;
         let job = Job {
-            state: state.clone(),
+            state: ctx.state().clone(),
             id,
             buffer: save.buffer.clone(),
             part: save.request.part,
@@ -181,6 +181,7 @@ impl Saves {
             is_forced: save.request.is_forced,
             is_incomplete: save.is_incomplete && reloaded.is_none(),
             backups: self.backups.clone(),
+            umasks: ctx.umasks_of(&save.client),
             sudo: save.request.sudo.take(),
             history: self.history.clone(),
             receipts: self.receipts.clone(),

@@ -19,6 +19,7 @@ use super::tracker::Tracker;
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::Reply;
 use crate::channels::session::Move;
+use crate::environment::{Environments, Umasks};
 use crate::mailbox::Mailbox;
 use crate::session::comparisons;
 use crate::session::context::Context;
@@ -52,6 +53,7 @@ pub(in crate::session) struct Session {
     pub(super) trust: Option<TrustStore>,
     pub(super) baselines: Baselines,
     pub(super) requester: AttachmentId,
+    pub(super) umasks: Umasks,
 }
 
 impl Session {
@@ -107,6 +109,7 @@ impl Worker {
         history: History,
         backups: PathBuf,
         known: KnownFiles,
+        environments: Environments,
     ) -> Self {
         Self {
             session: Session {
@@ -117,6 +120,10 @@ impl Worker {
                 trust: daemon.trust.clone(),
                 baselines: Baselines::default(),
                 requester: AttachmentId::default(),
+                umasks: Umasks {
+                    environments,
+                    ui: None,
+                },
             },
             daemon,
             queue: VecDeque::new(),
@@ -142,10 +149,9 @@ impl Worker {
             && let Some((reply, job)) = self.queue.pop_front()
         {
             self.is_busy = true;
-            let session = Session {
-                requester: reply.attachment,
-                ..self.session.clone()
-            };
+            let mut session = self.session.clone();
+            session.requester = reply.attachment;
+            session.umasks.ui = reply.connection();
             let run = move || Event::Finished(reply, job(&session));
             self.session.mailbox.post_result(run);
         }

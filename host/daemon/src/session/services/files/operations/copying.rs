@@ -2,22 +2,23 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, symlink};
+use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::Path;
 
 use apex_sys::file::{rename_new, sync_all};
 
 use crate::storage::disk::sync_dir;
+use crate::storage::disk::umask::Umask;
 
 /// Builds the copy under another name, so that `to` never holds half of it.
-pub(super) fn copy_new(from: &Path, to: &Path) -> io::Result<()> {
+pub(super) fn copy_new(from: &Path, to: &Path, umask: Umask) -> io::Result<()> {
     if to.symlink_metadata().is_ok() {
         let message = format!("{} exists; choose another name", to.display());
         return Err(io::Error::new(ErrorKind::AlreadyExists, message));
     }
 
     let partial = to.with_file_name(format!(".apex-copy-{}", uuid::Uuid::new_v4().simple()));
-    let result = copy_tree(from, &partial).and_then(|()| rename_new(&partial, to));
+    let result = copy_tree(from, &partial, umask).and_then(|()| rename_new(&partial, to));
     if result.is_err() {
         // The first error is the one to report.
         fs::remove_file(&partial)
@@ -29,7 +30,7 @@ pub(super) fn copy_new(from: &Path, to: &Path) -> io::Result<()> {
     result
 }
 
-fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
+fn copy_tree(from: &Path, to: &Path, umask: Umask) -> io::Result<()> {
     let mut rest = vec![(from.to_owned(), to.to_owned())];
     while let Some((from, to)) = rest.pop() {
         let metadata = from.symlink_metadata()?;
@@ -37,11 +38,13 @@ fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
             symlink(from.read_link()?, &to)?;
         } else if metadata.is_file() {
             fs::copy(&from, &to)?;
-            sync_all(&File::open(&to)?)?;
+            let copy = File::open(&to)?;
+            umask.narrow(&copy, &to, metadata.mode());
+            sync_all(&copy)?;
         } else if metadata.is_dir() {
             // Its owner has to fill it.
             let mode = metadata.mode() | 0o700;
-            fs::DirBuilder::new().mode(mode).create(&to)?;
+            umask.create_directory(&to, mode)?;
             for entry in fs::read_dir(&from)? {
                 let entry = entry?;
                 rest.push((entry.path(), to.join(entry.file_name())));
@@ -71,13 +74,13 @@ mod tests {
         fs::set_permissions(script, PermissionsExt::from_mode(0o750)).unwrap();
         symlink("nowhere", from.join("link")).unwrap();
 
-        copy_new(&from, &to).unwrap();
+        copy_new(&from, &to, Umask(Some(0o077))).unwrap();
         let copy = to.join("deep/run");
         assert_eq!(fs::read_to_string(&copy).unwrap(), "text");
-        assert_eq!(copy.metadata().unwrap().mode() & 0o777, 0o750);
+        assert_eq!(copy.metadata().unwrap().mode() & 0o777, 0o700);
         assert_eq!(to.join("link").read_link().unwrap(), Path::new("nowhere"));
 
-        let error = copy_new(&from.join("link"), &copy).unwrap_err();
+        let error = copy_new(&from.join("link"), &copy, Umask::default()).unwrap_err();
         assert_eq!(error.kind(), ErrorKind::AlreadyExists);
     }
 
@@ -89,7 +92,7 @@ mod tests {
         directory.write("from/a", "text");
         let _socket = UnixListener::bind(from.join("socket")).unwrap();
 
-        copy_new(&from, &directory.path().join("to")).unwrap_err();
+        copy_new(&from, &directory.path().join("to"), Umask::default()).unwrap_err();
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
     }
 }

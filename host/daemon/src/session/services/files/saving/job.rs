@@ -19,10 +19,12 @@ use apex_core::text::name::quote;
 use apex_core::text::{Span, Text};
 use apex_history::service::History;
 
+use crate::environment::Umasks;
 use crate::lock::lock;
 use crate::session::services::files::{lookup, merge_mark};
 use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
+use crate::storage::disk::umask::Umask;
 use crate::storage::disk::{self, Digest, DiskError, Stamp};
 use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
 use crate::storage::receipts::{Receipt, Receipts};
@@ -45,6 +47,7 @@ pub(super) struct Job {
     /// Whether loading the buffer stopped before the end of its file.
     pub(super) is_incomplete: bool,
     pub(super) backups: PathBuf,
+    pub(super) umasks: Umasks,
     /// The password, for a save through `sudo`.
     pub(super) sudo: Option<Bytes>,
     pub(super) history: History,
@@ -170,7 +173,8 @@ impl Job {
                 return Err(JobError::Mixed);
             }
         }
-        self.ensure_directory(&canonical)?;
+        let umask = self.umasks.for_entry(&canonical);
+        self.ensure_directory(&canonical, umask)?;
         let is_private = self.buffer.is_private();
         // Otherwise the guard has found contents that the buffer once had.
         let may_be_unseen = self.is_forced || LATEST_MERGE.get(&self.buffer).is_some();
@@ -193,7 +197,7 @@ impl Job {
         let original = self.buffer.saved().map(|saved| files::path_of(&saved.path));
         let written = match &self.sudo {
             Some(password) => sudo::save(&canonical, pieces, backups, password)?,
-            None => save(&path, original.as_deref(), pieces, backups)?,
+            None => save(&path, original.as_deref(), pieces, backups, umask)?,
         };
         if has_receipt {
             self.receipts.confirm(self.id);
@@ -305,7 +309,7 @@ impl Job {
         }
     }
 
-    fn ensure_directory(&self, file: &Path) -> Result<(), JobError> {
+    fn ensure_directory(&self, file: &Path, umask: Umask) -> Result<(), JobError> {
         let is_missing = |path: &&Path| {
             path.metadata()
                 .is_err_and(|error| error.kind() == ErrorKind::NotFound)
@@ -317,7 +321,8 @@ impl Job {
         if !self.is_forced {
             return Err(JobError::NoDirectory(directory.into()));
         }
-        std::fs::create_dir_all(directory).map_err(disk::system("create a directory for", file))?;
+        let created = umask.create_directories(directory);
+        created.map_err(disk::system("create a directory for", file))?;
         missing.into_iter().for_each(disk::sync_dir);
         Ok(())
     }
