@@ -1,6 +1,7 @@
 //! The environment of a login, for `apex proxy`. ssh runs a command without the login scripts.
 //!
 //! The user's shell runs them, and then becomes an apex that prints what it has inherited.
+//! If a script starts a second shell, that one reads a command from its input instead.
 
 use std::io::{self, Write as _};
 use std::os::unix::process::CommandExt as _;
@@ -11,7 +12,8 @@ use std::{env, ffi};
 use apex_client::link::login;
 use apex_core::protocol::v2::extension::shell::Login;
 use apex_core::timeouts::Deadline;
-use rustix::process::{Pid, Signal, kill_process_group};
+use apex_sys::process::Process;
+use rustix::process::{Pid, Signal, getppid, kill_process_group};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::{Instant, timeout_at};
@@ -22,26 +24,55 @@ const SCRIPTS_MS: u64 = 10_000;
 const VARIABLE: &str = "APEX_LOGIN";
 const AGENT: &str = "SSH_AUTH_SOCK";
 const START_FLAG: &str = "--start-login";
+const CONTINUE_FLAG: &str = "--continue-login";
 const PRINT_FLAG: &str = "--print-login";
 /// It means the same in every shell.
 const COMMAND: &str = r#"exec /bin/sh -c 'exec "$APEX_LOGIN" --print-login'"#;
+/// The input for a second shell, which must stay the parent of that apex.
+const SECOND_COMMAND: &str = r#"/bin/sh -c 'exec "$APEX_LOGIN" --continue-login'; exit"#;
 /// Starts the line that has the environment.
 const MARK: &[u8] = b"apex-login:";
+/// Starts that line instead if the scripts of a second shell have not finished.
+const PARTIAL_MARK: &[u8] = b"apex-partial-login:";
 /// More than an environment can take as JSON.
 const LINE_LEN_MAX: u64 = 16 << 20;
+
+/// What a shell has printed.
+struct Found {
+    login: Login,
+    is_complete: bool,
+}
 
 /// Becomes the login shell or prints its environment, if this process was started for that.
 pub(super) fn run_if_invoked() -> Option<ExitCode> {
     let mut arguments = env::args_os().skip(1);
     let result = match arguments.next()?.to_str()? {
         START_FLAG => Err(start(&arguments.next()?, arguments)),
-        PRINT_FLAG => {
-            let json = serde_json::to_vec(&login::of_process()).ok()?;
-            io::stdout().write_all(&[b"\n", MARK, &json, b"\n"].concat())
+        CONTINUE_FLAG => {
+            run_second_shell();
+            // Only the first such line counts.
+            print(PARTIAL_MARK)
         }
+        PRINT_FLAG => print(MARK),
         _ => return None,
     };
     Some(result.map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS))
+}
+
+fn print(mark: &[u8]) -> io::Result<()> {
+    let json = serde_json::to_vec(&login::of_process())?;
+    io::stdout().write_all(&[b"\n", mark, &json, b"\n"].concat())
+}
+
+/// Without a terminal, the parent has skipped its interactive scripts, such as `.zshrc`. This runs
+/// it again with them.
+#[expect(clippy::disallowed_methods, reason = "there is no runtime yet")]
+fn run_second_shell() {
+    if let Some(shell) = getppid().and_then(|parent| Process::from(parent).program()) {
+        let mut command = std::process::Command::new(shell);
+        command.args(["-i", "-c", COMMAND]).stdin(Stdio::null());
+        command.status().ok();
+    }
 }
 
 /// An interactive shell would take the terminal, if a substitute for ssh has left one. Only the
@@ -60,69 +91,98 @@ pub(super) fn is_wanted() -> bool {
     }
 }
 
-/// Returns the environment after the login scripts, or a warning.
-pub(super) async fn read() -> Result<Login, String> {
-    let shell = env::var_os("SHELL").filter(|it| !it.is_empty());
+/// Returns the environment after the login scripts, and a warning if some of them are left out.
+pub(super) async fn read() -> (Login, Option<String>) {
+    let warning = |problem: &str| {
+        Some(format!(
+            "login scripts {problem}; see {VARIABLE} in `Help remote`"
+        ))
+    };
+    match run_scripts().await {
+        Ok(found) if found.is_complete => (with_own_variables(found.login), None),
+        Ok(found) => (
+            with_own_variables(found.login),
+            warning("did not finish, so PATH may be incomplete"),
+        ),
+        Err(problem) => (login::of_process(), warning(&problem)),
+    }
+}
+
+async fn run_scripts() -> Result<Found, String> {
+    let shell = env::var_os("SHELL").filter(|shell| !shell.is_empty());
     let shell = shell.unwrap_or_else(|| "/bin/sh".into());
     let limit = Duration::from_millis(Deadline::Answer.scale(SCRIPTS_MS));
     let deadline = Instant::now() + limit;
-    let mut problem = "exited early".to_owned();
-    // The second way suits csh, and scripts that start tmux or another shell.
-    for is_interactive in [true, false] {
-        let mut child = match spawn(&shell, is_interactive) {
-            Ok(child) => child,
-            Err(error) => {
-                problem = format!("cannot run ({error})");
-                break;
-            }
-        };
-        match timeout_at(deadline, find_login(&mut child)).await {
-            Ok(Some(login)) => return Ok(with_own_variables(login)),
-            Ok(None) => {}
-            Err(_) => {
-                if let Some(group) = child.id().and_then(|id| Pid::from_raw(id.cast_signed())) {
-                    kill_process_group(group, Signal::KILL).ok();
-                }
-                problem = "timed out".into();
-                break;
-            }
-        }
+
+    // csh takes no other option with `-l`, and reads all of its scripts anyway.
+    let is_csh = shell.as_encoded_bytes().ends_with(b"csh");
+    if !is_csh && let Some(found) = run_shell(&shell, true, deadline).await? {
+        return Ok(found);
     }
-    Err(format!(
-        "login scripts {problem}; see {VARIABLE} in `Help remote`"
-    ))
+
+    // Scripts start tmux only in an interactive shell, but may also set variables only there.
+    let mut found = run_shell(&shell, false, deadline)
+        .await?
+        .ok_or("exited early")?;
+    found.is_complete &= is_csh;
+    Ok(found)
+}
+
+/// Returns `None` if the shell exits without an environment.
+async fn run_shell(
+    shell: &ffi::OsStr,
+    is_interactive: bool,
+    deadline: Instant,
+) -> Result<Option<Found>, String> {
+    let spawned = spawn(shell, is_interactive);
+    let mut child = spawned.map_err(|error| format!("cannot run ({error})"))?;
+    let input = if is_interactive {
+        SECOND_COMMAND
+    } else {
+        COMMAND
+    };
+
+    let found = timeout_at(deadline, find_login(&mut child, input)).await;
+    found.map_err(|_| {
+        if let Some(group) = child.id().and_then(|id| Pid::from_raw(id.cast_signed())) {
+            kill_process_group(group, Signal::KILL).ok();
+        }
+        "timed out".into()
+    })
 }
 
 fn spawn(shell: &ffi::OsStr, is_interactive: bool) -> io::Result<Child> {
     let apex = apex_sys::program::path()?;
     let mut command = Command::new(&apex);
-    command
-        .arg(START_FLAG)
-        .arg(shell)
-        .arg("-l")
-        .stdin(Stdio::piped());
+    command.arg(START_FLAG).arg(shell).arg("-l");
     if is_interactive {
-        command.args(["-i", "-c", COMMAND]).stdin(Stdio::null());
+        command.args(["-i", "-c", COMMAND]);
     }
-    command.env(VARIABLE, &apex);
+    command.env(VARIABLE, &apex).stdin(Stdio::piped());
     command.stdout(Stdio::piped()).stderr(Stdio::null());
     command.spawn()
 }
 
 /// Does not wait for the end of the output, which a script's background job may hold open.
-async fn find_login(shell: &mut Child) -> Option<Login> {
-    if let Some(mut input) = shell.stdin.take() {
-        let line = format!("{COMMAND}\n");
-        input.write_all(line.as_bytes()).await.ok()?;
+async fn find_login(shell: &mut Child, input: &str) -> Option<Found> {
+    if let Some(mut stdin) = shell.stdin.take() {
+        // A shell that needs no input may have finished already.
+        stdin.write_all(format!("{input}\n").as_bytes()).await.ok();
     }
-    let (mut output, mut line) = (BufReader::new(shell.stdout.take()?), Vec::new());
+
+    let mut output = BufReader::new(shell.stdout.take()?);
+    let mut line = Vec::new();
     loop {
         line.clear();
         let mut rest = (&mut output).take(LINE_LEN_MAX);
         let len = rest.read_until(b'\n', &mut line).await;
         len.ok().filter(|len| *len > 0)?;
-        if let Some(json) = line.strip_prefix(MARK) {
-            return serde_json::from_slice(json).ok();
+
+        if let Some(json) = line.strip_prefix(MARK).or(line.strip_prefix(PARTIAL_MARK)) {
+            return Some(Found {
+                login: serde_json::from_slice(json).ok()?,
+                is_complete: line.starts_with(MARK),
+            });
         }
     }
 }

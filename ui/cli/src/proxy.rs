@@ -13,6 +13,8 @@ use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::extension::{ClientFrame, Request};
 use apex_core::protocol::wire::{PreambleReader, encode_client_frame};
 use apex_ui_model::handshake::Handshake;
+use rustix::fs::{Mode, RawMode};
+use rustix::process::umask;
 
 use crate::ask::Context;
 use crate::error::CliError;
@@ -53,12 +55,18 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
     let login = if arguments.read_only || !login_shell::is_wanted() {
         login::of_process()
     } else {
-        login_shell::read().await.unwrap_or_else(|warning| {
+        let (login, warning) = login_shell::read().await;
+        if let Some(warning) = warning {
             // To a client that does not know this line, it is noise.
             writeln!(io::stdout(), "\napex-warning: {warning}").ok();
-            login::of_process()
-        })
+        }
+        login
     };
+
+    // A daemon that starts now inherits it, as if the user had started it in that login.
+    if let Some(mask) = login.umask.and_then(|mask| u16::try_from(mask).ok()) {
+        umask(Mode::from_raw_mode(RawMode::from(mask)));
+    }
     let stream = match connect_bare(&dir).await {
         Err(LinkError::NoDaemon { .. }) if !arguments.no_start && !arguments.read_only => {
             connect_or_start(&dir, Launch::of_process).await?;

@@ -1,14 +1,15 @@
 //! The server feels like a login.
 
 use std::fs;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt, symlink};
+use std::path::Path;
 
 use apex_tests::harness::deadlines::{Deadline, with_factor};
-use apex_tests::harness::home::program;
+use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::is_left_to_long;
 
 use super::Machines;
-use crate::e2e::EXIT;
+use crate::e2e::{EXIT, PUT};
 
 impl Machines {
     /// Returns what a command prints for `words`, in a new session.
@@ -65,13 +66,13 @@ fn a_forwarded_agent_wins_over_one_that_a_script_starts() {
 #[test]
 fn a_script_that_starts_another_program_still_gives_its_variables() {
     let machines = Machines::new("");
-    for (name, last) in [
-        ("tmux", "case $- in *i*) exec false; esac"),
-        ("zsh", "exec sh"),
-    ] {
-        machines.write(".profile", &format!("export A={name}; {last}"));
-        assert_eq!(machines.echo(name, "$A"), name);
-    }
+    machines.write(".profile", "export A=1; case $- in *i*) exec false; esac");
+    let ended = machines.run(&["--session", "tmux", "open", "files/a"]);
+    let warning = "apex: there: login scripts did not finish, so PATH may be incomplete";
+    assert!(ended.stderr.starts_with(warning), "{}", ended.stderr);
+    machines.write(".profile", "");
+    assert_eq!(machines.echo("tmux", "$A"), "1");
+
     machines.write(".profile", "exit");
     assert_eq!(machines.run(&["ls"]).stderr, "", "it needs no login");
     let ended = machines.run(&["new", "other"]);
@@ -79,6 +80,49 @@ fn a_script_that_starts_another_program_still_gives_its_variables() {
     let warning = "apex: there: login scripts exited early";
     assert!(ended.stderr.starts_with(warning), "{}", ended.stderr);
     machines.screen().wait_for("login scripts exited early");
+}
+
+#[test]
+fn a_second_shell_adds_its_variables_to_those_of_the_first() {
+    let machines = Machines::new("");
+    machines.write(".zshrc", "export B=zsh");
+    machines.write(".shrc", "export B=sh");
+    let for_fish = "status is-interactive; and set -x B fish";
+    machines.write("config/fish/config.fish", for_fish);
+
+    let first = "case $- in *i*) ;; *) return; esac; export PATH=/first:$PATH ENV=~/.shrc";
+    for (shell, last) in [("sh", "sh"), ("zsh", "exec zsh"), ("fish", "exec fish")] {
+        machines.write(".profile", &format!("{first}; {last}"));
+        let expected = format!("/first {shell}");
+        assert_eq!(
+            machines.echo(shell, "$(echo $PATH | cut -d: -f1) $B"),
+            expected
+        );
+    }
+}
+
+#[test]
+fn new_files_and_directories_get_the_umask_of_the_login() {
+    let machines = Machines::new("");
+    machines.there.ok(&["daemon", "start"]);
+    let mode = |path: &Path| path.metadata().unwrap().mode() & 0o777;
+    // A copy starts from the mode of its original.
+    fs::set_permissions(&machines.file, PermissionsExt::from_mode(0o666)).unwrap();
+
+    for (mask, expected) in [("002", [0o664, 0o775]), ("077", [0o600, 0o700])] {
+        machines.write(".profile", &format!("umask {mask}"));
+        let mut ui = machines.screen();
+        let file = machines.there.files().join(mask).join("new");
+        ui.keys(&format!("x{PUT}\x1b[19~Put! {mask}/new\r"));
+        let patience = Patience::new();
+        while !file.exists() {
+            machines.there.wait_kept();
+            patience.check(|| ui.text());
+        }
+
+        assert_eq!([mode(&file), mode(file.parent().unwrap())], expected);
+        assert_eq!(mode(&machines.file), 0o666);
+    }
 }
 
 #[test]
