@@ -125,6 +125,8 @@ pub enum Condition {
     Split,
     /// The UI is in a browser.
     Browser,
+    /// The UI is connected over ssh.
+    Ssh,
     /// The window's name ends like this, apart from a number.
     Window(String),
     /// The outermost row that contains the current one starts with this word.
@@ -160,6 +162,7 @@ impl Condition {
             ("comparison", "both-editable") => Self::EditableSides(2),
             ("split", "") => Self::Split,
             ("browser", "") => Self::Browser,
+            ("ssh", "") => Self::Ssh,
             ("window", name) => Self::Window(name.into()),
             ("row", word) => Self::Row(word.into()),
             ("status", part) => Self::Status(part.into()),
@@ -167,7 +170,7 @@ impl Condition {
             _ => {
                 return Err(format!(
                     "unknown condition {word}; use text, file, terminal, panel, comparison, \
-                     split, browser, window:NAME, row:WORD, status:TEXT or layer:NAME"
+                     split, browser, ssh, window:NAME, row:WORD, status:TEXT or layer:NAME"
                 ));
             }
         })

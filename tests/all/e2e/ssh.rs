@@ -1,6 +1,7 @@
 //! Logging in to a server that has apex, through a real sshd.
 
 mod environment;
+mod forwarding;
 mod reconnecting;
 
 use std::fs;
@@ -8,9 +9,11 @@ use std::path::PathBuf;
 
 use apex_tests::harness::home::text;
 use apex_tests::harness::sshd::Sshd;
-use apex_tests::harness::{Ended, Home, Pty};
+use apex_tests::harness::{Ended, Home, Peer, Pty};
 
-use super::wait_window;
+use super::{EXIT, PUT, wait_end, wait_window};
+
+const MASTERS: &str = "ControlMaster auto\nControlPath HOME/%n\nControlPersist 100";
 
 struct Machines {
     sshd: Sshd,
@@ -54,4 +57,25 @@ impl Machines {
         wait_window(&pty, &self.file);
         pty
     }
+
+    fn ssh(&self, arguments: &[&str]) -> bool {
+        let mut ssh = self.here.program(&self.sshd.ssh(), arguments);
+        let ssh = ssh.stdout(std::process::Stdio::null());
+        let status = ssh.stderr(std::process::Stdio::null()).status();
+        status.unwrap().success()
+    }
+
+    fn wait_text(&self, pty: &Pty, text: &str) {
+        pty.wait_gone("offline");
+        let mut peer = Peer::follow(&self.there);
+        wait_end(&mut peer, &self.file, text);
+        assert_eq!(peer.buffer(&self.file).unwrap().1.text().to_string(), text);
+    }
+}
+
+fn save_and_exit(mut ui: Pty) {
+    ui.keys(PUT);
+    ui.wait_gone("•");
+    ui.keys(EXIT);
+    ui.end();
 }

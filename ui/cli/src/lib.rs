@@ -237,7 +237,9 @@ pub fn main() -> ExitCode {
     let mut remote = None;
     let running = async {
         if let Some(destination) = arguments.ssh.clone() {
-            remote = Some(Remote::find(destination).await);
+            let found = Remote::find(destination).await;
+            let starts_ui = matches!(arguments.command, None | Some(Command::Compare(_)));
+            remote = Some(if starts_ui { found.for_ui() } else { found });
         }
         run(arguments, remote.as_ref()).await
     };

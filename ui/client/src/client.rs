@@ -28,7 +28,7 @@ use self::keys::KeysFile;
 use self::spool::{Orphan, SpoolFile};
 use crate::keep::keep;
 use crate::link::LinkError;
-use crate::link::connection::{Connection, Heard};
+use crate::link::connection::{Aside, Connection, Heard};
 use crate::link::remote::RemoteError;
 use crate::path::path_of;
 
@@ -165,7 +165,8 @@ impl Driver {
                     }
                     return false;
                 }
-                Err(event) => Event::Login(event),
+                Err(Aside::Login(event)) => Event::Login(event),
+                Err(Aside::Forwarding(report)) => Event::Forwarded(report),
             },
             told = self.desktop.hear() => match told {
                 Told::Holds(text) => Event::Clipboard(text),
@@ -204,10 +205,11 @@ impl Driver {
     }
 
     fn hear(&mut self, heard: Heard) -> bool {
-        if matches!(heard, Heard::Connected)
-            && let Some(warning) = self.connection.take_warning()
-        {
-            self.handle(Event::Failed(warning));
+        if matches!(heard, Heard::Connected) {
+            self.connection.open_ports();
+            if let Some(warning) = self.connection.take_warning() {
+                self.handle(Event::Failed(warning));
+            }
         }
         self.handle(match heard {
             Heard::Message(message) => Event::Message(message),
@@ -223,6 +225,7 @@ impl Driver {
             Effect::HangUp(error) => self.connection.hang_up(error),
             Effect::Reconnect(retry) => self.connection.reconnect(retry),
             Effect::Login(effect) => self.connection.log_in(effect),
+            Effect::Forward(ports) => self.connection.add_port(ports),
             Effect::Spool(change) => {
                 if let Err(error) = self.spool.apply(&change) {
                     self.handle(Event::SpoolFailed(error));
@@ -286,6 +289,7 @@ impl Driver {
         }
         cleanup.rescued = rescue::save_buffers(&shutdown.sole_copies).map(describe);
         cleanup.spool = self.spool.close().map(|path| path.display().to_string());
+        self.connection.close_ports().await;
         Ending {
             message: shutdown.message(cleanup),
             next_session: shutdown.next_session,

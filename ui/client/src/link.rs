@@ -11,6 +11,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
@@ -24,6 +25,7 @@ use tokio::io::Interest;
 use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
 
+use control::Control;
 pub use error::{CONNECT_MS, LinkError};
 use heartbeat::Heartbeat;
 use runtime::RuntimeDir;
@@ -32,7 +34,10 @@ pub mod runtime;
 
 mod destination;
 mod error;
+mod forward;
 mod heartbeat;
+
+mod control;
 
 pub mod start;
 
@@ -48,6 +53,7 @@ pub mod remote;
 pub mod route;
 
 mod attempt;
+mod forwarder;
 
 #[doc(hidden)]
 pub mod connection;
@@ -86,6 +92,8 @@ pub struct Link {
     is_compressed: bool,
     /// A warning from `apex proxy` about the server's login scripts.
     warning: Option<String>,
+    /// The control socket of its ssh, if it is a UI's.
+    control: Option<Arc<Control>>,
 }
 
 impl Link {
@@ -141,6 +149,7 @@ impl Link {
             heartbeat: None,
             is_compressed: false,
             warning: None,
+            control: None,
         };
         let mut handshake = Handshake::default();
         let mut pushed = handshake.push(start);

@@ -149,6 +149,7 @@ impl App {
         ws.session.delivery.next_stream = seed;
         ws.peers.name = opening.name.take();
         ws.own_vim_keys = vim_keys;
+        ws.server = opening.server.as_ref().map(|server| server.name.clone());
         ws.geometry.is_browser = opening.has_controls;
         Self {
             ws,

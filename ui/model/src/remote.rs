@@ -1,4 +1,7 @@
-//! Internal: what a UI over ssh knows about its server, and the steps of logging in there again.
+//! Internal: what a UI over ssh knows about its server, its ports, and logging in there again.
+
+use std::num::NonZeroU16;
+use std::str::FromStr;
 
 use apex_core::bytes::Bytes;
 
@@ -22,6 +25,26 @@ pub struct Server {
     pub name: String,
     /// Runs apex there in a command of ssh.
     pub program: String,
+}
+
+/// A port of the UI's machine, and the port of the server that it leads to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PortPair {
+    pub local: NonZeroU16,
+    pub remote: NonZeroU16,
+}
+
+impl FromStr for PortPair {
+    type Err = &'static str;
+
+    /// Reads `PORT` or `LOCAL:REMOTE`.
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let (local, remote) = text.split_once(':').unwrap_or((text, text));
+        match (local.parse(), remote.parse()) {
+            (Ok(local), Ok(remote)) => Ok(Self { local, remote }),
+            _ => Err("nothing was forwarded; type a port from 1 to 65535, or LOCAL:REMOTE"),
+        }
+    }
 }
 
 /// A step of a login behind the screen.
@@ -103,6 +126,19 @@ mod tests {
         assert!(!is_denial(
             "box: cannot lock: Permission denied (os error 13)"
         ));
+    }
+
+    #[test]
+    fn only_one_port_or_two_can_be_forwarded() {
+        let parse = |text: &str| {
+            let ports = text.parse::<PortPair>().ok()?;
+            Some((ports.local.get(), ports.remote.get()))
+        };
+        assert_eq!(parse("3000"), Some((3000, 3000)));
+        assert_eq!(parse("8080:80"), Some((8080, 80)));
+        for text in ["", "0", "65536", "80:", "*:80", "1:host:2", "-R80"] {
+            assert_eq!(parse(text), None, "{text}");
+        }
     }
 
     #[test]

@@ -5,31 +5,13 @@ use std::fs;
 use apex_tests::harness::ordinary::is_root;
 use apex_tests::harness::proxy::Way;
 use apex_tests::harness::sshd::Sshd;
-use apex_tests::harness::{Peer, Pty, deadlines, is_left_to_long, skip};
+use apex_tests::harness::{deadlines, is_left_to_long, skip};
 
-use super::Machines;
-use crate::e2e::wait_end;
+use super::{MASTERS, Machines, save_and_exit};
 
 const LOG_IN: &str = "\x1bZ";
 const NEEDED: &str = "there needs your password or key (Alt-Shift-Z)";
 const ASKING: &str = "Enter: answer";
-const MASTERS: &str = "ControlMaster auto\nControlPath HOME/%n\nControlPersist 100";
-
-impl Machines {
-    fn ssh(&self, arguments: &[&str]) -> bool {
-        let mut ssh = self.here.program(&self.sshd.ssh(), arguments);
-        let ssh = ssh.stdout(std::process::Stdio::null());
-        let status = ssh.stderr(std::process::Stdio::null()).status();
-        status.unwrap().success()
-    }
-
-    fn wait_text(&self, pty: &Pty, text: &str) {
-        pty.wait_gone("offline");
-        let mut peer = Peer::follow(&self.there);
-        wait_end(&mut peer, &self.file, text);
-        assert_eq!(peer.buffer(&self.file).unwrap().1.text().to_string(), text);
-    }
-}
 
 #[test]
 fn a_passphrase_is_asked_for_in_the_ui_at_each_reconnection() {
@@ -53,6 +35,7 @@ fn a_passphrase_is_asked_for_in_the_ui_at_each_reconnection() {
         machines.wait_text(&pty, typed);
         assert_eq!(machines.sshd.connection_count(), count + 3);
     }
+    save_and_exit(pty);
     let left = fs::read_dir(machines.here.runtime()).unwrap();
     assert_eq!(left.count(), 0);
 }

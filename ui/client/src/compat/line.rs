@@ -5,8 +5,8 @@ use apex_ui_model::backoff::Backoff;
 use apex_ui_model::remote::LoginEvent;
 
 use crate::client::now;
-use crate::link::connection::Connection;
 pub use crate::link::connection::Heard;
+use crate::link::connection::{Aside, Connection};
 use crate::link::route::Route;
 use crate::link::{Link, LinkError};
 
@@ -34,7 +34,7 @@ impl Line {
     pub async fn hear(&mut self) -> Heard {
         let heard = self.connection.hear().await.unwrap_or_else(|event| {
             let why = match event {
-                LoginEvent::Needed(why) => why,
+                Aside::Login(LoginEvent::Needed(why)) => why,
                 _ => "ssh needs a password".into(),
             };
             Heard::Lost(LinkError::Io(std::io::Error::other(why)))

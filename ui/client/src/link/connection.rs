@@ -9,9 +9,10 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
 use apex_ui_model::backoff::Retry;
-use apex_ui_model::remote::{LoginEffect, LoginEvent};
+use apex_ui_model::remote::{LoginEffect, LoginEvent, PortPair};
 
 use super::attempt::{Attempt, Step};
+use super::forwarder::{Forwarder, Report};
 use super::route::Route;
 use super::{Link, LinkError, require_read_only};
 
@@ -24,6 +25,12 @@ pub enum Heard {
     Lost(LinkError),
     /// There is another connection, on which nothing was said.
     Connected,
+}
+
+/// What ssh has for the user, apart from what is [`Heard`].
+pub(crate) enum Aside {
+    Login(LoginEvent),
+    Forwarding(Report),
 }
 
 #[expect(clippy::large_enum_variant, reason = "a UI has one connection")]
@@ -45,6 +52,8 @@ pub struct Connection {
     retry: Option<Retry>,
     /// Why the connection is of no use any more, until that was heard.
     failed: Option<LinkError>,
+    /// It exists over ssh, once the UI runs.
+    forwarder: Option<Forwarder>,
 }
 
 impl Connection {
@@ -57,6 +66,7 @@ impl Connection {
             viewed: None,
             retry: None,
             failed: None,
+            forwarder: None,
         }
     }
 
@@ -88,16 +98,24 @@ impl Connection {
         }
     }
 
-    /// Waits for what happens next, unless ssh needs the user first. Nothing is lost when the
-    /// future is dropped before it is done.
-    pub(crate) async fn hear(&mut self) -> Result<Heard, LoginEvent> {
+    /// Waits for what happens next, unless ssh has something for the user first. Nothing is lost
+    /// when the future is dropped before it is done.
+    pub(crate) async fn hear(&mut self) -> Result<Heard, Aside> {
         if let Some(error) = self.failed.take() {
             return Ok(self.lose(error));
         }
+
+        let forwarder = self.forwarder.as_mut();
         let step = match &mut self.state {
-            State::Up(link) => match link.receive().await {
-                Ok(message) => return Ok(Heard::Message(message)),
-                Err(error) => Step::Failed(error),
+            State::Up(link) => tokio::select! {
+                biased;
+                Some(report) = async { forwarder?.report().await } => {
+                    return Err(Aside::Forwarding(report));
+                }
+                received = link.receive() => match received {
+                    Ok(message) => return Ok(Heard::Message(message)),
+                    Err(error) => Step::Failed(error),
+                },
             },
             State::Connecting(attempt) => attempt.next().await,
             State::Down => std::future::pending().await,
@@ -111,9 +129,9 @@ impl Connection {
             Step::Failed(error) => Ok(self.lose(error)),
             Step::Denied(why) => {
                 self.state = State::Down;
-                Err(LoginEvent::Needed(why))
+                Err(Aside::Login(LoginEvent::Needed(why)))
             }
-            Step::Pending(event) => Err(event),
+            Step::Pending(event) => Err(Aside::Login(event)),
         }
     }
 
@@ -138,7 +156,11 @@ impl Connection {
         {
             // The heartbeat starts before the first message, which a long upload may follow.
             let started = match self.route {
-                Route::Ssh(_) => {
+                Route::Ssh(ref remote) => {
+                    // The user may be switching to another session.
+                    if matches!(message, ClientMessage::Detach) {
+                        remote.keep_login(link);
+                    }
                     link.start_compressing();
                     link.start_heartbeat()
                 }
@@ -206,7 +228,32 @@ impl Connection {
         }
     }
 
+    /// Forwards the user's ports through the connection that has just been made.
+    pub(crate) fn open_ports(&mut self) {
+        if let (Route::Ssh(remote), State::Up(link)) = (&self.route, &self.state) {
+            let start = || Forwarder::start(remote.clone());
+            let forwarder = self.forwarder.get_or_insert_with(start);
+            forwarder.connect(link.control.clone());
+        }
+    }
+
+    /// Forwards one more port. The result is heard.
+    pub(crate) fn add_port(&self, ports: PortPair) {
+        if let Some(forwarder) = &self.forwarder {
+            forwarder.add(ports);
+        }
+    }
+
+    pub(crate) async fn close_ports(&mut self) {
+        if let Some(forwarder) = self.forwarder.take() {
+            forwarder.close().await;
+        }
+    }
+
     fn lose(&mut self, error: LinkError) -> Heard {
+        if let Some(forwarder) = &self.forwarder {
+            forwarder.disconnect();
+        }
         self.state = State::Down;
         Heard::Lost(error)
     }

@@ -2,23 +2,30 @@
 //! take many minutes to notice that it is dead, and every ssh that uses it hangs until then.
 
 use std::ffi::OsStr;
+use std::path::PathBuf;
 use std::process::Stdio;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::process::Command;
 
 use super::destination::{Destination, shell_word};
 
-/// The masters that a destination can have. Clones share what they know.
-#[derive(Clone, Debug, Default)]
+/// The masters that a destination can have.
+#[derive(Debug, Default)]
 pub(super) struct Masters {
-    has_path: bool,
+    /// Whether the program is an ssh that can share connections.
+    pub(super) are_supported: bool,
+    /// The destination's `ControlPath`.
+    path: Option<PathBuf>,
+    /// Whether an ssh that finds no master there becomes one.
+    is_automatic: bool,
+    /// Whether the last check has found a master there.
+    is_open: AtomicBool,
     /// The jump hosts as destinations, nearest first.
     hops: Vec<String>,
     /// The arguments of a `ProxyCommand` that is an ssh.
     proxy: Option<String>,
-    are_dead: Arc<AtomicBool>,
+    are_dead: AtomicBool,
 }
 
 impl Masters {
@@ -33,25 +40,39 @@ impl Masters {
             .flat_map(|it| it.split(','));
         let hops = hops.map(|it| format!("ssh://{}", it.trim_start_matches("ssh://")));
         Self {
-            has_path: setting("controlpath ").is_some(),
+            are_supported: setting("controlmaster ").is_some(),
+            path: setting("controlpath ").map(PathBuf::from),
+            is_automatic: setting("controlmaster ").is_some_and(|value| value != "false"),
+            is_open: AtomicBool::default(),
             hops: hops.collect(),
             proxy: setting("proxycommand ssh ").map(Into::into),
-            are_dead: Arc::default(),
+            are_dead: AtomicBool::default(),
         }
     }
 
     /// Returns whether the destination has a master, or with `counts_hops`, a jump host may have.
     pub(super) async fn exist(&self, ssh: &OsStr, to: &Destination, counts_hops: bool) -> bool {
         let hops = self.hops.iter().filter(|_| counts_hops);
-        for host in self.has_path.then_some(&to.0).into_iter().chain(hops) {
+        self.is_open.store(false, Ordering::Relaxed);
+        for host in self.path.is_some().then_some(&to.0).into_iter().chain(hops) {
             let mut check = Command::new(ssh);
             check.args(["-O", "check", "--", host]).stdin(Stdio::null());
             let output = check.kill_on_drop(true).output().await;
             if output.is_ok_and(|it| it.status.success()) {
+                self.is_open.store(*host == to.0, Ordering::Relaxed);
                 return true;
             }
         }
         counts_hops && self.proxy.is_some()
+    }
+
+    /// Returns the socket of the user's master, if the next ssh will use it or become it.
+    pub(super) fn shared_path(&self) -> Option<PathBuf> {
+        let is_used = self.is_automatic || self.is_open.load(Ordering::Relaxed);
+        if !is_used || self.are_dead.load(Ordering::Relaxed) {
+            return None;
+        }
+        self.path.clone()
     }
 
     pub(super) fn set_dead(&self, are_dead: bool) {

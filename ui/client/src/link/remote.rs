@@ -9,27 +9,30 @@
 //!    the end of its input.
 //! 4. `sh` finds the server's apex. A restricted login or a substitute for ssh may only be able to
 //!    run the plain command `apex proxy`, so that is tried next.
+//! 5. The ssh of a UI always has a master: the user's, or else a private one that is itself.
 
 use std::env;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use apex_core::protocol::wire::WireError;
 use apex_core::timeouts::Deadline;
 use apex_sys::askpass::Askpass;
-use apex_ui_model::remote::{Server, is_denial};
+use apex_ui_model::remote::{PortPair, Server, is_denial};
 use tokio::net::UnixStream;
 use tokio::process::Command;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::control::{Control, Hold};
 pub use super::destination::Destination;
 use super::destination::shell_word;
 pub use super::error::RemoteError;
 use super::error::SSH_CONNECT_MS;
+use super::forward::Forward;
 use super::masters::Masters;
 use super::noise::Noise;
 use super::ssh::{Ssh, lines};
@@ -76,6 +79,7 @@ const OVERRIDES: [(&str, &str); 9] = [
     ("loglevel QUIET", "-oLogLevel=ERROR"),
     ("loglevel SILENT", "-oLogLevel=ERROR"),
     ("remotecommand ", "-oRemoteCommand=none"),
+    // A UI requests them once it is connected.
     ("localforward ", "-oClearAllForwardings=yes"),
     ("remoteforward ", "-oClearAllForwardings=yes"),
     ("dynamicforward ", "-oClearAllForwardings=yes"),
@@ -96,11 +100,17 @@ pub struct Remote {
     asking: Asking,
     /// The program through which ssh and those of its jump hosts ask behind a screen.
     askpass: Option<PathBuf>,
-    masters: Masters,
+    masters: Arc<Masters>,
     /// The server's apex, once a connection has found it.
     apex: Arc<OnceLock<String>>,
     /// Whether commands can go through `sh`, once a connection has shown that.
     has_shell: Arc<OnceLock<bool>>,
+    is_for_ui: bool,
+    configured_forwards: Vec<Forward>,
+    /// The ports that the user has forwarded from the menu, in any session.
+    added_ports: Arc<Mutex<Vec<PortPair>>>,
+    /// The login of the session that the UI has just left.
+    kept_login: Arc<Mutex<Option<Hold>>>,
 }
 
 /// Where ssh asks for a password.
@@ -138,10 +148,38 @@ impl Remote {
             destination,
             asking: Asking::Terminal,
             askpass: None,
-            masters: Masters::new(&configured),
+            masters: Arc::new(Masters::new(&configured)),
             apex: Arc::default(),
             has_shell: Arc::default(),
+            is_for_ui: false,
+            configured_forwards: Forward::all_of(&configured),
+            added_ports: Arc::default(),
+            kept_login: Arc::default(),
         }
+    }
+
+    /// Internal: returns the same way for a UI, whose connections can forward ports.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_ui(self) -> Self {
+        Self {
+            is_for_ui: true,
+            ..self
+        }
+    }
+
+    pub(super) fn configured_forwards(&self) -> &[Forward] {
+        &self.configured_forwards
+    }
+
+    pub(super) fn added_ports(&self) -> MutexGuard<'_, Vec<PortPair>> {
+        lock(&self.added_ports)
+    }
+
+    /// Lets the next connection use the login of one that is about to end.
+    pub(super) fn keep_login(&self, link: &Link) {
+        let private = link.control.as_ref().filter(|control| control.is_private);
+        *lock(&self.kept_login) = private.and_then(Control::hold);
     }
 
     /// Returns the same way behind a screen: ssh does not ask the user anything.
@@ -193,8 +231,18 @@ impl Remote {
             ssh.process.watcher = Some(output.clone());
             return Ok(ssh);
         }
-        self.masters.set_dead(false);
+
         let limit = Duration::from_millis(Deadline::Handshake.scale(MASTER_MS));
+        let kept_login = lock(&self.kept_login).take();
+        if let Some(hold) = kept_login {
+            let mut ssh = self.spawn_through(command, Some(Arc::clone(&hold.control)))?;
+            if ssh.responds_within(limit).await {
+                return Ok(ssh);
+            }
+            ssh.kill().await;
+        }
+
+        self.masters.set_dead(false);
         // Behind a jump host's master, silence could be a question on the terminal.
         let counts_hops = matches!(self.asking, Asking::Nowhere);
         let exist = (self.masters).exist(&self.program, &self.destination, counts_hops);
@@ -227,25 +275,49 @@ impl Remote {
     async fn is_reachable(&self, limit: Duration) -> Result<bool, RemoteError> {
         let mut probing = self.clone().unattended();
         probing.options.push("-s".into());
+        probing.is_for_ui = false;
         Ok(probing.spawn("apex-probe")?.responds_within(limit).await)
     }
 
     fn spawn(&self, command: &str) -> Result<Ssh, RemoteError> {
+        self.spawn_through(command, self.control().map(Arc::new))
+    }
+
+    /// Chooses the master of the next ssh.
+    fn control(&self) -> Option<Control> {
+        if !self.is_for_ui || !self.masters.are_supported {
+            return None;
+        }
+        match self.masters.shared_path() {
+            Some(path) => Some(Control::shared(&self.program, &self.destination, path)),
+            None => Control::private(&self.program, &self.destination),
+        }
+    }
+
+    fn spawn_through(
+        &self,
+        command: &str,
+        control: Option<Arc<Control>>,
+    ) -> Result<Ssh, RemoteError> {
         let mut ssh = Command::new(&self.program);
         ssh.args(matches!(self.asking, Asking::Nowhere).then_some("-oBatchMode=yes"));
         ssh.arg("-T").args(&self.options);
+        // The first value of an option counts, so these override those that bypass a dead master.
+        ssh.args(control.iter().flat_map(|control| control.options()));
         ssh.args(self.masters.options(&self.program));
         ssh.args(["--", &self.destination.0, command]);
         if let Some(askpass) = &self.askpass {
             ssh.env("SSH_ASKPASS", askpass);
             ssh.env("SSH_ASKPASS_REQUIRE", "force");
         }
-        Ssh::spawn(ssh, matches!(self.asking, Asking::Terminal)).map_err(|source| {
-            RemoteError::Spawn {
-                program: self.program.clone(),
-                source,
-            }
-        })
+
+        let spawned = Ssh::spawn(ssh, matches!(self.asking, Asking::Terminal));
+        let mut ssh = spawned.map_err(|source| RemoteError::Spawn {
+            program: self.program.clone(),
+            source,
+        })?;
+        ssh.control = control;
+        Ok(ssh)
     }
 
     /// Internal: returns whether the server runs `sh`, once a connection has shown that.
@@ -298,6 +370,7 @@ impl Remote {
             Ok(mut link) => {
                 let warning = ssh.noise.warning.map(|it| lines(it.as_bytes()).concat());
                 link.warning = warning.map(|it| format!("{}: {it}", self.destination));
+                link.control = ssh.control;
                 ssh.process.detach();
                 Ok(link)
             }
@@ -402,6 +475,10 @@ impl Remote {
             printed,
         }
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 const fn proxy_command(is_started: bool) -> &'static str {

@@ -4,6 +4,7 @@ use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;
 use std::os::unix::net;
 use std::process::{ExitStatus, Stdio};
+use std::sync::Arc;
 use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -13,6 +14,7 @@ use tokio::process::{Child, ChildStderr, Command};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::control::Control;
 use super::noise::Noise;
 
 /// How long ssh may take to exit once it is of no use.
@@ -29,6 +31,7 @@ pub struct Ssh {
     pub(super) stream: UnixStream,
     pub(super) noise: Noise,
     pub(super) process: SshProcess,
+    pub(super) control: Option<Arc<Control>>,
 }
 
 #[derive(Debug)]
@@ -73,6 +76,7 @@ impl Ssh {
         Ok(Self {
             stream: UnixStream::from_std(ours)?,
             noise: Noise::new(),
+            control: None,
             process: SshProcess {
                 child,
                 stderr,

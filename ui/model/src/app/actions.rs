@@ -579,6 +579,9 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-S")
             .spare("Alt-Shift-S")
             .label("Switch session", "").menu("F S", "Open"),
+        call("forward-port", "", "reach a port of the server from this machine", ask_to_forward)
+            .label("Forward a port…", "ssh tunnel, port forwarding, localhost")
+            .menu(", f", "Tools").when("ssh"),
         call("take-over", "", "take over the session from another UI (a watcher's F2)",
             |_, ws| connection::take_over(ws)).in_acme("F2")
             .label("Take over the session", ""),
@@ -760,6 +763,22 @@ fn ask_to_duplicate(ui: &mut Router, ws: &mut Workspace) -> Result {
 fn ask_to_compare(ui: &mut Router, ws: &mut Workspace) -> Result {
     file_path(ws)?;
     let prompt = ArgumentPrompt::for_command("Compare with", "Compare", Answers::Path);
+    ui.overlays.dialogs.ask_for_argument(ws, prompt);
+    Ok(())
+}
+
+fn ask_to_forward(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let Some(server) = &ws.server else {
+        return miss("there is no server to forward a port from; connect with `apex --ssh HOST`");
+    };
+
+    let prompt = ArgumentPrompt {
+        title: format!("Forward a port of {server} (PORT or LOCAL:REMOTE)"),
+        purpose: Purpose::Forward,
+        tool: String::new(),
+        answers: Answers::Text,
+        present: None,
+    };
     ui.overlays.dialogs.ask_for_argument(ws, prompt);
     Ok(())
 }

@@ -15,7 +15,7 @@ use crate::backoff::Retry;
 use crate::browser::{BrowserEffect, BrowserEvent};
 use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
-use crate::remote::{LoginEffect, LoginEvent, Server};
+use crate::remote::{LoginEffect, LoginEvent, PortPair, Server};
 use crate::shutdown::Shutdown;
 use crate::spool::{Change, Recording};
 use crate::theme::Surroundings;
@@ -87,6 +87,9 @@ pub enum Event {
     /// Internal: ssh needs the user, in place of [`Self::Lost`] or before [`Self::Connected`].
     #[doc(hidden)]
     Login(LoginEvent),
+    /// Internal: a confirmation or a warning about forwarded ports.
+    #[doc(hidden)]
+    Forwarded(Result<String, String>),
 }
 
 /// Something that the front end must do.
@@ -168,6 +171,9 @@ pub enum Effect {
     /// Internal: act on [`Event::Login`].
     #[doc(hidden)]
     Login(LoginEffect),
+    /// Internal: forward a port over ssh, and report [`Event::Forwarded`].
+    #[doc(hidden)]
+    Forward(PortPair),
 }
 
 /// Why the UI ends, with a message for the user.

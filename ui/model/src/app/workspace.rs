@@ -135,6 +135,8 @@ pub(super) struct Workspace {
     pub(super) copying: Option<ViewId>,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
     pub(super) own_vim_keys: Option<bool>,
+    /// The name of the session's machine, if this UI reaches it over ssh.
+    pub(super) server: Option<String>,
     /// The buffers that `apex --wait` has started this UI for.
     pub(super) awaited: BTreeSet<BufferId>,
     /// Whether the user has given up editing them.
@@ -196,6 +198,7 @@ impl Workspace {
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
             own_vim_keys: None,
+            server: None,
             awaited: BTreeSet::new(),
             is_aborted: false,
 

@@ -96,7 +96,8 @@ impl Router {
             Event::Login(LoginEvent::Printed(text)) => {
                 self.overlays.protected.secret.on_login_output(text);
             }
-            Event::Failed(error) => ws.error(&error),
+            Event::Forwarded(Ok(message)) => ws.info(message),
+            Event::Failed(error) | Event::Forwarded(Err(error)) => ws.error(&error),
             Event::Due => {
                 self.macros.resume();
                 if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {

@@ -14,6 +14,7 @@ use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::wait::Manner;
 use crate::app::presence;
 use crate::app::screen::advice::Advisor;
+use crate::app::screen::file_row;
 use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::render::Layers;
 use crate::app::screen::sheet::Sheet;
@@ -146,6 +147,12 @@ impl Router {
         }
         if line.text.is_empty() && !ws.segments.is_empty() && !ws.has_panes() {
             line.text = tools::segments::as_status(ws);
+        }
+
+        // Otherwise the row of files names it.
+        let has_top_tag = ws.geometry.top_view().is_some();
+        if has_top_tag && let Some(server) = file_row::server(ws) {
+            line.text = format!("{} [{server}]", line.text).trim_start().into();
         }
         line
     }

@@ -15,6 +15,7 @@ use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
 const PROJECT_WIDTH_MAX: usize = 20;
+const SERVER_WIDTH_MAX: usize = 24;
 /// The room for tabs in a page, where they scroll.
 const SCROLLED_WIDTH: usize = 400;
 pub(crate) const UNSAVED: &str = "•";
@@ -142,7 +143,17 @@ fn project(ws: &Workspace) -> String {
         Some(name) => format!("{session}:{name}"),
         None => session.into(),
     };
-    shortened(&name, PROJECT_WIDTH_MAX)
+    let name = shortened(&name, PROJECT_WIDTH_MAX);
+    match server(ws) {
+        Some(server) => format!("{name} {server}"),
+        None => name,
+    }
+}
+
+/// Names the machine of a session that is reached over ssh.
+pub(crate) fn server(ws: &Workspace) -> Option<String> {
+    let name = shortened(ws.server.as_ref()?, SERVER_WIDTH_MAX);
+    Some(format!("on {name}"))
 }
 
 /// Returns a terminal's title, or a buffer's name with its directory if another has the same.

@@ -53,6 +53,7 @@ impl Excerpt {
             && !directory.is_some_and(|it| is_other_project(&state, it))
         {
             let mut shown = Box::new(Workspace::new(hello, ws.geometry.size));
+            shown.server.clone_from(&ws.server);
             shown.session.client.show_excerpt(state);
             shown.focus = windows::focus_view(shown.node());
             TerminalViews::default().follow_output(&mut shown);

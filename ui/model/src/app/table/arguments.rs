@@ -34,6 +34,8 @@ pub(crate) enum Purpose {
     SaveAs(ViewId),
     /// It is the value of a setting, for the project with a root or else for the user.
     Setting { key: String, root: Option<String> },
+    /// It is a port to forward over ssh.
+    Forward,
 }
 
 #[derive(Clone, Debug)]

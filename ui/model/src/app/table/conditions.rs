@@ -66,6 +66,7 @@ fn holds(
             ws.geometry.visible_windows().count() > 1 || ws.geometry.panes.shown.zoomed.is_some()
         }
         Condition::Browser => ws.geometry.is_browser && !ws.session.is_viewer(),
+        Condition::Ssh => ws.server.is_some(),
         Condition::Window(name) => {
             let compared = open.filter(|_open| is_side);
             let whole = compared.map(|open| &*open.record.description.name);

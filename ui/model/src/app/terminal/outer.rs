@@ -49,7 +49,7 @@ impl Outer {
     }
 }
 
-/// Returns `WINDOW - PROJECT [SESSION]`, after the mark of the first terminal that has one.
+/// Returns `WINDOW - PROJECT [SESSION on SERVER]`, after the first mark that a terminal has.
 fn title(ws: &Workspace) -> Option<String> {
     if ws.session.setting("title").and_then(truth) == Some(false) {
         return None;
@@ -66,11 +66,11 @@ fn title(ws: &Workspace) -> Option<String> {
     let names = [window.as_deref(), project].into_iter().flatten();
     let names: Vec<String> = names.filter(|name| !name.is_empty()).map(clean).collect();
     let mark = mark.map(|(_, mark)| format!("{mark} ")).unwrap_or_default();
-    let title = format!(
-        "{mark}{} [{}]",
-        names.join(" - "),
-        clean(&state.meta().label)
-    );
+    let mut session = clean(&state.meta().label);
+    if let Some(server) = &ws.server {
+        session = format!("{session} on {}", clean(server));
+    }
+    let title = format!("{mark}{} [{session}]", names.join(" - "));
     Some(title.trim_start().into())
 }
 

@@ -10,6 +10,7 @@ use apex_core::text::name;
 use super::list::item;
 use super::picker::{Picker, Unlisted};
 use crate::app::editor::complete::common_prefix;
+use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;
 use crate::app::settings;
@@ -97,12 +98,22 @@ pub(super) fn conclude(
     match &prompt.purpose {
         Purpose::Command(line) => complete(ws, prompt, line, answer).map(Some),
         Purpose::SaveAs(view) => save_as(ws, *view, answer).map(Some),
+        Purpose::Forward => forward(ws, answer).map(|()| None),
         Purpose::Setting { key, root: None } => settings::keep(ws, key, answer).map(|()| None),
         Purpose::Setting {
             key,
             root: Some(root),
         } => settings::keep_for_project(ws, root, key, answer).map(|()| None),
     }
+}
+
+fn forward(ws: &mut Workspace, answer: &str) -> Result {
+    let ports = answer.parse()?;
+    if ws.session.is_offline() {
+        return miss("cannot forward a port while offline; try again after reconnecting");
+    }
+    ws.effects.push(Effect::Forward(ports));
+    Ok(())
 }
 
 fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Intent> {
