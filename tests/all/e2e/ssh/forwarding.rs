@@ -133,17 +133,19 @@ fn a_port_in_use_is_a_warning_and_passes_to_the_next_ui() {
 }
 
 #[test]
-fn a_port_that_the_server_cannot_open_is_a_warning() {
+fn a_port_that_the_server_cannot_open_is_a_warning_beside_that_of_the_login() {
     let busy = serve();
     let machines = Machines::new(&format!(
         "ExitOnForwardFailure yes\nRemoteForward 127.0.0.1:{busy} 127.0.0.1:{busy}"
     ));
     // sshd binds both loopback addresses, and is content with either.
     let _other = TcpListener::bind(("::1", busy));
+    machines.write(".profile", "exit");
     let ui = machines.screen();
     ui.wait_for(&format!(
         "port {busy}: it is in use or not allowed on there"
     ));
+    ui.wait_for("APEX_LOGIN");
 }
 
 #[test]

@@ -228,12 +228,13 @@ impl Connection {
         }
     }
 
-    /// Forwards the user's ports through the connection that has just been made.
+    /// Forwards the user's ports through the connection that has just been made. Call it before
+    /// [`Self::take_warning`].
     pub(crate) fn open_ports(&mut self) {
         if let (Route::Ssh(remote), State::Up(link)) = (&self.route, &self.state) {
             let start = || Forwarder::start(remote.clone());
             let forwarder = self.forwarder.get_or_insert_with(start);
-            forwarder.connect(link.control.clone());
+            forwarder.connect(link);
         }
     }
 

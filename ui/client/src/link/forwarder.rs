@@ -15,6 +15,7 @@ use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
+use super::Link;
 use super::control::{Control, ControlError};
 use super::forward::Forward;
 use super::remote::Remote;
@@ -36,8 +37,11 @@ pub(super) struct Forwarder {
 }
 
 enum Order {
-    /// There is a new connection, whose ssh may have a control socket.
-    Connect(Option<Arc<Control>>),
+    /// There is a new connection.
+    Connect {
+        control: Option<Arc<Control>>,
+        login_warning: Option<String>,
+    },
     Disconnect,
     Add(PortPair),
 }
@@ -118,8 +122,12 @@ impl Forwarder {
         }
     }
 
-    pub(super) fn connect(&self, control: Option<Arc<Control>>) {
-        self.orders.send(Order::Connect(control)).ok();
+    pub(super) fn connect(&self, link: &Link) {
+        let order = Order::Connect {
+            control: link.control.clone(),
+            login_warning: link.warning.clone(),
+        };
+        self.orders.send(order).ok();
     }
 
     pub(super) fn disconnect(&self) {
@@ -154,15 +162,19 @@ impl Ports {
                 order = orders.recv() => order,
                 () = sleep(Duration::from_millis(retry_ms)), if must_retry => {
                     retry_ms = RETRY_MS_MAX.min(2 * retry_ms);
-                    self.open_all().await;
+                    self.open_all(None).await;
                     continue;
                 }
             };
 
             match order {
-                Some(Order::Connect(control)) => {
+                Some(Order::Connect {
+                    control,
+                    login_warning,
+                }) => {
                     retry_ms = RETRY_MS_MIN;
                     self.connect(control).await;
+                    self.open_all(login_warning).await;
                 }
                 Some(Order::Disconnect) => self.disconnect().await,
                 Some(Order::Add(ports)) => {
@@ -189,7 +201,6 @@ impl Ports {
 
         self.control = control;
         self.is_connected = true;
-        self.open_all().await;
     }
 
     /// The ssh of a lost connection can run for minutes, so it has to give its ports up. The
@@ -208,8 +219,9 @@ impl Ports {
         }
     }
 
-    /// Opens what is not open, and reports the changes in one message.
-    async fn open_all(&mut self) {
+    /// Opens what is not open, and reports the changes in one message. That takes the place of
+    /// the `login_warning` on the screen, so it repeats it.
+    async fn open_all(&mut self, login_warning: Option<String>) {
         let mut warnings = Vec::new();
         let mut recovered = Vec::new();
         for index in 0..self.entries.len() {
@@ -238,8 +250,9 @@ impl Ports {
             if self.control.is_some() {
                 warnings.push("apex keeps trying".into());
             }
+            warnings.extend(login_warning);
             self.reports.send(Err(warnings.join("; "))).ok();
-        } else if !recovered.is_empty() {
+        } else if !recovered.is_empty() && login_warning.is_none() {
             let message = format!("now forwarding {}", recovered.join(", "));
             self.reports.send(Ok(message)).ok();
         }
