@@ -103,7 +103,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-V, Ctrl-Shift-V")
             .spare("Shift-Insert")
             .label("Paste", "").menu("E p", "Clipboard").listed(CONTEXT).when("text|terminal"),
-        edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text or leave",
+        edit("escape", "Esc", "cancel or deselect; in a tag, select typed text or leave",
             Edit::Escape)
             .reserved()
             .label("Cancel or deselect", ""),
