@@ -115,7 +115,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
         assert_eq!(count("apex:tool/desk@1.3.0"), Some(36));
         assert_eq!(count("apex:tool/desk@1.4.0"), Some(38));
-        assert_eq!(count("apex:tool/desk@1.5.0"), Some(51));
+        assert_eq!(count("apex:tool/desk@1.5.0"), Some(53));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

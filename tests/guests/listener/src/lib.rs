@@ -7,7 +7,8 @@
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::{
     Call, Event, Level, Progress, RequestEvent, Result, ServiceCall, Tool, answers, consoles, desk,
-    diagnostics, files, hovers, input, log, overlays, project, questions, repository, services, viewports,
+    diagnostics, files, hovers, input, log, overlays, project, questions, repository, services,
+    viewports,
 };
 
 #[derive(Default)]
