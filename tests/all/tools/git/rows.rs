@@ -43,12 +43,20 @@ fn selected_files_are_staged_together_and_so_are_successive_ones() {
     let staged = |editor: &Editor| editor.home.git_output(&["diff", "--cached", "--name-only"]);
 
     // The range passes the heading of the new files.
-    editor.ui.keys(&format!("jj{SHIFT_DOWN}{SHIFT_DOWN}x"));
-    editor.ui.wait_for("nothing was discarded");
-    editor.ui.keys("s");
+    editor.ui.keys(&format!("jj{SHIFT_DOWN}{SHIFT_DOWN}s"));
     editor.ui.wait_for("Staged 2");
     assert_eq!(staged(&editor), "c\nd\n");
 
     editor.ui.keys("ss");
     editor.ui.wait_for("Staged 4");
+}
+
+#[test]
+fn selected_files_of_different_sections_are_not_discarded_together() {
+    let mut editor = show_status();
+    editor.ui.keys(&format!("jj{SHIFT_DOWN}{SHIFT_DOWN}x"));
+    editor.ui.wait_for("nothing was discarded");
+
+    let status = editor.home.git_output(&["status", "--short"]);
+    assert_eq!(status, " M a\n M b\n M c\n?? d\n");
 }
