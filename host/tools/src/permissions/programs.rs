@@ -162,9 +162,11 @@ pub(crate) fn is_program(path: &Path) -> bool {
     metadata.is_ok_and(|data| data.is_file() && data.permissions().mode() & 0o111 != 0)
 }
 
+/// The alternate form is for logs. It hides the values of variables, which can be secrets.
 impl std::fmt::Display for Program {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         for (name, value) in &self.environment {
+            let value = if f.alternate() { "…" } else { value };
             write!(f, "{name}={value} ")?;
         }
         let (line, directory) = (self.words.join(" "), self.directory.display());

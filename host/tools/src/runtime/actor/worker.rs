@@ -348,7 +348,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 }
                 Effect::StartChild(id) => {
                     let child = guest.children.get(id).expect("the import has added it");
-                    self.config.log(&format!("runs {}", child.launch.program));
+                    self.config.log(&format!("runs {:#}", child.launch.program));
                     let mut variables = Vec::new();
                     if let Some(command) = command.map(ExecId::new) {
                         variables.push(caller::tool_variable(self.config.session, command));

@@ -32,7 +32,7 @@ pub(super) fn start(guest: &mut Guest, launch: Launch, takes_focus: bool) -> Res
     guest
         .identity
         .log
-        .push_host(&format!("runs {} in a terminal", launch.program));
+        .push_host(&format!("runs {:#} in a terminal", launch.program));
     let port = guest.identity.port.clone();
     guest.start_stream(launch.trusted_root, |stream| async move {
         stream.close_input();
