@@ -11,6 +11,7 @@ use super::origin::Commands;
 use crate::ids::{BufferId, Version, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
+use crate::model::records::OUTPUT_TERMINAL;
 use crate::protocol::v2::extension::shell::BUILD_WINDOW;
 use crate::replica::anchor::Revision;
 use crate::replica::windows;
@@ -57,9 +58,18 @@ pub(crate) struct List {
 
 fn scratch_buffers<'a>(env: &'a Env<'_>) -> impl Iterator<Item = (BufferId, &'a Buffer)> {
     let state = env.state();
-    state.buffers().filter(|(id, buffer)| {
-        buffer.kind() == BufferKind::Scratch && state.term(id.term()).is_none()
+    state.texts().filter(|(id, buffer)| {
+        let is_shell = state.term(id.term()).is_some() && !is_command_terminal(env, *id);
+        buffer.kind() == BufferKind::Scratch && !is_shell
     })
+}
+
+/// Returns whether a buffer is a terminal in which a tool runs one command, such as a task. Unlike
+/// in a shell, all of its text is that command's output.
+pub(crate) fn is_command_terminal(env: &Env<'_>, buffer: BufferId) -> bool {
+    let state = env.state();
+    let mut windows = state.windows_of(buffer).filter_map(|id| state.window(id));
+    windows.any(|window| OUTPUT_TERMINAL.get(window).is_some())
 }
 
 impl Output {

@@ -17,6 +17,7 @@ use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::escapes;
 use crate::exec::location::{self, Location};
+use crate::exec::output::is_command_terminal;
 use crate::ids::{ViewId, WindowId};
 use crate::model::buffer::{Buffer, is_errors_name};
 use crate::model::decoration::Diagnostic;
@@ -204,11 +205,14 @@ impl Step {
                 return Ok(());
             }
         };
-        let Ok((_, buffer)) = cx.env.buffer(list) else {
+        let Ok((id, buffer)) = cx.env.buffer(list) else {
             return self.try_next_source(cx);
         };
         let (text, dot) = (buffer.text(), cx.env.dot(list));
-        let screen = cx.env.terminal(list).map(|(_, term)| term.screen());
+        let screen = match is_command_terminal(&cx.env, id) {
+            true => Some(0),
+            false => cx.env.terminal(list).map(|(_, term)| term.screen()),
+        };
         let first = text.line_of(screen.unwrap_or_else(|| cx.runtime.output.start(buffer)));
         let (line, end) = (text.line_of(dot.q0), text.line_of(text.len()) + 1);
         let is_unvisited = dot.is_empty() && (dot.q0 == text.len() || screen.is_some());
