@@ -50,6 +50,7 @@ mod scripts;
 mod sharing;
 mod spell;
 mod syntax;
+mod tasks;
 mod templates;
 mod terminals;
 mod testing;

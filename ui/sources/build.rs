@@ -22,6 +22,7 @@ const PATHS: &[&str] = &[
     "plugins/script",
     "plugins/sdks",
     "plugins/syntax",
+    "plugins/task",
     "plugins/templates",
     "plugins/test",
     "plugins/tidy",

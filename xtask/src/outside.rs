@@ -28,14 +28,15 @@ pub(crate) struct Need {
 
 pub(crate) const NEEDS: &[Need] = &[
     Need {
-        what: "pytest and debugpy",
+        what: "pytest, debugpy, npm or make",
         tests: &[
             "docs::walkthrough::guide::debugging_code",
             "docs::walkthrough::guide::testing_code",
             "tools::debug::",
+            "tools::tasks::",
             "tools::testing::",
         ],
-        programs: "python3",
+        programs: "make node npm python3",
         install: toolchain::require_python_tools,
     },
     Need {
@@ -74,7 +75,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::scripts::passwords::ssh_",
             "web::commands::a_remote_session_",
         ],
-        programs: "fish ssh /usr/sbin/sshd",
+        programs: "fish ssh /usr/sbin/sshd zsh",
         install: || Ok(()),
     },
     Need {

@@ -58,7 +58,8 @@ for name; do
   prefix=$folder/$name
   case $name in
   python) from_pypi pytest==9.0.2 debugpy==1.8.23 ;;
-  node) from_npm vitest@3.2.4 jest@30.2.0 ;;
+  django) from_pypi django==5.1.15 ;;
+  node) from_npm vitest@3.2.4 jest@30.2.0 mocha@11.7.5 ava@6.4.1 ;;
   go-cache) fill_go_cache ;;
   dlv) sh "$here/conda.sh" "$prefix" delve=1.26 dlv ;;
   # Debian 12's gdb has no debug adapter.

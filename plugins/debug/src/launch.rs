@@ -7,7 +7,6 @@ mod adapters;
 mod path;
 mod workspace;
 
-mod fields;
 mod generated;
 
 mod configuration;
@@ -17,7 +16,6 @@ mod c;
 mod cargo;
 mod inputs;
 mod plan;
-mod variables;
 
 mod remote;
 
@@ -26,7 +24,6 @@ mod native;
 mod plain;
 mod python;
 mod target;
-mod task;
 
 mod testing;
 
@@ -35,6 +32,8 @@ mod automatic;
 mod tests;
 
 use apex_sdk::{Error, Result};
+use runners::tasks_file::TasksFile;
+use runners::variables::Variables;
 use runners::vscode::Settings;
 use serde_json::Value;
 
@@ -45,7 +44,6 @@ use adapters::{Adapter, Adapters, Prepare};
 use configuration::Configuration;
 use target::Subject;
 use testing::Chosen;
-use variables::Variables;
 use workspace::Workspace;
 
 /// Builds the program, and returns how to debug it. `say` receives the output of the build.
@@ -73,7 +71,7 @@ pub async fn plan(target: &Target, say: &dyn Fn(&str)) -> Result<Plan> {
     }
     target.consent.require(&configuration).await?;
     if let Some(label) = configuration.take::<String>("preLaunchTask")? {
-        task::run(&workspace, &variables, &label).await?;
+        run_task(&workspace, &variables, &label).await?;
     }
     let mut plan = match adapter.prepare {
         Some(Prepare::Python) => python::plan(&workspace, adapter, &variables, configuration).await,
@@ -97,10 +95,26 @@ async fn settings(variables: &mut Variables) -> Option<Settings> {
     settings.outer.clone_from(&variables.environment);
     for key in ["python.defaultInterpreterPath", "python.pythonPath"] {
         if variables.python.is_none() {
-            variables.python = settings.interpreter(key).await;
+            variables.python = settings.interpreter(key);
         }
     }
     Some(settings)
+}
+
+/// Runs a configuration's `preLaunchTask`.
+async fn run_task(workspace: &Workspace<'_>, variables: &Variables, label: &str) -> Result {
+    let steps = TasksFile::load(&variables.folder)?.steps(label, variables)?;
+    if let Some(endless) = steps.iter().find(|step| step.is_background) {
+        return Err(Error::failed(format!(
+            "the task {:?} runs in the background, which is not supported",
+            endless.label
+        )));
+    }
+
+    for step in steps {
+        workspace.build(&step.program).await?;
+    }
+    Ok(())
 }
 
 /// Returns none unless the subject is run by a test runner.

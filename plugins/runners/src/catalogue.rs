@@ -1,17 +1,27 @@
-//! The built-in runners and the user's, and the choice among them.
+//! The built-in runners, the user's and the project's, and the choice among them.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apex_sdk::files;
+use apex_sdk::{Error, files};
 use serde::{Deserialize, Serialize};
 
-use crate::definitions::definitions;
+use crate::definitions::{BuiltIn, definitions};
+use crate::evidence::{self, evidence, is_marker};
 use crate::names::Test;
 use crate::package::{Package, Source};
-use crate::runner::{Naming, Runner, is_named};
-use crate::{cargo, disk};
+use crate::runner::{Naming, Rank, Runner};
+use crate::scripts::Scripts;
+use crate::test_script::TestScript;
+use crate::{cargo, disk, managers};
+
+const BUILT_IN: BuiltIn = BuiltIn {
+    extended: include_str!("runners.toml"),
+    replaceable: include_str!("declared.toml"),
+};
+/// A project's own runners, relative to its root.
+const PROJECT_FILE: &str = ".apex/test.toml";
 
 /// The files in these are not the project's own tests.
 const FOREIGN: [&str; 5] = [
@@ -30,15 +40,32 @@ pub struct Row {
     pub test: Test,
 }
 
-/// The user's come first.
+/// The project's come first, and then the user's.
 #[derive(Clone)]
 pub struct Runners(Vec<Rc<Runner>>);
 
 impl Runners {
+    /// Adds the runners of the user's file, and those of a project. Do not start one before that
+    /// project is trusted.
+    pub fn of_project(root: &str, user_path: &str, user_text: &str) -> apex_sdk::Result<Self> {
+        let invalid = |path: &str, why| Error::failed(format!("{path}: {why}"));
+        let users = Self::with(user_text).map_err(|why| invalid(user_path, why))?;
+
+        let path = disk::join(root, PROJECT_FILE);
+        if !disk::is_file(&path) {
+            return Ok(users);
+        }
+        Self::with_all(&[user_text, &disk::try_read(&path)?]).map_err(|why| invalid(&path, why))
+    }
+
     /// Adds the runners of a configuration file. Its keys replace those of a built-in runner.
     pub fn with(text: &str) -> Result<Self, String> {
+        Self::with_all(&[text])
+    }
+
+    fn with_all(files: &[&str]) -> Result<Self, String> {
         let mut runners = Vec::new();
-        for (name, runner) in definitions("runner", include_str!("runners.toml"), text)? {
+        for (name, runner) in definitions("runner", &BUILT_IN, files)? {
             Runner::check(&runner).map_err(|why| format!("runner.{name}: {why}"))?;
             runners.push(Rc::new(Runner { name, ..runner }));
         }
@@ -67,105 +94,140 @@ impl Runners {
         files.retain(|path| {
             let inner = disk::inside(root, path).unwrap_or_default();
             let is_foreign = |name: &str| name.starts_with('.') || FOREIGN.contains(&name);
-            let runner = self.0.iter().position(|it| marks_package(it, path));
-            runner.is_some()
+            let marked = Vec::from_iter(self.0.iter().map(|it| marks_package(it, path)));
+            marked.contains(&true)
                 && !inner.split('/').any(is_foreign)
-                && seen.insert((disk::parent(path).to_owned(), runner))
+                && seen.insert((disk::parent(path).to_owned(), marked))
         });
         files
     }
 
-    /// Returns the package of a file from [`Self::sample`].
-    pub fn package_with(&self, path: &str) -> Option<Package> {
-        let runner = self.0.iter().find(|it| marks_package(it, path))?;
-        if runner.is_for(path) {
-            return Some(self.source(path).ok()?.package);
-        }
+    /// Returns the packages of a file from [`Self::sample`].
+    pub fn packages_with(&self, path: &str) -> Vec<Package> {
         let directory = disk::parent(path);
+        if disk::name(path) == "package.json" {
+            return self.scripted(directory);
+        }
+
+        let Some(runner) = self.0.iter().find(|runner| marks_package(runner, path)) else {
+            return Vec::new();
+        };
+        if runner.is_for(path) {
+            let package = self.source(path).ok().map(|source| source.package);
+            return Vec::from_iter(package.filter(|it| marks_package(&it.runner, path)));
+        }
+
         let is_excluded = runner.naming == Naming::Cargo && cargo::is_excluded(directory);
-        (!is_excluded).then(|| Package {
-            runner: Rc::clone(runner),
-            directory: directory.into(),
-        })
+        if is_excluded || evidence(runner, path).is_none() {
+            return Vec::new();
+        }
+        vec![package(runner, directory)]
+    }
+
+    /// Reduces the packages that a project's files belong to, so that each test runs once.
+    pub fn distinct(&self, packages: Vec<Package>) -> Vec<Package> {
+        let mut packages = Vec::from_iter(packages.into_iter().map(|it| self.as_a_whole(it)));
+        // pytest also runs the tests that are written for unittest, so it comes first and stays.
+        packages.sort_by_key(|package| {
+            let is_usual = package.runner.rank == Rank::Usual;
+            (
+                package.directory.clone(),
+                !is_usual,
+                package.runner.name.clone(),
+            )
+        });
+        packages.dedup_by(|next, kept| {
+            let are_python = [&next, &kept].map(|it| it.runner.naming) == [Naming::Pytest; 2];
+            next.directory == kept.directory && (are_python || next.runner.name == kept.runner.name)
+        });
+
+        let all = packages.clone();
+        packages.retain(|package| !all.iter().any(|other| is_replaced_by(package, other)));
+        packages
+    }
+
+    /// Returns what runs all tests of a package: its own script, if that hides its runner.
+    pub fn as_a_whole(&self, package: Package) -> Package {
+        if !package.runner.follows_script() {
+            return package;
+        }
+        let mut scripted = self.scripted(&package.directory).into_iter();
+        scripted
+            .find(|own| own.runner.is_whole_script())
+            .unwrap_or(package)
     }
 
     /// Returns a file with its runner and its package.
     pub fn source(&self, path: &str) -> Result<Source, String> {
-        let name = path.rsplit('/').next().unwrap_or_default();
-        let fitting = self.0.iter().filter(|it| it.is_for(path));
-        let ranked = fitting.filter_map(|it| Some((Reverse(evidence(it, path)?), it)));
-        let Some((_, runner)) = ranked.min_by_key(|it| it.0) else {
+        let name = disk::name(path);
+        let fitting = self.0.iter().filter(|runner| runner.is_for(path));
+        let ranked = fitting.filter_map(|runner| Some((Reverse(evidence(runner, path)?), runner)));
+        let Some((_, runner)) = ranked.min_by_key(|(rank, _)| *rank) else {
             return Err(format!(
                 "no test runner is set up for {name}; see `Help running-tests`"
             ));
         };
-        let directory = match root(runner, path) {
-            Some(marker) => disk::parent(&marker).into(),
-            None if cfg!(target_family = "wasm") => files::root(path).map_err(|it| it.message)?,
+
+        let directory = match evidence::root(runner, path) {
+            Some(directory) => directory,
+            None if disk::IS_TOOL => files::root(path).map_err(|error| error.message)?,
             None => disk::parent(path).into(),
         };
-        let package = Package {
-            runner: Rc::clone(runner),
-            directory,
-        };
         let missing = || format!("{name} is in no package; check {}", runner.roots.join(", "));
-        package.source(path).ok_or_else(missing)
+        package(runner, &directory).source(path).ok_or_else(missing)
+    }
+
+    /// Returns the runners that a directory's `test` script starts, or else the one for any script.
+    fn scripted(&self, directory: &str) -> Vec<Package> {
+        let all = self.0.iter();
+        let mut found = Vec::from_iter(all.filter(|it| TestScript::find(it, directory).is_some()));
+        if found.is_empty() && Scripts::of(directory).has_test() {
+            found.extend(self.0.iter().find(|runner| runner.is_whole_script()));
+        }
+
+        // A runner that is `like` another is started by the same program.
+        found.dedup_by_key(|runner| runner.programs.clone());
+        Vec::from_iter(found.into_iter().map(|runner| package(runner, directory)))
+    }
+}
+
+fn package(runner: &Rc<Runner>, directory: &str) -> Package {
+    Package {
+        runner: Rc::clone(runner),
+        directory: directory.into(),
     }
 }
 
 fn marks_package(runner: &Runner, path: &str) -> bool {
-    runner.suggests_tests(path)
-        && (runner.is_for(path) || runner.roots.iter().any(|it| is_named(path, it)))
+    runner.suggests_tests(path) && (runner.is_for(path) || is_marker(runner, path))
 }
 
-/// Returns the files above a path that mark the root of a package, the nearest first.
-fn roots(runner: &Runner, path: &str) -> impl Iterator<Item = String> {
-    let files = |directory| {
-        disk::list(directory)
-            .into_iter()
-            .map(move |it| disk::join(directory, &it))
-    };
-    let all = disk::ancestors(disk::parent(path)).flat_map(files);
-    all.filter(|file| runner.roots.iter().any(|it| is_named(file, it)))
-}
-
-/// Returns the nearest root, unless its package leaves its tests to a configuration above it.
-fn root(runner: &Runner, path: &str) -> Option<String> {
-    let shared = runner.mention.as_ref().and_then(|word| {
-        let owner =
-            roots(runner, path).find(|it| is_configuration(it, word) || mentions(it, word))?;
-        let mut beside =
-            roots(runner, &owner).take_while(|it| disk::parent(it) == disk::parent(&owner));
-        beside.find(|it| is_configuration(it, word))
-    });
-    shared.or_else(|| roots(runner, path).next())
-}
-
-fn is_configuration(file: &str, word: &str) -> bool {
-    is_named(file, &format!("{word}.*"))
-}
-
-fn mentions(file: &str, word: &str) -> bool {
-    // A quote tells a dependency, an import or a script from a name such as `jest-dom`.
-    let forms = [
-        format!("\"{word}\""),
-        format!("'{word}'"),
-        format!("\"{word} "),
-    ];
-    disk::read(file).is_some_and(|text| forms.iter().any(|it| text.contains(it)))
-}
-
-/// Returns a number that is higher the nearer to a file its runner is mentioned.
-fn evidence(runner: &Runner, path: &str) -> Option<usize> {
-    let Some(word) = &runner.mention else {
-        return Some(usize::MAX);
-    };
-    if mentions(path, word) {
-        return Some(usize::MAX);
+/// Returns whether a project's run leaves a package out because it has the other.
+fn is_replaced_by(package: &Package, other: &Package) -> bool {
+    let is_javascript = |runner: &Runner| runner.is_whole_script() || !runner.programs.is_empty();
+    if package.runner.rank == Rank::Last && !package.runner.is_whole_script() {
+        // A target of make starts the runners that are known, and often those of other Makefiles.
+        let is_outer = disk::inside(&other.directory, &package.directory).is_some();
+        let is_first =
+            other.directory == package.directory && other.runner.name < package.runner.name;
+        return other.runner.rank != Rank::Last || is_outer || is_first;
     }
-    let is_own = |file: &str| is_configuration(file, word);
-    let markers = roots(runner, path).filter(|it| is_own(it) || mentions(it, word));
-    markers
-        .map(|it| disk::parent(&it).len() + usize::from(is_own(&it)))
-        .max()
+    if !is_javascript(&package.runner) || !is_javascript(&other.runner) {
+        return false;
+    }
+
+    if package.directory == other.directory {
+        // The user has given the script's runner another command.
+        return package.runner.is_whole_script() && !other.runner.is_whole_script();
+    }
+    if disk::inside(&package.directory, &other.directory).is_some() {
+        // Such a script only runs those of the workspace's packages.
+        return package.runner.is_whole_script() && managers::is_workspace(&package.directory);
+    }
+
+    // An example or a benchmark, whose dependencies nobody has installed.
+    disk::inside(&other.directory, &package.directory).is_some()
+        && Scripts::of(&other.directory).has_test()
+        && !disk::ancestors(&other.directory).any(managers::is_workspace)
+        && !disk::exists(&disk::join(&package.directory, "node_modules"))
 }

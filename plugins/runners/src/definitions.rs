@@ -1,5 +1,6 @@
 //! Tables of definitions, such as runners or debug adapters, that a user's file extends.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use apex_sdk::formats::at_line;
@@ -8,24 +9,51 @@ use toml::Table;
 
 type Tables = BTreeMap<String, Table>;
 
-/// Returns the tables `[SECTION.NAME]` of both files, the user's first. The user's keys replace
-/// those of a built-in table with that name, and `like` names one that supplies missing keys.
+/// The texts of the definitions that come with a tool.
+pub struct BuiltIn<'a> {
+    pub extended: &'a str,
+    /// Earlier releases left these names to users, so a complete table replaces one as a whole.
+    /// They come last, in the order of this text.
+    pub replaceable: &'a str,
+}
+
+/// Returns the tables `[SECTION.NAME]` of all files, those of later ones first. A later file's keys
+/// replace those of a table with the same name, and `like` names a built-in table that supplies
+/// missing keys.
 pub fn definitions<T: DeserializeOwned>(
     section: &str,
-    built_in: &str,
-    user: &str,
+    built_in: &BuiltIn<'_>,
+    files: &[&str],
 ) -> Result<Vec<(String, T)>, String> {
-    let defaults = parse(section, built_in)?;
+    let replaceable = parse(section, built_in.replaceable)?;
+    let mut defaults = parse(section, built_in.extended)?;
+    defaults.extend(replaceable.clone());
+
     let mut tables = defaults.clone();
-    for (name, table) in parse(section, user)? {
-        tables.entry(name).or_default().extend(table);
+    // The number of the file that has added each table.
+    let mut origins = BTreeMap::new();
+    for (text, number) in files.iter().zip(1..) {
+        for (name, table) in parse(section, text.trim_start_matches('\u{feff}'))? {
+            let has = |key| table.contains_key(key);
+            let is_complete = has("like") || has("files") && has("command");
+            if is_complete && replaceable.contains_key(&name) {
+                tables.remove(&name);
+            }
+
+            if !tables.contains_key(&name) {
+                origins.insert(name.clone(), number);
+            }
+            tables.entry(name).or_default().extend(table);
+        }
     }
+
     let mut all = Vec::new();
     for (name, table) in tables {
         let value = define(table, &defaults).map_err(|why| format!("{section}.{name}: {why}"))?;
         all.push((name, value));
     }
-    all.sort_by_key(|it| defaults.contains_key(&it.0));
+    let position = |name: &str| built_in.replaceable.find(&format!("[{section}.{name}]"));
+    all.sort_by_key(|(name, _)| (Reverse(origins.get(name)), position(name)));
     Ok(all)
 }
 

@@ -2,6 +2,7 @@
 
 use apex_sdk::{Error, Result, directories, files};
 
+const NOTHING: u32 = 0;
 const REGULAR_FILE: u32 = 1;
 pub(crate) const IS_TOOL: bool = cfg!(target_family = "wasm");
 
@@ -20,6 +21,13 @@ pub fn is_file(path: &str) -> bool {
     match IS_TOOL {
         true => files::kind(path) == Ok(REGULAR_FILE),
         false => std::path::Path::new(path).is_file(),
+    }
+}
+
+pub fn exists(path: &str) -> bool {
+    match IS_TOOL {
+        true => files::kind(path).is_ok_and(|kind| kind != NOTHING),
+        false => std::path::Path::new(path).exists(),
     }
 }
 
@@ -73,4 +81,14 @@ pub fn join(directory: &str, path: &str) -> String {
         }
     }
     joined
+}
+
+pub fn name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or_default()
+}
+
+/// Returns the extension with its dot.
+pub fn extension(path: &str) -> &str {
+    let name = name(path);
+    name.rfind('.').map_or("", |dot| &name[dot..])
 }

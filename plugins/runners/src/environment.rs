@@ -5,7 +5,15 @@
 
 use std::collections::BTreeMap;
 
+use apex_sdk::program::Program;
+
 pub type Environment = BTreeMap<String, String>;
+
+/// Returns the variables that programs get in a directory.
+pub async fn inherited(directory: &str) -> apex_sdk::Result<Environment> {
+    let listing = Program::new(&["/usr/bin/env", "-0"], directory);
+    Ok(parse(&listing.text().await?))
+}
 
 /// Reads `NAME=VALUE` pairs that are separated by NUL.
 pub fn parse(all: &str) -> Environment {

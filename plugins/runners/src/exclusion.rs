@@ -13,7 +13,7 @@ pub fn exclusion(package: &Package, test: &Test) -> Option<String> {
         let (condition, setting) = match package.runner.naming {
             Naming::Go => (build_constraint(&text, test)?, "go.testTags"),
             Naming::Cargo => (attribute(&text, test)?, "rust-analyzer.cargo.features"),
-            Naming::Titles | Naming::Pytest => return None,
+            Naming::Titles | Naming::Pytest | Naming::Java => return None,
         };
         let file = disk::inside(&package.directory, &path)?;
         Some(format!(

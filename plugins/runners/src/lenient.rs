@@ -170,7 +170,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate as runners;
 
     lenient_types! {
         struct Step {

@@ -74,7 +74,7 @@ pub fn scan(runner: &Runner, file: &Test, text: &str) -> Vec<Item> {
         let is_addressable = match runner.naming {
             // A subtest in a helper function has no known parent.
             Naming::Go => !open.is_empty() || lines[first].indent == 0,
-            Naming::Titles | Naming::Pytest | Naming::Cargo => parent.is_group,
+            Naming::Titles | Naming::Pytest | Naming::Cargo | Naming::Java => parent.is_group,
         };
         if !is_addressable || open.len() == DEPTH_MAX {
             continue;
@@ -89,7 +89,7 @@ pub fn scan(runner: &Runner, file: &Test, text: &str) -> Vec<Item> {
                 name.split('/')
                     .map(|it| it.replace(char::is_whitespace, "_")),
             ),
-            Naming::Titles | Naming::Pytest | Naming::Cargo => test.names.push(name),
+            Naming::Titles | Naming::Pytest | Naming::Cargo | Naming::Java => test.names.push(name),
         }
         let item = Item {
             test,

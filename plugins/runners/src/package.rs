@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use crate::names::{self, Test};
+use crate::names::{self, ANY, Test};
 use crate::outline::{self, Item};
-use crate::runner::{Naming, Runner};
-use crate::{cargo, disk};
+use crate::runner::{Naming, Runner, is_named};
+use crate::{cargo, disk, java};
 
 /// Keeps a command line below the 64 KiB that a tool may use.
 const NAMES_LEN_MAX: usize = 16 << 10;
@@ -63,7 +63,7 @@ impl Package {
     pub fn source(&self, path: &str) -> Option<Source> {
         let file = disk::inside(&self.directory, path).filter(|_| self.runner.is_for(path))?;
         let (unit, names) = match self.runner.naming {
-            Naming::Titles | Naming::Pytest => (file.into(), Vec::new()),
+            Naming::Titles | Naming::Pytest | Naming::Java => (file.into(), Vec::new()),
             Naming::Go if file.contains('/') => return None,
             Naming::Go => (String::new(), Vec::new()),
             Naming::Cargo => {
@@ -86,7 +86,7 @@ impl Package {
         let unit = disk::join(&self.directory, &test.unit);
         let mut files = Vec::new();
         match self.runner.naming {
-            Naming::Titles | Naming::Pytest => {}
+            Naming::Titles | Naming::Pytest | Naming::Java => {}
             Naming::Go => {
                 let names = disk::list(&unit)
                     .into_iter()
@@ -138,7 +138,7 @@ impl Package {
             len += next.unit.len() + self.pattern(next).len();
             let is_shared = len < NAMES_LEN_MAX
                 && self.template(one) == self.template(next)
-                && (one.unit == next.unit || self.runner.naming == Naming::Pytest);
+                && (one.unit == next.unit || self.can_mix(one, next));
             if !is_shared {
                 len = 0;
             }
@@ -152,7 +152,11 @@ impl Package {
         let Some(first) = tests.first() else {
             return self.runner.package.clone();
         };
-        let pattern = Vec::from_iter(tests.iter().map(|it| self.pattern(it))).join("|");
+        let separator = match self.runner.naming {
+            Naming::Java => ",",
+            Naming::Titles | Naming::Pytest | Naming::Go | Naming::Cargo => "|",
+        };
+        let pattern = Vec::from_iter(tests.iter().map(|it| self.pattern(it))).join(separator);
         let mut words = Vec::new();
         let mut has_harness = true;
         for word in self.template(first) {
@@ -168,6 +172,33 @@ impl Package {
             }
         }
         words
+    }
+
+    /// Returns the options that run a class's test in the classes that inherit it, if the runner
+    /// has any.
+    pub fn inheritors(&self, test: &Test) -> Vec<String> {
+        let words = self.runner.inheritors.iter();
+        words.map(|word| self.fill(word, test, "")).collect()
+    }
+
+    /// Returns whether one start of the runner can have these tests of different units.
+    fn can_mix(&self, one: &Test, other: &Test) -> bool {
+        match self.runner.naming {
+            Naming::Pytest => true,
+            Naming::Java => self.module(one) == self.module(other),
+            Naming::Titles | Naming::Go | Naming::Cargo => false,
+        }
+    }
+
+    /// Returns the part of a workspace that has a test, relative to the package.
+    fn module<'a>(&self, test: &'a Test) -> &'a str {
+        let is_root = |name: &String| self.runner.roots.iter().any(|glob| is_named(name, glob));
+        let mut above = disk::ancestors(disk::parent(&test.unit));
+        let module = above.find(|inner| {
+            let names = disk::list(&disk::join(&self.directory, inner));
+            names.iter().any(is_root)
+        });
+        module.unwrap_or(".")
     }
 
     /// Returns what to run to repeat some results, which is nothing for the whole package.
@@ -197,6 +228,10 @@ impl Package {
             Naming::Pytest => test.names.join("::").replacen("::[", "[", 1),
             Naming::Go => test.names.join("/"),
             Naming::Cargo => test.names.join("::"),
+            Naming::Java => match java::class_and_method(test) {
+                (class, Some(method)) => format!("{class}.{method}"),
+                (class, None) => class,
+            },
         }
     }
 
@@ -219,6 +254,11 @@ impl Package {
             Some((before, "path}")) => format!("{before}{}/{}", self.directory, test.unit),
             Some((before, "name}")) => format!("{before}{}", self.name(test)),
             Some((before, "pattern}")) => format!("{before}{pattern}"),
+            Some((before, "module}")) => format!("{before}{}", self.module(test)),
+            Some((before, "title}")) => format!("{before}{}", title(test).replace(ANY, "*")),
+            Some((before, "title-pattern}")) => {
+                format!("{before}^{}$", names::expression(title(test)))
+            }
             _ => part.into(),
         };
         word.split_inclusive('}').map(fill).collect()
@@ -229,6 +269,10 @@ impl Package {
         match self.runner.naming {
             Naming::Go => format!("^{}$", names.join("$/^")),
             Naming::Pytest | Naming::Cargo => names::expression(&self.name(test)),
+            Naming::Java => match java::class_and_method(test) {
+                (class, Some(method)) => format!("{class}#{method}"),
+                (class, None) => class,
+            },
             // Versions of vitest differ in the first space and in the separator.
             Naming::Titles if test.is_group => format!("^ ?{} ", names.join("( >)? ")),
             Naming::Titles => format!("^ ?{}$", names.join("( >)? ")),
@@ -236,12 +280,7 @@ impl Package {
     }
 }
 
-/// Returns the interpreter of the nearest virtual environment in or above a directory.
-pub fn python(directory: &str) -> Option<String> {
-    let names = [".venv", "venv", ".env", "env"];
-    let mut all = disk::ancestors(directory).flat_map(|it| names.map(|name| disk::join(it, name)));
-    let environment = all.find(|it| {
-        disk::is_file(&format!("{it}/pyvenv.cfg")) || it.ends_with("venv") && disk::is_link(it)
-    })?;
-    Some(format!("{environment}/bin/python"))
+/// Returns a test's name without those of its groups.
+fn title(test: &Test) -> &str {
+    test.names.last().map_or("", String::as_str)
 }

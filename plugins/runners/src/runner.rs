@@ -13,9 +13,19 @@ pub struct Runner {
     pub files: Vec<String>,
     pub tests: Option<Vec<String>>,
     pub roots: Vec<String>,
+    pub workspace: Vec<String>,
     pub mention: Option<String>,
+    /// An expression for the text of each file that shows that a project uses it, by a glob.
+    pub stated_in: BTreeMap<String, Pattern>,
+    pub likely: Option<Pattern>,
+    pub rank: Rank,
     pub install: String,
 
+    pub programs: Vec<String>,
+    pub replaces: Vec<String>,
+    pub value_options: String,
+
+    pub wrapper: Option<String>,
     pub command: Vec<String>,
     pub options: Vec<String>,
     pub test: Option<Vec<String>>,
@@ -23,6 +33,7 @@ pub struct Runner {
     pub file: Option<Vec<String>>,
     pub package: Vec<String>,
     pub list: Vec<String>,
+    pub inheritors: Vec<String>,
     /// The use of each setting in `.vscode/settings.json`, by a glob for its name.
     pub vscode: BTreeMap<String, String>,
     pub debug: Option<Debugging>,
@@ -34,6 +45,7 @@ pub struct Runner {
     pub find_variable: Option<Pattern>,
 
     pub output: Format,
+    pub reports: Vec<String>,
     pub passed: Option<Pattern>,
     pub failed: Option<Pattern>,
     pub skipped: Option<Pattern>,
@@ -58,6 +70,19 @@ pub struct Debugging {
     pub stop_if: Option<String>,
 }
 
+/// When a runner is used for the files that it fits.
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "kebab-case")]
+pub enum Rank {
+    /// If the project shows that it uses it.
+    #[default]
+    Ordinary,
+    /// Also if the project shows nothing.
+    Usual,
+    /// Only if no other runner is used.
+    Last,
+}
+
 /// How a runner addresses tests.
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "kebab-case")]
@@ -68,6 +93,7 @@ pub enum Naming {
     Pytest,
     Go,
     Cargo,
+    Java,
 }
 
 /// How a runner reports results.
@@ -81,6 +107,10 @@ pub enum Format {
     Go,
     Cargo,
     Jest,
+    Tap,
+    Junit,
+    /// TAP and JUnit XML if there is any, and otherwise only the exit status.
+    Any,
 }
 
 /// A regular expression in which `^` and `$` match in every line.
@@ -111,8 +141,34 @@ impl Runner {
         globs.iter().any(|it| is_named(path, it))
     }
 
+    /// Returns whether it has no arguments for fewer tests than a package's, and its results need
+    /// not say in which file they are.
+    pub fn runs_everything(&self) -> bool {
+        let has_none = self.test.is_none() && self.group.is_none() && self.file.is_none();
+        has_none && matches!(self.output, Format::Tap | Format::Junit | Format::Any)
+    }
+
+    /// Returns whether a package's script decides how it starts. A user who has given it another
+    /// command has chosen that instead.
+    pub(crate) fn follows_script(&self) -> bool {
+        let command = self.command.join(" ");
+        let mut programs = self.programs.iter();
+        programs.any(|program| command.starts_with(&format!("{program} ")))
+    }
+
+    /// Returns whether it is the runner for a `test` script that starts no known one.
+    pub(crate) fn is_whole_script(&self) -> bool {
+        self.command == ["npm", "test", "..."]
+    }
+
+    /// Returns whether the word after an option is its value, even if it looks like a path.
+    pub(crate) fn takes_value(&self, option: &str) -> bool {
+        let mut known = self.value_options.split_whitespace();
+        known.any(|name| name == option)
+    }
+
     pub(crate) fn check(&self) -> Result<(), String> {
-        let globs = self.files.iter().chain(&self.roots);
+        let globs = self.files.iter().chain(&self.roots).chain(&self.workspace);
         for glob in globs.chain(self.tests.iter().flatten()) {
             glob::Pattern::new(glob)
                 .map_err(|why| format!("invalid pattern {glob}: {}", why.msg))?;

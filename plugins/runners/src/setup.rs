@@ -4,19 +4,15 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 
 use crate::environment::Environment;
-use crate::package::{Package, python};
+use crate::package::Package;
 use crate::runner::{Naming, is_named};
+use crate::test_script::TestScript;
 use crate::vscode::{Settings, is_blank, list};
-use crate::{cargo, disk};
-
-/// The options of pytest and its usual plugins whose value can look like the path of a test.
-const VALUE_OPTIONS: &str = "-c -k -m -o -p --basetemp --confcutdir --config-file --cov \
-    --cov-config --deselect --ds --html --ignore --ignore-glob --junit-xml --junitxml --log-file \
-    --rootdir";
+use crate::{cargo, disk, managers, shell};
 
 pub struct Setup {
     pub package: Package,
-    /// The runner's command, with the project's interpreter.
+    /// The runner's command, with the project's interpreter, wrapper or package manager.
     pub command: Vec<String>,
     /// The runner's own options, and then those from the project's settings.
     pub options: Vec<String>,
@@ -29,6 +25,8 @@ pub struct Setup {
     paths: Vec<String>,
     /// The arguments after the selection.
     last: Vec<String>,
+    /// The package's own way of starting the runner, which takes the place of `command`.
+    script: Option<TestScript>,
 }
 
 impl Setup {
@@ -38,7 +36,7 @@ impl Setup {
         let uses = package.runner.vscode.iter();
         for (key, _) in uses.filter(|it| it.1 == "interpreter") {
             if let Some(settings) = settings.as_mut().filter(|_| interpreter.is_none()) {
-                interpreter = settings.interpreter(key).await;
+                interpreter = settings.interpreter(key);
             }
         }
         Self::new(package, settings, interpreter)
@@ -48,20 +46,15 @@ impl Setup {
         let runner = &package.runner;
         let mut setup = Self {
             package: package.clone(),
-            // Without the final "...".
-            command: runner.command[..runner.command.len() - 1].into(),
+            command: command(package, interpreter),
             options: runner.options.iter().map(|it| with_reporter(it)).collect(),
             directory: package.directory.clone(),
             environment: Environment::new(),
             notes: Vec::new(),
             paths: Vec::new(),
             last: Vec::new(),
+            script: TestScript::find(runner, &package.directory),
         };
-        if setup.command == ["python3"]
-            && let Some(python) = interpreter.or_else(|| python(&package.directory))
-        {
-            setup.command = vec![python];
-        }
         if let Some(mut settings) = settings {
             setup.apply(&mut settings);
             setup.notes = settings.notes;
@@ -87,6 +80,43 @@ impl Setup {
         }
         words.extend_from_slice(&self.last);
         words
+    }
+
+    /// Returns the whole command line. `file` is one that the arguments select, if they do.
+    pub fn words(&self, arguments: &[String], file: Option<&str>) -> Vec<String> {
+        let rest = [&self.options, arguments].concat();
+        match &self.script {
+            Some(script) => {
+                managers::Node::of(&self.directory).line_command(script.line(&rest, file))
+            }
+            None => [self.command.clone(), rest].concat(),
+        }
+    }
+
+    /// Takes over the variables, options and paths of the package's script, for a debugger, which
+    /// must start the runner itself.
+    pub fn absorb_script(&mut self) {
+        let Some(script) = self.script.take() else {
+            return;
+        };
+        let start = script.first();
+        let unquoted = |words: &[String]| Vec::from_iter(words.iter().map(|it| shell::unquote(it)));
+
+        // Only a shell could tell the value of one that uses another variable.
+        let variables = start
+            .before
+            .iter()
+            .filter_map(|word| shell::assignment(word));
+        for (name, value) in variables.filter(|(_, value)| !value.contains('$')) {
+            self.environment.insert(name.into(), shell::unquote(value));
+        }
+
+        let is_other_program = !start.command[0].contains('/');
+        if is_other_program {
+            self.command = unquoted(&start.command);
+        }
+        self.options.splice(..0, unquoted(&start.options));
+        self.paths = unquoted(&start.paths);
     }
 
     fn apply(&mut self, settings: &mut Settings) {
@@ -161,13 +191,37 @@ impl Setup {
             let path = disk::join(&self.directory, word.split("::").next().unwrap_or_default());
             let exists = disk::is_file(&path) || !disk::list(&path).is_empty();
             let is_path = exists && !is_value;
-            is_value = VALUE_OPTIONS.split_whitespace().any(|it| it == word);
+            is_value = self.package.runner.takes_value(&word);
             match is_path {
                 true => self.paths.push(word),
                 false => self.options.push(word),
             }
         }
     }
+}
+
+fn command(package: &Package, interpreter: Option<String>) -> Vec<String> {
+    let Package { runner, directory } = package;
+    if runner.is_whole_script() {
+        return managers::Node::of(directory).script_command("test");
+    }
+
+    // Without the final "...".
+    let mut command = runner.command[..runner.command.len() - 1].to_vec();
+    if command == ["python3"] {
+        let chosen = interpreter.map(|path| vec![path]);
+        let own = chosen.or_else(|| managers::python_command(directory));
+        return own.unwrap_or(command);
+    }
+
+    if let Some(name) = &runner.wrapper {
+        let wrapper = disk::join(directory, name);
+        let is_wrapped = name.starts_with(&command[0]);
+        if is_wrapped && disk::is_file(&wrapper) && managers::is_installed(&wrapper, directory) {
+            command[0] = wrapper;
+        }
+    }
+    command
 }
 
 /// Returns all words of a setting, or none if one of them cannot be used.
@@ -183,10 +237,18 @@ fn words(settings: &mut Settings, key: &str, value: &Value, usage: &str) -> Vec<
 
 /// The reporters travel in the command line, so that nothing is written to the project.
 fn with_reporter(word: &str) -> String {
-    let vitest = utf8_percent_encode(include_str!("reporters/for_vitest.js"), NON_ALPHANUMERIC);
-    word.replace(
-        "{vitest-reporter}",
-        &format!("data:text/javascript,{vitest}"),
-    )
-    .replace("{pytest-reporter}", include_str!("reporters/for_pytest.py"))
+    let module = |source| {
+        let encoded = utf8_percent_encode(source, NON_ALPHANUMERIC);
+        format!("data:text/javascript,{encoded}")
+    };
+    let node = module(include_str!("reporters/for_node.mjs"));
+    let vitest = module(include_str!("reporters/for_vitest.js"));
+
+    word.replace("{node-reporter}", &node)
+        .replace("{vitest-reporter}", &vitest)
+        .replace("{pytest-reporter}", include_str!("reporters/for_pytest.py"))
+        .replace(
+            "{unittest-reporter}",
+            include_str!("reporters/for_unittest.py"),
+        )
 }

@@ -1,5 +1,7 @@
 //! From a cursor in a project to a command line.
 
+mod declared;
+
 use std::fs;
 
 use crate::vscode::Settings;
@@ -379,7 +381,7 @@ fn a_project_has_the_packages_whose_files_look_like_tests() {
         &project.0,
         files.map(|it| disk::join(&project.0, it.0)).into(),
     );
-    let packages = sample.iter().filter_map(|it| runners.package_with(it));
+    let packages = sample.iter().flat_map(|it| runners.packages_with(it));
     let names = packages.map(|it| format!("{} {}", it.runner.name, it.directory));
     assert_eq!(
         Vec::from_iter(names).join(", ").replace(&project.0, "."),

@@ -1,9 +1,14 @@
 //! Waits for the user to trust a project.
 
-use apex_sdk::{Error, ErrorKind, Event, Result, tasks};
+use apex_sdk::{Error, ErrorKind, Event, Result, programs, tasks};
 
 /// A later answer must not save files and start a program that the user has forgotten about.
 const DEADLINE_MS: u64 = 120_000;
+
+/// Fails unless programs may run in a directory. If that is undecided, apex asks the user.
+pub fn check_trust(directory: &str) -> Result {
+    programs::is_installed(&["sh".into()], directory).map(drop)
+}
 
 /// Returns whether a check has failed only because the user has yet to answer.
 pub fn is_undecided(result: &Result) -> bool {

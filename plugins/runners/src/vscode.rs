@@ -1,16 +1,10 @@
 //! The files in `.vscode`, and the settings there that say how the project's programs run.
 
-use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, session};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
-use crate::disk;
 use crate::environment::{self, Environment, substitute};
-
-/// These two scripts stand in for commands that the tool `test` has no permission to run.
-const PRINT_ENVIRONMENT: &str =
-    r"import os; os.write(1, b'\0'.join(b'='.join(it) for it in os.environb.items()))";
-const CHECK_PROGRAM: &str = "import shutil, sys; sys.exit(not shutil.which(sys.argv[1]))";
+use crate::{disk, lenient, managers};
 
 /// Reads a file, with its unsaved changes. A missing or empty file is null.
 pub fn read(folder: &str, name: &str) -> Result<Value> {
@@ -89,11 +83,10 @@ impl Settings {
         })
     }
 
-    /// Like [`Self::find`], and with the inherited variables if Python is there to list them.
+    /// Like [`Self::find`], and with the inherited variables.
     pub async fn load(directory: &str) -> Option<Self> {
         let mut settings = Self::find(directory)?;
-        let all = Program::new(&["python3", "-c", PRINT_ENVIRONMENT], directory);
-        settings.outer = environment::parse(&all.text().await.unwrap_or_default());
+        settings.outer = environment::inherited(directory).await.unwrap_or_default();
         Some(settings)
     }
 
@@ -141,7 +134,7 @@ impl Settings {
     }
 
     /// Returns the Python that a setting names, if it exists on this machine.
-    pub async fn interpreter(&mut self, key: &str) -> Option<String> {
+    pub fn interpreter(&mut self, key: &str) -> Option<String> {
         let name = text(&self.values[key]);
         // This is the default, which leaves the choice to the editor.
         if matches!(name.as_str(), "" | "python" | "python3") {
@@ -151,12 +144,19 @@ impl Settings {
         let named = if is_program { name } else { self.path(key)? };
         // It may name the directory of a virtual environment.
         for path in [format!("{named}/bin/python"), named.clone()] {
-            let check = Program::new(&["python3", "-c", CHECK_PROGRAM, &path], &self.folder);
-            if disk::is_file(&path) || check.read().await.is_ok() {
+            if disk::is_file(&path) || managers::is_installed(&path, &self.folder) {
                 return Some(path);
             }
         }
         self.ignore(key, &format!("there is no Python at {named}"));
         None
     }
+}
+
+/// Applies the section for a platform, "linux" or "osx", and removes the others.
+pub fn for_platform(value: &Value, platform: &str) -> Value {
+    let mut keys: Map<String, Value> = lenient::read(value);
+    keys.append(&mut lenient::read(&value[platform]));
+    keys.retain(|key, _| !["linux", "osx", "windows"].contains(&key.as_str()));
+    keys.into()
 }

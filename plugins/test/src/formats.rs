@@ -3,7 +3,9 @@
 mod cargo;
 mod go;
 mod jest;
+pub mod junit;
 mod lines;
+mod tap;
 
 use std::rc::Rc;
 
@@ -22,6 +24,9 @@ pub enum Parser {
     Go(go::Parser),
     Cargo(cargo::Parser),
     Jest(jest::Parser),
+    Tap(tap::Parser),
+    Junit(junit::Parser),
+    Any(tap::Parser, junit::Parser),
 }
 
 impl Parser {
@@ -33,6 +38,9 @@ impl Parser {
             Format::Go => Self::Go(go::Parser::default()),
             Format::Cargo => Self::Cargo(cargo::Parser::default()),
             Format::Jest => Self::Jest(jest::Parser::new(&package.directory)),
+            Format::Tap => Self::Tap(tap::Parser::new(package)),
+            Format::Junit => Self::Junit(junit::Parser::new(package)),
+            Format::Any => Self::Any(tap::Parser::new(package), junit::Parser::new(package)),
         }
     }
 
@@ -48,6 +56,12 @@ impl Parser {
             Self::Jest(parser) => return parser.read(line, reports),
             Self::Cargo(parser) => parser.read(line, reports),
             Self::Lines(parser) => parser.read(line, reports),
+            Self::Tap(parser) => parser.read(line, reports),
+            Self::Junit(parser) => parser.read(line),
+            Self::Any(tap, junit) => {
+                tap.read(line, reports);
+                junit.read(line);
+            }
         }
         None
     }
@@ -58,6 +72,9 @@ impl Parser {
             Self::Json | Self::Jest(_) | Self::Lines(_) => false,
             Self::Go(parser) => parser.is_unfinished,
             Self::Cargo(parser) => parser.is_unfinished,
+            Self::Tap(parser) => parser.is_unfinished(),
+            Self::Junit(parser) => parser.is_unfinished,
+            Self::Any(tap, junit) => tap.is_unfinished() || junit.is_unfinished,
         }
     }
 
@@ -67,6 +84,12 @@ impl Parser {
             Self::Go(parser) => parser.finish(reports),
             Self::Cargo(parser) => parser.finish(reports),
             Self::Lines(parser) => parser.finish(reports),
+            Self::Tap(parser) => parser.finish(reports),
+            Self::Junit(parser) => parser.finish(reports),
+            Self::Any(tap, junit) => {
+                tap.finish(reports);
+                junit.finish(reports);
+            }
         }
     }
 }

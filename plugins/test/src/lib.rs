@@ -18,6 +18,8 @@ mod state;
 
 mod program;
 
+mod report_files;
+
 mod package_run;
 
 mod run;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use runners::{Package, Runner};
+use runners::{Format, Package, Runner};
 
 use crate::formats::Parser;
 use crate::report::{DETAIL_LEN_MAX, Kind, Report, Status, append, plain};
@@ -89,8 +89,23 @@ impl Output {
         batch
     }
 
-    /// Reads the rest. An exit code that no failure explains is a failure of the whole unit.
-    pub fn finish(mut self, code: i32) -> (Batch, End) {
+    /// Takes the results that the runner has written to a file.
+    pub fn add(&mut self, reports: Vec<Report>) -> Batch {
+        let batch = Batch {
+            reports,
+            text: String::new(),
+        };
+        self.note(&batch);
+        batch
+    }
+
+    /// Returns whether the runner has reported any result.
+    pub fn has_result(&self) -> bool {
+        self.has_result
+    }
+
+    /// Reads what has come after the last line break, and the results that were held back.
+    pub fn flush(&mut self) -> Batch {
         let mut batch = Batch::default();
         for stream in &mut self.streams {
             if !stream.line.is_empty() {
@@ -99,7 +114,20 @@ impl Output {
             stream.parser.finish(&mut batch.reports);
         }
         self.note(&batch);
+        batch
+    }
+
+    /// Reads the rest. An exit code that no failure explains is a failure of the whole unit.
+    pub fn finish(mut self, code: i32) -> (Batch, End) {
+        let mut batch = self.flush();
         let end = self.end(code);
+
+        let is_only_status = self.runner.output == Format::Any && !self.has_result;
+        if is_only_status && matches!(end, End::Normal(_)) {
+            batch.reports.push(self.status(code));
+            return (batch, end);
+        }
+
         if code != 0 && !self.has_failure && matches!(end, End::Normal(_)) {
             let exit = || format!("the runner exited with code {code}");
             batch.reports.push(Report {
@@ -109,6 +137,22 @@ impl Output {
             });
         }
         (batch, end)
+    }
+
+    fn status(self, code: i32) -> Report {
+        let mut report = Report {
+            kind: Kind::Command,
+            names: vec![self.runner.name.clone()],
+            status: Status::Passed,
+            selected: true,
+            ..Report::default()
+        };
+        if code != 0 {
+            report.status = Status::Failed;
+            report.message = format!("exited with code {code}");
+        }
+        report.detail = self.text;
+        report
     }
 
     fn end(&self, code: i32) -> End {
@@ -196,11 +240,15 @@ fn first_error(text: &str) -> Option<String> {
             "go: go",
             "go: cannot",
             "No test",
+            "[ERROR] /",
+            "[ERROR] Failed",
+            "sh: ",
         ];
         let word = line.split(' ').next().unwrap_or_default();
         starts.iter().any(|it| line.starts_with(it))
             || word.ends_with("Error:")
             || word.contains(".go:")
+            || word.contains(".java:")
     };
     let mut lines = text.lines().skip_while(|it| !is_error(it));
     let error = lines.next()?;

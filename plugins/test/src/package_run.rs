@@ -1,16 +1,18 @@
 //! The part of a run that is about one package. It starts the runner as often as needed.
 
 use std::cell::RefCell;
+use std::time::Duration;
 
 use apex_sdk::{ChildEvent, Event, ExitStatus, Result, streams, tasks};
-use runners::{Format, Invocation, Setup, Test};
+use runners::{Format, Invocation, Package, Setup, Test, disk};
 
-use crate::formats::has_failfast;
+use crate::formats::{has_failfast, junit};
 use crate::output::{Batch, End, Output};
 use crate::places::Snapshot;
 use crate::program;
 use crate::recorder::Recorder;
-use crate::report::{Kind, append};
+use crate::report::{Kind, Report, append};
+use crate::report_files::ReportFiles;
 use crate::state::State;
 
 const LOG_LEN_MAX: usize = 512 << 10;
@@ -84,19 +86,21 @@ impl<'a> PackageRun<'a> {
 
     async fn invoke(&mut self, invocation: &Invocation) -> Result {
         let package = self.setup.package.clone();
+        let first = invocation.tests.first();
         let mut arguments = self.setup.arguments(&invocation.arguments);
-        let mut end = self
-            .start(&arguments, &invocation.unit, Kind::Result)
-            .await?;
-        if self.widens && matches!(&end, End::Unmatched(why) if why.contains("not found")) {
+        let mut end = self.start(&arguments, first, Kind::Result).await?;
+
+        let is_missing = matches!(&end, End::Unmatched(why) if why.contains("not found"));
+        if is_missing && self.widens {
             let files = self
                 .recorder
                 .widen(self.state.borrow_mut().suite(&package), &invocation.tests);
             arguments = self.setup.arguments(&package.arguments(&files));
-            end = self
-                .start(&arguments, &invocation.unit, Kind::Result)
-                .await?;
+            end = self.start(&arguments, first, Kind::Result).await?;
+        } else if let (true, [test]) = (is_missing, &invocation.tests[..]) {
+            end = self.inheritors(test).await?.unwrap_or(end);
         }
+
         let depth = (self.recorder).failure_depth(self.state.borrow_mut().suite(&package));
         let is_cut_short = package.runner.output == Format::Go
             && depth > 0
@@ -109,12 +113,8 @@ impl<'a> PackageRun<'a> {
         }
         let list = &package.runner.list;
         if (matches!(end, End::Early(_)) || is_cut_short) && !list.is_empty() {
-            self.start(
-                &with_options(&arguments, list),
-                &invocation.unit,
-                Kind::Listed,
-            )
-            .await?;
+            let listing = with_options(&arguments, list);
+            self.start(&listing, first, Kind::Listed).await?;
         }
         let problem = (self.recorder).close(self.state.borrow_mut().suite(&package), &end);
         problem.inspect(|it| self.fall_short(it));
@@ -124,25 +124,50 @@ impl<'a> PackageRun<'a> {
         Ok(())
     }
 
+    /// Runs a test of a class that is no test class itself in those that inherit it, if any do.
+    async fn inheritors(&mut self, test: &Test) -> Result<Option<End>> {
+        let mut arguments = self.setup.package.inheritors(test);
+        let is_in_class = test.is_group || test.names.len() > 1;
+        if arguments.is_empty() || !is_in_class {
+            return Ok(None);
+        }
+
+        arguments.extend(self.setup.arguments(&[]));
+        let before = self.recorder.counts.text();
+        let end = self.start(&arguments, None, Kind::Result).await?;
+        Ok((self.recorder.counts.text() != before).then_some(end))
+    }
+
     /// Asks Go how it starts the tests. Its results do not tell, and flags have many sources.
     async fn fails_fast(&self, arguments: &[String]) -> Result<bool> {
         // Even a dry run would empty the profile.
         let dry = ["-n", "-coverprofile="].map(String::from);
-        let process = program::start(&self.setup, &with_options(arguments, &dry))?;
+        let words = self.setup.words(&with_options(arguments, &dry), None);
+        let process = program::start(&self.setup, &words)?;
         self.state.borrow_mut().process = Some(process);
+
         let mut is_set = false;
         let look = |batch: Batch| is_set |= batch.text.lines().any(has_failfast);
-        read(process, Output::new(&self.setup.package), look).await;
+        read(process, &mut Output::new(&self.setup.package), look).await;
         Ok(is_set)
     }
 
-    /// Runs the runner to its end, for results or only for a list of tests.
-    async fn start(&mut self, arguments: &[String], unit: &str, wanted: Kind) -> Result<End> {
-        let Setup {
-            package, directory, ..
-        } = &self.setup;
-        let process = program::start(&self.setup, arguments)?;
+    /// Runs the runner to its end, for results or only for a list of tests. `first` is one of the
+    /// tests that the arguments select, unless they are for the whole package.
+    async fn start(
+        &mut self,
+        arguments: &[String],
+        first: Option<&Test>,
+        wanted: Kind,
+    ) -> Result<End> {
+        let package = self.setup.package.clone();
+        let unit = first.map(|test| test.unit.as_str());
+        let words = self.setup.words(arguments, unit);
+        let old_files = ReportFiles::find(&package).await?;
+        let process = program::start(&self.setup, &words)?;
         self.state.borrow_mut().process = Some(process);
+
+        let heading = format!("{}: {}\n", self.setup.directory, abridged(&words));
         let mut record = |batch: Batch| {
             let mut state = self.state.borrow_mut();
             if wanted == Kind::Result {
@@ -150,18 +175,38 @@ impl<'a> PackageRun<'a> {
             }
             let reports = batch.reports.into_iter();
             for report in reports.filter(|it| wanted == Kind::Result || it.kind == wanted) {
-                self.recorder.record(state.suite(package), unit, report);
+                let suite = state.suite(&package);
+                self.recorder
+                    .record(suite, unit.unwrap_or_default(), report);
             }
             state.latest.counts = self.recorder.counts;
         };
-        // A reporter is a whole program.
-        let words = [&self.setup.command, &self.setup.options, arguments].concat();
-        let shown = words.iter().map(|it| if it.len() > 500 { "…" } else { it });
         record(Batch {
-            text: format!("{directory}: {}\n", Vec::from_iter(shown).join(" ")),
+            text: heading,
             reports: Vec::new(),
         });
-        Ok(read(process, Output::new(package), record).await)
+
+        let mut output = Output::new(&package);
+        let code = read(process, &mut output, &mut record).await;
+        record(output.flush());
+
+        // A runner that has printed its results may write the same ones to a file.
+        let mut problems = Vec::new();
+        if !output.has_result() {
+            for path in ReportFiles::find(&package).await?.written_since(&old_files) {
+                match read_report(&package, path) {
+                    Ok(reports) => record(output.add(reports)),
+                    Err(why) => problems.push(format!("cannot read {path}: {why}")),
+                }
+                // There can be thousands, and a call from apex has a time limit.
+                tasks::sleep(Duration::ZERO).await;
+            }
+        }
+
+        let (batch, end) = output.finish(code);
+        record(batch);
+        problems.iter().for_each(|problem| self.fall_short(problem));
+        Ok(end)
     }
 
     pub fn fall_short(&self, why: &str) {
@@ -179,11 +224,31 @@ fn with_options(arguments: &[String], options: &[String]) -> Vec<String> {
     [before, &options[usize::from(has_separator)..], after].concat()
 }
 
-/// Reads a runner's output until it exits.
-async fn read(process: u64, mut output: Output, mut record: impl FnMut(Batch)) -> End {
+/// Returns a command line without its reporters, which are whole programs.
+fn abridged(words: &[String]) -> String {
+    let is_program = |text: &str| text.len() > 500;
+    let shown = words.iter().map(|word| {
+        if word.contains('\n') && is_program(word) {
+            return "…".into();
+        }
+        let parts = word
+            .split(' ')
+            .map(|part| if is_program(part) { "…" } else { part });
+        Vec::from_iter(parts).join(" ")
+    });
+    Vec::from_iter(shown).join(" ")
+}
+
+fn read_report(package: &Package, path: &str) -> Result<Vec<Report>, String> {
+    let text = disk::try_read(path).map_err(|error| error.message)?;
+    junit::parse(package, path, &text).map_err(|error| error.to_string())
+}
+
+/// Reads a runner's output, and returns its exit code.
+async fn read(process: u64, output: &mut Output, mut record: impl FnMut(Batch)) -> i32 {
     let mut burst_len = 0;
     let mut pause = None;
-    let code = tasks::until(|event| {
+    tasks::until(|event| {
         // Pausing fails only once the process has exited.
         if pause.take_if(|end| end == event).is_some() {
             streams::pause(process, false).ok();
@@ -207,8 +272,5 @@ async fn read(process: u64, mut output: Output, mut record: impl FnMut(Batch)) -
         }
         None
     })
-    .await;
-    let (batch, end) = output.finish(code);
-    record(batch);
-    end
+    .await
 }

@@ -11,13 +11,12 @@ use runners::{Row, Test};
 
 use crate::marks::Marks;
 use crate::results::Suite;
-use crate::run::{self, Request};
+use crate::run::{self, OUTPUT_SUFFIX, Request};
 use crate::state::{Phase, State};
 use crate::tree::{Node, SUMMARY, Tree};
 use crate::{document, keys};
 
 pub const PANEL_SUFFIX: &str = "/+Tests";
-pub const OUTPUT_SUFFIX: &str = "/+TestOutput";
 const BOTTOM: u32 = 2;
 /// The least time between two updates. It grows by a millisecond for every ten results.
 const INTERVAL_MS: u64 = 100;

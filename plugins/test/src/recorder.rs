@@ -73,7 +73,7 @@ impl Recorder {
         let is_awaited = matches!(report.kind, Kind::Listed | Kind::Started);
         let is_failure = !is_awaited && report.status == Status::Failed;
         // Runners also report the tests that they left out, and the parent of a missing subtest.
-        if !is_failure && !self.is_selected(&test) {
+        if !is_failure && !report.selected && !self.is_selected(&test) {
             return;
         }
         if is_awaited {
@@ -101,6 +101,7 @@ impl Recorder {
         }
         let mut outcome = self.outcome(&suite.package.directory, &report);
         outcome.is_error = report.error || is_outside(&test);
+        outcome.is_command = report.kind == Kind::Command;
         self.counts.add(&outcome);
         let count_max = RESULT_COUNT_MAX * (1 + usize::from(is_failure));
         if suite.outcomes.len() < count_max || suite.outcomes.contains_key(&test) {
@@ -209,7 +210,7 @@ impl Recorder {
         };
         let mut names = std::mem::take(&mut report.names);
         names.truncate(DEPTH_MAX);
-        if report.kind == Kind::Error {
+        if matches!(report.kind, Kind::Error | Kind::Command) {
             names = vec![format!("{NOTE}{}", names.join(" "))];
             report.occurrence = self.error_count;
             self.error_count += 1;

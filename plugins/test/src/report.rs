@@ -52,6 +52,9 @@ pub enum Kind {
     Started,
     /// Something has failed outside any test. Its name says what.
     Error,
+    /// The exit status of a command that has reported no test.
+    #[serde(skip)]
+    Command,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -73,6 +76,8 @@ pub struct Report {
     pub message: String,
     /// Its output, in which the place of a failure comes before other places.
     pub detail: String,
+    /// Whether it counts although its names are not those that were selected.
+    pub selected: bool,
     /// Whether it only shows progress until an exact report arrives.
     #[serde(skip)]
     pub is_provisional: bool,
@@ -84,7 +89,8 @@ pub struct Namesakes(BTreeMap<(String, Vec<String>), usize>);
 
 impl Namesakes {
     pub fn number(&mut self, mut report: Report) -> Report {
-        let key = (report.file.clone(), report.names.clone());
+        let names = report.names.iter().chain(&report.subtest).cloned();
+        let key = (report.file.clone(), names.collect());
         if self.0.len() < RESULT_COUNT_MAX || self.0.contains_key(&key) {
             let count = self.0.entry(key).or_default();
             report.occurrence = std::mem::replace(count, *count + 1);

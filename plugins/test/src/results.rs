@@ -20,6 +20,8 @@ pub struct Outcome {
     pub is_provisional: bool,
     /// Whether a failure is outside the test's own code.
     pub is_error: bool,
+    /// Whether it is only the exit status of a command, with any number of tests.
+    pub is_command: bool,
     pub run: u64,
     pub message: String,
     pub detail: String,
@@ -33,9 +35,9 @@ pub struct Selection {
     pub tests: Vec<Test>,
 }
 
-/// The number of results with each status, and then that of errors.
+/// The number of results with each status, and then those of errors and of commands.
 #[derive(Clone, Copy, Default)]
-pub struct Counts([usize; 5]);
+pub struct Counts([usize; 7]);
 
 impl Outcome {
     pub fn status(&self) -> Status {
@@ -48,6 +50,8 @@ impl Outcome {
 
     fn count_index(&self) -> usize {
         match self.status() {
+            Status::Passed if self.is_command => Counts::PASSED_COMMANDS,
+            Status::Failed if self.is_command => Counts::FAILED_COMMANDS,
             Status::Failed if self.is_error => Counts::ERRORS,
             status => status as usize,
         }
@@ -109,13 +113,23 @@ impl Suite {
 
 impl Counts {
     const ERRORS: usize = 4;
+    const PASSED_COMMANDS: usize = 5;
+    const FAILED_COMMANDS: usize = 6;
 
     pub fn of(&self, status: Status) -> usize {
         self.0[status as usize]
     }
 
     pub fn failures(&self) -> usize {
-        self.of(Status::Failed) + self.0[Self::ERRORS]
+        self.of(Status::Failed) + self.0[Self::ERRORS] + self.0[Self::FAILED_COMMANDS]
+    }
+
+    pub fn passes(&self) -> usize {
+        self.of(Status::Passed) + self.0[Self::PASSED_COMMANDS]
+    }
+
+    pub fn commands(&self) -> usize {
+        self.0[Self::PASSED_COMMANDS] + self.0[Self::FAILED_COMMANDS]
     }
 
     pub fn add(&mut self, outcome: &Outcome) {
@@ -133,10 +147,16 @@ impl Counts {
         if errors > 0 && errors == self.0.iter().sum::<usize>() {
             return format!("{errors} failed");
         }
+        let commands = |index: usize, one, many| match self.0[index] {
+            1 => (1, one),
+            count => (count, many),
+        };
         let words = [
             (self.of(Status::Failed), "failed"),
+            commands(Self::FAILED_COMMANDS, "command failed", "commands failed"),
             (errors, if errors == 1 { "error" } else { "errors" }),
             (self.of(Status::Passed), "passed"),
+            commands(Self::PASSED_COMMANDS, "command passed", "commands passed"),
             (self.of(Status::Skipped), "skipped"),
             (self.of(Status::Unknown), "not run"),
         ];

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{Call, Error, Event, RequestEvent, Result, files, tasks};
+use apex_sdk::{Call, Error, Event, RequestEvent, Result, files, show_output, tasks};
 use runners::{Naming, Package, Runners, Setup, disk};
 
 use crate::package_run::PackageRun;
@@ -12,8 +12,9 @@ use crate::program;
 use crate::results::Selection;
 use crate::state::{Latest, Phase, State};
 
+pub const OUTPUT_SUFFIX: &str = "/+TestOutput";
 /// The directories that are examined in one call from apex.
-const SAMPLE_COUNT_MAX: usize = 20;
+const SAMPLE_COUNT_MAX: usize = 5;
 
 #[derive(Clone)]
 pub enum Request {
@@ -70,15 +71,20 @@ async fn steps(
         Request::Exact(selections) | Request::Again(selections) => selections.clone(),
         Request::Project(runners) => whole_project(runners, root).await?,
     };
+
     let is_project = matches!(request, Request::Project(_));
-    for selection in &selections {
-        let plain = Setup::new(&selection.package, None, None);
-        await_trust(state, &plain, caller).await?;
-        // The other packages of a project can run without this runner.
-        if !is_project {
-            program::check(&plain)?;
+    for Selection { package, .. } in &selections {
+        // A missing runner needs no question. The other packages of a project can run without it.
+        let installed = program::check(&Setup::new(package, None, None));
+        if !is_project && !runners::is_undecided(&installed) {
+            installed?;
         }
+
+        // The project's own file of runners can name any program, and a directory above it.
+        await_trust(state, root, caller).await?;
+        await_trust(state, &package.directory, caller).await?;
     }
+
     state.borrow_mut().enter(Phase::Running);
     runners::save_project(root).await?;
     caller.release_keys();
@@ -88,11 +94,17 @@ async fn steps(
     }
     let mut reasons = Vec::new();
     for Selection { package, tests } in &selections {
-        let setup = Setup::load(package).await;
+        let mut setup = Setup::load(package).await;
+        program::store_reporter(&mut setup).await?;
         let place = disk::inside(root, &package.directory).map(|it| format!("{it}: "));
         let mut run = PackageRun::begin(state, setup, tests, place.unwrap_or_default());
         run.widens =
             matches!(request, Request::Again(_)) && package.runner.naming == Naming::Pytest;
+        if package.runner.runs_everything() && !is_project {
+            let command = run.setup.command.join(" ");
+            let note = format!("`{command}` runs all tests, because apex cannot select any in it");
+            state.borrow_mut().latest.note(&note);
+        }
         if is_project {
             run.recorder.nested = nested(package, &selections);
         }
@@ -106,6 +118,11 @@ async fn steps(
     let latest = &mut state.borrow_mut().latest;
     if !is_project || latest.counts.text().is_empty() {
         reasons.iter().for_each(|it| latest.note(it));
+    }
+
+    // Only the output tells what such a command has tested.
+    if latest.counts.commands() > 0 {
+        show_output(&format!("{root}{OUTPUT_SUFFIX}"), latest.log.clone())?;
     }
     Ok(())
 }
@@ -127,12 +144,11 @@ async fn whole_project(runners: &Runners, root: &str) -> Result<Vec<Selection>> 
     .await?;
     let mut packages = Vec::new();
     for paths in runners.sample(root, found).chunks(SAMPLE_COUNT_MAX) {
-        packages.extend(paths.iter().filter_map(|it| runners.package_with(it)));
+        packages.extend(paths.iter().flat_map(|path| runners.packages_with(path)));
         tasks::sleep(Duration::ZERO).await;
     }
-    let key = |it: &Package| (it.directory.clone(), it.runner.name.clone());
-    packages.sort_by_key(key);
-    packages.dedup_by_key(|it| key(it));
+
+    let packages = runners.distinct(packages);
     if packages.is_empty() {
         return Err(Error::failed(
             "the project has no files that look like tests; see `Help running-tests`",
@@ -155,13 +171,13 @@ fn nested(package: &Package, all: &[Selection]) -> Vec<String> {
     inner.map(|it| it.directory.clone()).collect()
 }
 
-async fn await_trust(state: &RefCell<State>, setup: &Setup, caller: &mut Caller) -> Result {
-    let first = program::check_trust(setup);
+async fn await_trust(state: &RefCell<State>, directory: &str, caller: &mut Caller) -> Result {
+    let first = runners::check_trust(directory);
     let is_script = caller.0.as_ref().is_some_and(|it| !it.is_interactive());
     if !runners::is_undecided(&first) || is_script {
         return first;
     }
     state.borrow_mut().enter(Phase::Untrusted);
     caller.release_keys();
-    runners::await_trust(|| program::check_trust(setup)).await
+    runners::await_trust(|| runners::check_trust(directory)).await
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use runners::Package;
 
-use crate::report::{Status, one_line};
+use crate::report::one_line;
 use crate::results::{Counts, Suite};
 
 const NOTE_COUNT_MAX: usize = 20;
@@ -73,7 +73,7 @@ impl State {
         matches!(self.phase, Phase::Finished)
             && !is_incomplete
             && counts.failures() == 0
-            && counts.of(Status::Passed) > 0
+            && counts.passes() > 0
     }
 
     pub fn suite(&mut self, package: &Package) -> &mut Suite {

@@ -121,6 +121,9 @@ fn cargo_has_doctests_and_output_that_looks_like_a_result() {
         "running 2 tests\ntest a ... noise\nok\ntest b ... ",
         &[" ✓ a", "cargo exited with code 101"],
     );
+
+    let inner = Output::new(&suite("cargo").package).read(1, b"test tests/a.rs ... ok\n");
+    assert!(inner.reports.is_empty());
 }
 
 #[test]
@@ -419,4 +422,75 @@ fn a_dry_run_of_go_shows_whether_it_fails_fast() {
         let line = format!("$WORK/b001/m.test {flags}");
         assert_eq!(crate::formats::has_failfast(&line), expected, "{flags}");
     }
+}
+
+#[test]
+fn tap_has_subtests_directives_and_diagnostics_that_look_like_results() {
+    let text = r"TAP version 14
+# Subtest: outer
+    ok 1 - a \# b
+    not ok 2 - bad
+      ---
+      message: 'wrong'
+      output: |
+        ok 9 - quoted
+      ...
+    1..2
+not ok 1 - outer # time=3ms
+ok 2 later # SKIP no database
+not ok 3 - planned # todo
+ok 4 issue #7
+1..4
+";
+    let rows = [
+        "1 failed, 2 passed, 2 skipped",
+        "  ✗ bad  wrong",
+        "  ✓ a # b",
+        " ○ later  no database",
+        " ✓ issue #7",
+    ];
+    check("npm", text, &rows);
+
+    for cut_short in ["1..2\nok 1\n", "ok 1\nBail out! no disk\n"] {
+        let rows = run(&mut suite("npm"), &[], cut_short, 0);
+        assert_eq!(rows[..2], ["1 passed", "npm exited with code 0"]);
+    }
+}
+
+#[test]
+fn junit_has_failures_errors_skips_and_the_colours_of_a_test_s_output() {
+    let text = r#"> a banner
+<?xml version="1.0"?>
+<testsuites><testsuite name="s">
+  <testcase classname="A" name="ok"><system-out>&#27;[1m&#x0;&#233;</system-out></testcase>
+  <testcase classname="A" name="ok"/>
+  <testcase classname="A" name="bad"><failure message="1 &lt; 2"><![CDATA[at]]></failure></testcase>
+  <testcase name="broken"><error>no fixture</error></testcase>
+  <testcase name="later"><skipped/></testcase>
+</testsuite></testsuites>
+done
+"#;
+    let rows = [
+        "1 failed, 1 error, 2 passed, 1 skipped",
+        "  ✗ bad  1 < 2",
+        "  ✓ ok (2)",
+    ];
+    check("npm", text, &rows);
+
+    let rows = run(&mut suite("npm"), &[], &text[..200], 0);
+    assert_eq!(rows, ["", "npm exited with code 0"]);
+}
+
+#[test]
+fn a_command_without_results_has_only_its_status() {
+    let mut suite = suite("make");
+    let failed = run(&mut suite, &[], "ok  \texample.com/p\nok, 5 tests\n", 2);
+    assert_eq!(failed[0], "1 command failed");
+    assert!(
+        failed[2].ends_with("make  exited with code 2"),
+        "{failed:?}"
+    );
+
+    assert_eq!(run(&mut suite, &[], "", 0)[0], "1 command passed");
+    assert_eq!(suite.outcomes.len(), 1);
 }

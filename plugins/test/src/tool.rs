@@ -11,9 +11,9 @@ use runners::Runners;
 use crate::document::real_path;
 use crate::keys;
 use crate::places::FILE_LEN_MAX;
-use crate::project::{OUTPUT_SUFFIX, PANEL_SUFFIX, Project};
+use crate::project::{PANEL_SUFFIX, Project};
 use crate::results::{Selection, Suite};
-use crate::run::Request;
+use crate::run::{OUTPUT_SUFFIX, Request};
 
 /// A tool can have eight panels, and one that is closing still counts.
 const PANEL_COUNT_MAX: usize = 6;
@@ -64,7 +64,7 @@ impl Tool for Tests {
             "hide" => project.hide()?,
             "clear" => project.clear()?,
             _ => {
-                project.start(select(project, &call)?, call)?;
+                project.start(select(project, &root, &call)?, call)?;
                 return Ok(Progress::Pending);
             }
         }
@@ -118,10 +118,9 @@ impl Tests {
     }
 }
 
-fn select(project: &Project, call: &Call) -> Result<Request> {
+fn select(project: &Project, root: &str, call: &Call) -> Result<Request> {
     let file = config::read()?;
-    let runners =
-        Runners::with(&file.text).map_err(|why| Error::failed(format!("{}: {why}", file.path)))?;
+    let runners = Runners::of_project(root, &file.path, &file.text)?;
     let suites = project.suites();
     let mut selections = match (call.arguments(), project.node(call)) {
         ("last", _) => match &project.last {
@@ -160,13 +159,14 @@ fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {
     let path = real_path(&buffer)
         .ok_or_else(|| Error::failed("go to a source file or to a result first"))?;
     let source = runners.source(&path).map_err(Error::failed)?;
+    if call.arguments() == "package" || source.package.runner.runs_everything() {
+        return Ok(Selection {
+            package: runners.as_a_whole(source.package),
+            tests: Vec::new(),
+        });
+    }
+
     let (tests, problem) = match call.arguments() {
-        "package" => {
-            return Ok(Selection {
-                package: source.package,
-                tests: Vec::new(),
-            });
-        }
         _ if buffer.length > FILE_LEN_MAX => {
             (Vec::new(), "this file is over 2 MiB; use `Test package`")
         }

@@ -16,7 +16,7 @@ use self::steps::Step;
 use super::links::markdown_files;
 use super::{read, root};
 
-const TOOLS: &str = "agent debug find fmt git lsp syntax test tidy tree watch";
+const TOOLS: &str = "agent debug find fmt git lsp syntax task test tidy tree watch";
 /// Installs the engine for scripts and the programs, and gives the user an identity in git.
 const SET_UP: &str = r#"mkdir -p ~/.local/bin ~/.local/lib/apex
 cp "$0" ~/plugins

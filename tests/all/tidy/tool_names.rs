@@ -59,6 +59,7 @@ const HOMONYMS: &[(&str, &[&str])] = &[
             "theme/bundled.rs",
         ],
     ),
+    ("task", &["kernel/linux.rs"]),
     ("test", &["tools/build.rs", "tool/test.rs"]),
     ("todo", &["reflow/forms.rs"]),
     ("watch", &["runtime/check.rs", "cli/src/lib.rs"]),

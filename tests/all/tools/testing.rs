@@ -1,5 +1,6 @@
 //! The `test` tool, with real runners.
 
+mod declared;
 mod real;
 mod runs;
 
@@ -52,6 +53,14 @@ impl Project {
         let ended = self.editor.window(&["exec", "--wait", command]);
         assert_ne!(ended.code, Some(0));
         ended.stderr
+    }
+
+    /// Runs a command as a script, and returns its summary.
+    #[track_caller]
+    fn pass(&self, command: &str) -> String {
+        let ended = self.editor.window(&["exec", "--wait", command]);
+        assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+        ended.text().trim_end().into()
     }
 
     /// Waits for a row of the screen that has all of these texts.

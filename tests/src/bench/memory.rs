@@ -12,8 +12,9 @@ use super::{BenchError, helix};
 use crate::harness::Home;
 
 const SOURCE: &[u8] = include_bytes!("../../cases/source/rope.rs.txt");
-const TOOLS: [&str; 11] = [
-    "agent", "debug", "find", "fmt", "git", "lsp", "syntax", "test", "tidy", "tree", "watch",
+const TOOLS: [&str; 12] = [
+    "agent", "debug", "find", "fmt", "git", "lsp", "syntax", "task", "test", "tidy", "tree",
+    "watch",
 ];
 /// How long the screen must be unchanged before an editor counts as started.
 const SILENCE: Duration = Duration::from_secs(3);

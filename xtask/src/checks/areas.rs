@@ -181,6 +181,12 @@ pub(super) const AREAS: &[Area] = &[
         reads: TOOL,
     },
     Area {
+        name: "task",
+        packages: &["plugins/task"],
+        modules: &["tools::tasks::"],
+        reads: RUNNER,
+    },
+    Area {
         name: "test",
         packages: &["plugins/test"],
         modules: &["tools::testing::"],

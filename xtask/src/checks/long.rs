@@ -117,7 +117,7 @@ const PARTS: &[Part] = &[
             toolchain::require("cc cmake top")?;
             toolchain::of("go").arg("--compiler-only").run_quietly()?;
             toolchain::of("running")
-                .words("node go-cache dlv gdb lldb-dap")
+                .words("django node go-cache dlv gdb lldb-dap")
                 .run_quietly()?;
             build_programs()
         },

@@ -18,8 +18,9 @@ use std::process::Command;
 use apex_tests::harness::{Ended, Home};
 
 /// The bundled components.
-const TOOLS: [&str; 11] = [
-    "agent", "debug", "find", "fmt", "git", "lsp", "syntax", "test", "tidy", "tree", "watch",
+const TOOLS: [&str; 12] = [
+    "agent", "debug", "find", "fmt", "git", "lsp", "syntax", "task", "test", "tidy", "tree",
+    "watch",
 ];
 
 fn root() -> PathBuf {

@@ -19,7 +19,7 @@ use crate::permissions::programs::{command_line, inherited};
 const HISTORY: &str = include_str!("bundled/permissions.txt");
 /// The grants before the user has answered. None of these tools has network access or changes a
 /// file unless the user asks, and programs that run a project's code still need trust.
-const DEFAULTS: [(&str, Extent); 10] = [
+const DEFAULTS: [(&str, Extent); 11] = [
     ("org.apex.agent", Extent::All),
     ("org.apex.debug", Extent::All),
     ("org.apex.find", Extent::All),
@@ -28,6 +28,7 @@ const DEFAULTS: [(&str, Extent); 10] = [
     ("org.apex.git", Extent::All),
     ("org.apex.lsp", Extent::All),
     ("org.apex.syntax", Extent::All),
+    ("org.apex.task", Extent::All),
     ("org.apex.test", Extent::All),
     ("org.apex.tree", Extent::All),
     ("org.apex.watch", Extent::All),
@@ -124,6 +125,7 @@ fn is_covered(new: &Permission, earlier: &Manifest, is_partial: bool) -> bool {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         // A commit runs the project's hooks.
         let ran_any_code = LANGUAGE_TOOLS.contains(&earlier.id.as_str())
+            || command_line(&old.scope) == "python3 -c ..."
             || command_line(&old.scope).starts_with("git commit ")
             || old.scope.ends_with(" git -c core.editor=* ...");
         let is_further_program = ran_any_code
@@ -226,6 +228,15 @@ mod tests {
             }
             current.wants.last_mut().unwrap().directory = "*".into();
             assert_eq!(inherit(&current, &first.wants_digest(), Extent::All), None);
+        }
+    }
+
+    #[test]
+    fn an_answer_for_test_holds_for_any_runner_because_it_could_run_any_python() {
+        let versions = Vec::from_iter(history().filter(|known| known.id == "org.apex.test"));
+        for answer in [Extent::All, Extent::None] {
+            let inherited = inherit(&versions[1], &versions[0].wants_digest(), answer);
+            assert_eq!(inherited, Some(answer));
         }
     }
 

@@ -59,7 +59,11 @@ impl Adapters {
     pub fn with(text: &str) -> Result<Self, String> {
         let built_in = include_str!("adapters.toml");
         let mut adapters = Vec::new();
-        for (name, mut adapter) in runners::definitions::<Adapter>("adapter", built_in, text)? {
+        let built_in = runners::BuiltIn {
+            extended: built_in,
+            replaceable: "",
+        };
+        for (name, mut adapter) in runners::definitions::<Adapter>("adapter", &built_in, &[text])? {
             if adapter.command.is_empty() {
                 return Err(format!(
                     "adapter.{name}: `command` is missing; add the program and its arguments"

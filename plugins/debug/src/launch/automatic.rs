@@ -2,13 +2,13 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, files};
+use runners::variables::Variables;
 use runners::{Naming, Runners, cargo};
 use serde_json::Value;
 
 use super::adapters::Adapter;
 use super::generated::{CargoBuild, Generated};
 use super::testing::Chosen;
-use super::variables::Variables;
 use super::workspace::Workspace;
 use super::{c, path};
 

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
+use runners::fields::{OneOrMany, Text};
 use runners::{lenient, lenient_types};
 use serde_json::Value;
 
-use super::fields::{OneOrMany, Text};
 use super::path;
 use super::workspace::Workspace;
 

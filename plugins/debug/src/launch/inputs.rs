@@ -3,9 +3,6 @@
 use apex_sdk::program::Program;
 use apex_sdk::{Call, Error, Result, ask};
 
-use super::fields::Word;
-use super::vscode::{Input, InputKind};
-
 /// Offers rows of a label, a detail and the value to return.
 pub async fn pick<T>(
     call: &Call,
@@ -33,28 +30,6 @@ pub async fn process(call: &Call, folder: &str) -> Result<Option<u32>> {
         Some((line.trim().chars().take(250).collect(), String::new(), pid))
     });
     pick(call, "Attach to", rows.collect()).await
-}
-
-/// Asks for one of the `inputs` of `launch.json`. A script gets its default.
-pub async fn input(call: &Call, input: &Input) -> Result<Option<String>> {
-    let title = input.description.given().unwrap_or(input.id.as_str());
-    let default = input.default.as_str();
-    if !call.is_interactive() && input.default.given().is_some() {
-        return Ok(Some(default.into()));
-    }
-
-    if input.kind == InputKind::PickString {
-        let row = |option: &Word| (option.label.clone(), String::new(), option.value.clone());
-        let mut rows = Vec::from_iter(input.options.iter().map(row));
-        rows.sort_by_key(|(_, _, value)| value != default);
-        return pick(call, title, rows).await;
-    }
-
-    check_interactive(call)?;
-    if input.password {
-        return ask::secret(call, title).await;
-    }
-    ask::line(call, title, default).await
 }
 
 /// Asks for the program's arguments.

@@ -3,6 +3,7 @@
 use apex_sdk::program::{Process, Program};
 use apex_sdk::{ChildEvent, Error, Result, terminal};
 use runners::environment::Environment;
+use runners::fields::{Text, debugger_command};
 use runners::vscode::{list, text};
 use runners::{lenient, lenient_types};
 use serde::Serialize;
@@ -11,7 +12,6 @@ use serde_json::{Value, json};
 use super::adapters::{Adapter, Adapters};
 use super::cargo::{self, Cargo};
 use super::configuration::Configuration;
-use super::fields::{Text, debugger_command};
 use super::path;
 use super::plan::{IdleTerminal, Plan};
 use super::workspace::{self, Workspace};

@@ -1,20 +1,10 @@
 //! Absolute paths as strings.
 
 use runners::disk;
-pub use runners::disk::join;
+pub use runners::disk::{extension, join, name};
 
 pub fn parent(path: &str) -> String {
     disk::parent(path).into()
-}
-
-pub fn name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or_default()
-}
-
-/// Returns the extension with its dot.
-pub fn extension(path: &str) -> &str {
-    let name = name(path);
-    name.rfind('.').map_or("", |dot| &name[dot..])
 }
 
 /// Returns the directories from `start` up to `root` that have a file, nearest first.

@@ -4,13 +4,13 @@ use apex_sdk::program::Program;
 use apex_sdk::{Error, Result};
 use runners::disk;
 use runners::environment::Environment;
+use runners::variables::Variables;
 use runners::vscode::{Settings, list, text};
 use serde::Serialize;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
 use super::plan::Plan;
-use super::variables::Variables;
 use super::workspace::Workspace;
 use super::{path, remote};
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use apex_sdk::ask::Question;
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, tasks};
+use runners::fields::{Text, debugger_command};
 use runners::vscode::{list, text};
 use runners::{lenient, lenient_types};
 use serde::Serialize;
@@ -14,7 +15,6 @@ use serde_json::Value;
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
-use super::fields::{Text, debugger_command};
 use super::plan::{Plan, Transport};
 
 /// A later answer must not start what the user has forgotten about.

@@ -3,22 +3,18 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apex_sdk::program::Program;
-use apex_sdk::{
-    BufferInfo, Call, Error, Result, Span, permissions, positions, services, session, tasks,
-};
+use apex_sdk::{BufferInfo, Call, Error, Result, permissions, positions, services, session, tasks};
+use runners::variables::Variables;
 use runners::{Row, lenient};
 use serde_json::{Value, json};
 
 use super::adapters::Adapters;
 use super::configuration::Configuration;
 use super::remote::Consent;
-use super::variables::Variables;
 use super::vscode::{self, LaunchFile, Summary};
 use super::{inputs, path};
 
 const ROW_SERVICE: &str = "test.row";
-const SELECTION_LEN_MAX: u64 = 64 << 10;
 
 #[derive(Clone)]
 pub struct Target {
@@ -43,22 +39,8 @@ pub enum Subject {
 
 /// Handles `Debug` and `DebugTest`. Returns none if the user cancels.
 pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
-    let mut variables = Variables {
-        folder: root.into(),
-        platform: platform(root).await?,
-        ..Variables::default()
-    };
+    let mut variables = Variables::at(call, root).await?;
     let body = call.body().ok().filter(BufferInfo::is_file);
-    if let Some(body) = &body {
-        let Span { q0, q1 } = call.body_selection;
-        let q1 = q1.min(q0 + SELECTION_LEN_MAX).min(body.length);
-        let q0 = q0.min(q1);
-        // Compilers and interpreters know a file by its path without symbolic links.
-        let real = body.settings()?.remove("project.file");
-        variables.file = real.unwrap_or(body.name.clone());
-        variables.line = positions::to_line_column(body.id, q0, 0)?.line as usize;
-        variables.selection = body.read(Span { q0, q1 })?;
-    }
     let mut parts = call.arguments().split("--connect ");
     let arguments = parts.next().unwrap_or_default().trim();
     let consent = Consent {
@@ -93,11 +75,6 @@ fn tests_tool(call: &Call) -> Option<String> {
 
 pub fn is_test_results(buffer: &BufferInfo) -> bool {
     !buffer.is_file() && buffer.name.ends_with("/+Tests")
-}
-
-async fn platform(root: &str) -> Result<&'static str> {
-    let system = Program::new(&["uname"], root).text().await?;
-    Ok(if system == "Darwin" { "osx" } else { "linux" })
 }
 
 /// Asks the tool `test` for the test in the current row of its panel.
@@ -196,12 +173,7 @@ async fn ask_variables(
     file: &LaunchFile,
     variables: &mut Variables,
 ) -> Result<bool> {
-    let source = configuration.to_string();
-    for (name, _) in source
-        .split("${")
-        .skip(1)
-        .filter_map(|it| it.split_once('}'))
-    {
+    for name in runners::variables::names_in(&configuration.to_string()) {
         let answer = match name.split_once(':') {
             _ if variables.answers.contains_key(name) => continue,
             Some((
@@ -212,13 +184,10 @@ async fn ask_variables(
                 .map(|pid| pid.to_string()),
             Some(("command", "pickArgs")) => inputs::arguments(call).await?,
             Some(("input", id)) => {
-                let Some(input) = file.input(id) else {
+                let Some(input) = file.inputs.find(id) else {
                     continue;
                 };
-
-                variables.has_password |= input.known.password;
-                let expanded = lenient::read(&variables.expand(&input.json)?);
-                inputs::input(call, &expanded).await?
+                runners::inputs::ask(call, input, variables).await?
             }
             _ => continue,
         };

@@ -1,15 +1,15 @@
 //! The configuration for a test, which starts from the command that the tool `test` would run.
 
 use apex_sdk::program::Program;
-use apex_sdk::{Error, Result, config};
+use apex_sdk::{Error, Result, config, files};
 use runners::environment::{self, Environment};
+use runners::variables::Variables;
 use runners::{Debugging, NOTE, Naming, Package, Runners, Setup, Test, cargo, lenient};
 use serde_json::{Map, Value, json};
 
 use super::adapters::{Adapter, Adapters, Prepare};
 use super::configuration::Configuration;
 use super::generated::Generated;
-use super::variables::Variables;
 use super::vscode::{self, LaunchFile, Summary};
 use super::workspace::{PROBE_MARK, Workspace};
 use super::{go, path};
@@ -38,8 +38,7 @@ pub async fn runners(workspace: &Workspace<'_>, tests_tool: &str) -> Result<Runn
     let file = format!("{}/{tests_tool}.toml", path::parent(&config::read()?.path));
     let read = ["sh", "-c", r#"! test -e "$0" || cat "$0""#, &file];
     let text = workspace.output(&read).await?;
-    let runners = Runners::with(text.trim_start_matches('\u{feff}'));
-    runners.map_err(|why| Error::failed(format!("{file}: {why}")))
+    Runners::of_project(&files::root(&workspace.folder)?, &file, &text)
 }
 
 pub async fn configuration<'a>(
@@ -64,6 +63,7 @@ pub async fn configuration<'a>(
         return Err(Error::failed("a documentation test cannot be debugged"));
     }
     let mut setup = Setup::load(package).await;
+    setup.absorb_script();
     let mut keys = settings_for_tests(adapters, adapter, variables, &mut setup)?;
     setup.options.retain(|it| !debugging.remove.contains(it));
     setup.options.extend_from_slice(&debugging.add);

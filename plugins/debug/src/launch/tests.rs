@@ -3,14 +3,15 @@
 use apex_sdk::program::Program;
 use runners::environment::{self, Environment};
 use runners::lenient::read;
+use runners::tasks_file::TasksFile;
+use runners::variables::Variables;
 use runners::vscode::parse;
 use serde_json::{Value, json};
 
 use super::adapters::Adapters;
 use super::configuration::Configuration;
 use super::testing::Start;
-use super::variables::Variables;
-use super::{Plan, c, cargo, plain, remote, target, task, vscode};
+use super::{Plan, c, cargo, plain, remote, target, vscode};
 
 fn adapters() -> Adapters {
     Adapters::with("").unwrap()
@@ -166,14 +167,9 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
             "dependsOn": "b"},
         {"label": "b", "command": "make", "options": {"cwd": "b"}, "dependsOn": "all"},
     ]});
-    let variables = &variables(name);
-    let mut tasks = task::Tasks {
-        file: read(&file),
-        variables,
-        shell: "sh",
-        seen: Vec::new(),
-    };
-    let commands = tasks.commands("all").unwrap();
+    let tasks: TasksFile = read(&file);
+    let steps = tasks.steps("all", &variables(name)).unwrap();
+    let commands = Vec::from_iter(steps.into_iter().map(|step| step.program));
     assert_eq!(commands.len(), 2);
     assert_eq!(commands[0].directory, "/p/b");
     let output = std::process::Command::new("sh")
@@ -183,7 +179,7 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
         output.unwrap().stdout,
         (format!("{name}/").repeat(4) + "x y/").as_bytes()
     );
-    assert!(tasks.commands("c").is_err());
+    assert!(tasks.steps("c", &variables(name)).is_err());
 }
 
 #[test]
@@ -194,16 +190,10 @@ fn a_task_has_several_forms_and_runs_beside_bad_ones() {
         {"label": "a", "type": null, "isBackground": "no", "linux": {"command": "make"},
             "args": [1, {"value": "b c", "quoting": "strong"}]},
     ]});
-    let mut tasks = task::Tasks {
-        file: read(&file),
-        variables: &variables(""),
-        shell: "sh",
-        seen: Vec::new(),
-    };
+    let steps = read::<TasksFile>(&file).steps("a", &variables("")).unwrap();
 
-    let commands = tasks.commands("a").unwrap();
-    assert_eq!(commands[0].words, ["make", "1", "b c"]);
-    assert_eq!(commands[0].environment, [("JOBS".into(), "2".into())]);
+    assert_eq!(steps[0].program.words, ["make", "1", "b c"]);
+    assert_eq!(steps[0].program.environment, [("JOBS".into(), "2".into())]);
 }
 
 #[test]

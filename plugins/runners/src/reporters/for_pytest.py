@@ -11,7 +11,9 @@ import sys
 import threading
 from typing import Any
 
+TESTS_FAILED = 1
 NO_TESTS = 5
+INHERITORS = "--apex-inheritors="
 
 
 def subtest_of(report: Any) -> str:
@@ -24,10 +26,22 @@ def subtest_of(report: Any) -> str:
     return " ".join(parts) or "(subtest)"
 
 
+def inherits(item: Any, test: str) -> bool:
+    """Returns whether an item's class derives from that of FILE::CLASS or FILE::CLASS::METHOD."""
+    file, *names = test.split("::")
+    for base in getattr(getattr(item, "cls", None), "__mro__", []):
+        if getattr(sys.modules.get(base.__module__), "__file__", None) == file:
+            classes = base.__qualname__.split(".")
+            if names in (classes, [*classes, item.originalname]):
+                return True
+    return False
+
+
 class Reporter:
     """Prints each result as JSON when it is known."""
 
-    def __init__(self) -> None:
+    def __init__(self, inherited: str) -> None:
+        self.inherited = inherited
         # pytest redirects descriptor 1 while a test runs.
         self.output = os.fdopen(os.dup(1), "wb")
         self.config: Any = None
@@ -35,6 +49,10 @@ class Reporter:
 
     def pytest_configure(self, config: Any) -> None:
         self.config = config
+
+    def pytest_collection_modifyitems(self, items: Any) -> None:
+        if self.inherited:
+            items[:] = [item for item in items if inherits(item, self.inherited)]
 
     def pytest_deselected(self, items: Any) -> None:
         option = self.config.option
@@ -54,7 +72,7 @@ class Reporter:
         self.send(nodeid, kind="started")
 
     def pytest_collectreport(self, report: Any) -> None:
-        if not report.passed:
+        if not report.passed and not self.inherited:
             self.report(report)
 
     def pytest_runtest_logreport(self, report: Any) -> None:
@@ -91,6 +109,8 @@ class Reporter:
         path, bracket, parameters = rest.partition("[")
         names = [it for it in [*path.split("::"), bracket + parameters] if it]
         result = {"file": os.path.join(self.config.rootpath, file), "names": names, **more}
+        if self.inherited:
+            result["selected"] = True
         self.write("##apex " + json.dumps(result, ensure_ascii=False))
 
     def write(self, line: str) -> None:
@@ -139,14 +159,22 @@ def main() -> int:
         sys.exit(f"error: pytest is not installed; run `{python} -m pip install pytest`")
     pytest.hookimpl(optionalhook=True)(Reporter.pytest_xdist_node_collection_finished)
     sys.argv[0] = os.path.join(pytest.__path__[0], "__main__.py")
-    arguments = [*sys.argv[1:], "--continue-on-collection-errors"]
+    arguments = [word for word in sys.argv[1:] if not word.startswith(INHERITORS)]
+    inherited = "".join(it[len(INHERITORS) :] for it in sys.argv if it.startswith(INHERITORS))
+    arguments.append("--continue-on-collection-errors")
+    if inherited and importlib.util.find_spec("xdist"):
+        # Its workers would collect without this plugin.
+        arguments.append("-n0")
     subtest = os.environ.pop("APEX_DEBUG_TEST", None)
     if subtest is not None:
         # Coverage replaces the debugger's trace function, and xdist's workers have none.
         switches = {"pytest": "--capture=no", "pytest_cov": "--no-cov", "xdist": "-n0"}
         arguments += [it for name, it in switches.items() if importlib.util.find_spec(name)]
-    plugin = Reporter() if subtest is None else Stopper(subtest.strip())
+    plugin = Reporter(inherited) if subtest is None else Stopper(subtest.strip())
     code = int(pytest.main(arguments, plugins=[plugin]))
+    if inherited and code == TESTS_FAILED:
+        # The failures have been reported, except for files that have nothing to do with the test.
+        return 0
     return 0 if code == NO_TESTS else code
 
 

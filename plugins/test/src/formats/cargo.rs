@@ -53,7 +53,8 @@ impl Parser {
                 message: "stack overflow".into(),
                 ..report(name, Status::Failed)
             });
-        } else if self.section.is_none() {
+        } else if self.section.is_none() && self.is_unfinished {
+            // On standard error, trybuild reports the files of one test in the same form.
             reports.extend(self.result(line));
         }
     }

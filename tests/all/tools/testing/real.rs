@@ -109,6 +109,83 @@ fn jest() {
     node("jest", "web/[id] (x)/a.test.js", "");
 }
 
+#[test]
+fn mocha_runs_only_the_selected_file_beside_those_of_its_configuration() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let text = "describe('a', () => {\n  it('b', () => {})\n  it('c')\n})";
+    let project = with_modules(&[
+        ("t/a.js", text),
+        ("t/b.js", "it('d', () => { throw Error('wrong') })"),
+        (".mocharc.json", r#"{"spec": "t/*.js"}"#),
+        ("package.json", r#"{"scripts": {"test": "mocha -R dot"}}"#),
+    ]);
+
+    assert_eq!(project.pass("Test file"), "1 passed, 1 skipped");
+    assert!(
+        project
+            .fail("Test project")
+            .contains("1 failed, 1 passed, 1 skipped")
+    );
+}
+
+#[test]
+fn ava_s_failures_are_found_in_their_files_and_run_again_alone() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let test = |body| format!("import test from 'ava'\ntest('a', t => t.{body}())\n");
+    let project = with_modules(&[
+        ("test/a.mjs", &test("fail")),
+        ("test/b.mjs", &test("pass")),
+        ("package.json", r#"{"scripts": {"test": "ava"}}"#),
+    ]);
+
+    assert!(project.fail("Test project").contains("1 failed, 1 passed"));
+    assert!(project.fail("Test failed").ends_with(": 1 failed\n"));
+}
+
+#[test]
+fn django_has_its_settings_and_its_database() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let manage = "import os, sys, django.core.management as it
+os.environ['DJANGO_SETTINGS_MODULE'] = 'settings'
+it.execute_from_command_line(sys.argv)";
+    let settings = "INSTALLED_APPS = ['django.contrib.contenttypes']
+DATABASES = {'default': {'ENGINE': 'django.db.backends.sqlite3', 'NAME': 'db'}}";
+    let text = "from django.contrib.contenttypes.models import ContentType
+from django.test import TestCase
+class A(TestCase):
+    def test_a(self): self.assertTrue(ContentType.objects.exists())
+    def test_b(self): self.fail()
+";
+    let project = Project::new(&[
+        ("app/tests.py", text),
+        ("app/__init__.py", ""),
+        ("manage.py", manage),
+        ("settings.py", settings),
+    ]);
+    symlink(
+        running::directory("django"),
+        project.editor.home.files().join(".venv"),
+    )
+    .unwrap();
+
+    project.editor.window(&["select", "4"]);
+    assert_eq!(project.pass("Test cursor"), "1 passed");
+    assert!(project.fail("Test project").contains("1 failed, 1 passed"));
+}
+
+fn with_modules(files: &[(&'static str, &str)]) -> Project {
+    let project = Project::new(files);
+    let modules = running::directory("node").join("node_modules");
+    symlink(modules, project.editor.home.files().join("node_modules")).unwrap();
+    project
+}
+
 fn node(runner: &str, file: &'static str, imports: &str) {
     if harness::is_left_to_long("running") {
         return;

@@ -2,12 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use apex_sdk::{Error, Result};
-use runners::environment::{Environment, substitute};
-use runners::vscode::text;
+use apex_sdk::program::Program;
+use apex_sdk::{BufferInfo, Call, Error, Result, Span, positions};
 use serde_json::Value;
 
-use super::{path, vscode};
+use crate::environment::{Environment, substitute};
+use crate::vscode::{self, text};
+use crate::{disk, managers};
+
+const SELECTION_LEN_MAX: u64 = 64 << 10;
 
 #[derive(Clone, Default)]
 pub struct Variables {
@@ -30,6 +33,30 @@ pub struct Variables {
 }
 
 impl Variables {
+    /// Describes the place at which a command has run. The project must be trusted.
+    pub async fn at(call: &Call, root: &str) -> Result<Self> {
+        let system = Program::new(&["uname"], root).text().await?;
+        let mut variables = Self {
+            folder: root.into(),
+            platform: if system == "Darwin" { "osx" } else { "linux" },
+            ..Self::default()
+        };
+        let Some(body) = call.body().ok().filter(BufferInfo::is_file) else {
+            return Ok(variables);
+        };
+
+        let Span { q0, q1 } = call.body_selection;
+        let q1 = q1.min(q0 + SELECTION_LEN_MAX).min(body.length);
+        let q0 = q0.min(q1);
+        variables.line = positions::to_line_column(body.id, q0, 0)?.line as usize;
+        variables.selection = body.read(Span { q0, q1 })?;
+
+        // Compilers and interpreters know a file by its path without symbolic links.
+        let real = body.settings()?.remove("project.file");
+        variables.file = real.unwrap_or(body.name);
+        Ok(variables)
+    }
+
     pub fn expand(&self, value: &Value) -> Result<Value> {
         Ok(match value {
             Value::String(text) => self.expand_text(text)?.into(),
@@ -55,7 +82,7 @@ impl Variables {
         let error = |why| Error::failed(format!("the variable ${{{name}}} {why}"));
         match name.split_once(':') {
             Some(("env", name)) => Ok(self.environment.get(name).cloned().unwrap_or_default()),
-            Some(("workspaceFolder", it)) if it == path::name(&self.folder) => {
+            Some(("workspaceFolder", it)) if it == disk::name(&self.folder) => {
                 Ok(self.folder.clone())
             }
             Some(("command", "python.interpreterPath")) => Ok(self.interpreter(&self.folder)),
@@ -71,7 +98,7 @@ impl Variables {
     }
 
     pub fn interpreter(&self, directory: &str) -> String {
-        let python = self.python.clone().or_else(|| runners::python(directory));
+        let python = self.python.clone().or_else(|| managers::python(directory));
         python.unwrap_or("python3".into())
     }
 
@@ -84,20 +111,20 @@ impl Variables {
         let relative = file
             .strip_prefix(&format!("{}/", self.folder))
             .unwrap_or(file);
-        let stem = &file[..file.len() - path::extension(file).len()];
+        let stem = &file[..file.len() - disk::extension(file).len()];
         Ok(match name {
             "workspaceFolder" | "workspaceRoot" | "fileWorkspaceFolder" | "cwd" => {
                 self.folder.clone()
             }
             "workspaceFolderBasename" | "workspaceRootFolderName" => {
-                path::name(&self.folder).into()
+                disk::name(&self.folder).into()
             }
             "file" => file.into(),
-            "fileBasename" => path::name(file).into(),
-            "fileBasenameNoExtension" => path::name(stem).into(),
-            "fileExtname" => path::extension(file).into(),
-            "fileDirname" => path::parent(file),
-            "fileDirnameBasename" => path::name(&path::parent(file)).into(),
+            "fileBasename" => disk::name(file).into(),
+            "fileBasenameNoExtension" => disk::name(stem).into(),
+            "fileExtname" => disk::extension(file).into(),
+            "fileDirname" => disk::parent(file).into(),
+            "fileDirnameBasename" => disk::name(disk::parent(file)).into(),
             "relativeFile" => relative.into(),
             "relativeFileDirname" => relative.rsplit_once('/').map_or(".", |it| it.0).into(),
             "lineNumber" => (self.line + 1).to_string(),
@@ -108,4 +135,10 @@ impl Variables {
             _ => format!("${{{name}}}"),
         })
     }
+}
+
+/// Returns the names of the variables in a text.
+pub fn names_in(text: &str) -> impl Iterator<Item = &str> {
+    let starts = text.split("${").skip(1);
+    starts.filter_map(|rest| Some(rest.split_once('}')?.0))
 }

@@ -1,10 +1,11 @@
 //! The field types of `launch.json` and `tasks.json`, where a value can have several forms.
 
-use runners::lenient::{Lenient, read};
-use runners::lenient_types;
-use runners::vscode::{list, text};
 use serde::Deserialize;
 use serde_json::Value;
+
+use crate::lenient::{Lenient, read};
+use crate::lenient_types;
+use crate::vscode::{list, text};
 
 /// A string, or any other value as it is written. Null is empty, but not missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
