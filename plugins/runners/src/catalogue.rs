@@ -204,13 +204,21 @@ fn marks_package(runner: &Runner, path: &str) -> bool {
 
 /// Returns whether a project's run leaves a package out because it has the other.
 fn is_replaced_by(package: &Package, other: &Package) -> bool {
-    let is_javascript = |runner: &Runner| runner.is_whole_script() || !runner.programs.is_empty();
+    let is_javascript = |runner: &Runner| {
+        runner.is_whole_script() || runner.is_for("a.js") && runner.rank != Rank::Last
+    };
     if package.runner.rank == Rank::Last && !package.runner.is_whole_script() {
         // A target of make starts the runners that are known, and often those of other Makefiles.
         let is_outer = disk::inside(&other.directory, &package.directory).is_some();
-        let is_first =
-            other.directory == package.directory && other.runner.name < package.runner.name;
-        return other.runner.rank != Rank::Last || is_outer || is_first;
+        let is_same_place = other.directory == package.directory;
+        let is_first = is_same_place && other.runner.name < package.runner.name;
+        if other.runner.rank == Rank::Last {
+            return is_outer || is_first || other.runner.is_whole_script() && is_same_place;
+        }
+
+        // A few tests of scripts, without a package, are not all that a project in C has.
+        let names = disk::list(&other.directory);
+        return names.iter().any(|name| is_marker(&other.runner, name));
     }
     if !is_javascript(&package.runner) || !is_javascript(&other.runner) {
         return false;

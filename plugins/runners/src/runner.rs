@@ -152,8 +152,8 @@ impl Runner {
     /// command has chosen that instead.
     pub(crate) fn follows_script(&self) -> bool {
         let command = self.command.join(" ");
-        let mut programs = self.programs.iter();
-        programs.any(|program| command.starts_with(&format!("{program} ")))
+        let mut rests = self.programs.iter().map(|it| command.strip_prefix(it));
+        rests.any(|rest| matches!(rest, Some(" ..." | " run ...")))
     }
 
     /// Returns whether it is the runner for a `test` script that starts no known one.

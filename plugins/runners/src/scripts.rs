@@ -4,20 +4,21 @@ use std::collections::BTreeMap;
 
 use crate::managers::{self, Node};
 use crate::runner::is_named;
-use crate::{lenient, shell};
+use crate::{disk, lenient, shell};
 
 /// Ends the search in scripts that call each other in a circle.
 const CALL_COUNT_MAX: usize = 200;
-/// The programs that run other scripts, by their names or by globs.
-const SCRIPT_RUNNERS: [&str; 3] = ["npm-run-all", "run-p", "run-s"];
-/// The programs that only check the code, and the words in the names of such scripts.
+/// The programs that run other scripts in turn, by their names or by globs.
+const SCRIPT_RUNNERS: [&str; 2] = ["npm-run-all", "run-s"];
+/// The programs that only check the code, and the parts of the names of such scripts.
 const CHECKERS: &str = "attw biome eslint jshint oxlint prettier publint semistandard standard \
     stylelint tsd tstyche xo";
-const CHECKING_NAMES: [&str; 5] = ["format", "lint", "prettier", "type-check", "typecheck"];
+const CHECKING_NAMES: &str = "eslint format lint prettier typecheck";
+/// After one of these, a script's commands no longer run in turn in the package's directory.
+const SHELL_WORDS: &str = "case cd for if pushd until while {";
 
-/// The commands of a package by their names.
-#[derive(Default)]
-pub struct Scripts(pub BTreeMap<String, String>);
+/// The commands of a package by their names, in the order of its manifest.
+pub struct Scripts(pub Vec<(String, String)>);
 
 /// The words of one command, as the shell would read them.
 pub(crate) type Command = Vec<String>;
@@ -30,54 +31,53 @@ struct ScriptCall<'a> {
     arguments: &'a [String],
 }
 
+/// Replaces the calls of scripts by their commands, as far as they lead to a runner.
+struct Expansion<'a> {
+    scripts: &'a Scripts,
+    directory: &'a str,
+    is_runner: &'a dyn Fn(&[String]) -> bool,
+    calls_left: usize,
+}
+
 impl Scripts {
     pub fn of(directory: &str) -> Self {
         let manifest = managers::manifest(directory).unwrap_or_default();
-        Self(lenient::read(&manifest["scripts"]))
+        let by_name: BTreeMap<String, String> = lenient::read(&manifest["scripts"]);
+        let mut all = Vec::from_iter(by_name);
+
+        // serde_json sorts the keys, but `run-s build:*` depends on their order.
+        if !all.is_empty() {
+            let text = disk::read(&disk::join(directory, "package.json")).unwrap_or_default();
+            let (_, table) = text.split_once("\"scripts\"").unwrap_or_default();
+            all.sort_by_cached_key(|(name, _)| table.find(&format!("\"{name}\":")));
+        }
+        Self(all)
     }
 
     /// `npm init` writes a script that only says that there is none.
     pub(crate) fn has_test(&self) -> bool {
-        let script = self.0.get("test");
+        let script = self.line("test");
         script.is_some_and(|line| !line.trim().is_empty() && !line.contains("no test specified"))
     }
 
     /// Returns what `npm test` runs, in order. Linters are left out, because code that is being
     /// written seldom pleases them, and they do not change a test's result.
-    pub(crate) fn test_commands(&self) -> Vec<Command> {
-        if !self.has_test() {
-            return Vec::new();
-        }
-        let mut commands = self.expand("test", &mut { CALL_COUNT_MAX });
-        commands.retain(|command| !is_check(command));
-        commands
+    pub(crate) fn test_commands(
+        directory: &str,
+        is_runner: &dyn Fn(&[String]) -> bool,
+    ) -> Vec<Command> {
+        let mut expansion = Expansion {
+            scripts: &Self::of(directory),
+            directory,
+            is_runner,
+            calls_left: CALL_COUNT_MAX,
+        };
+        expansion.script("test")
     }
 
-    fn expand(&self, name: &str, calls_left: &mut usize) -> Vec<Command> {
-        let is_checking = CHECKING_NAMES.iter().any(|word| name.contains(word));
-        let Some(line) = self.0.get(name) else {
-            return Vec::new();
-        };
-        if is_checking || *calls_left == 0 {
-            return Vec::new();
-        }
-        *calls_left -= 1;
-
-        let mut commands = self.expand(&format!("pre{name}"), calls_left);
-        for command in shell::commands(line) {
-            let Some(call) = self.call_in(&command) else {
-                commands.push(command);
-                continue;
-            };
-            for name in &call.names {
-                let mut inner = self.expand(name, calls_left);
-                if let Some(last) = inner.last_mut() {
-                    last.extend_from_slice(call.arguments);
-                }
-                commands.extend(inner.iter().map(|inner| wrapped(call.before, inner)));
-            }
-        }
-        commands
+    fn line(&self, name: &str) -> Option<&str> {
+        let (_, line) = self.0.iter().find(|(own, _)| own == name)?;
+        Some(line)
     }
 
     fn call_in<'a>(&self, command: &'a [String]) -> Option<ScriptCall<'a>> {
@@ -91,7 +91,13 @@ impl Scripts {
         let (program, rest) = rest.split_first()?;
 
         let Some(manager) = Node::with_program(program) else {
-            let globs = rest.iter().filter(|word| !word.starts_with('-'));
+            // An option can make them run at the same time.
+            let globs = rest
+                .iter()
+                .filter(|word| !is_in("-s --silent --serial", word));
+            if globs.clone().any(|word| word.starts_with('-')) {
+                return None;
+            }
             let names = globs.flat_map(|glob| self.matching(&shell::unquote(glob)));
             return Some(ScriptCall {
                 before,
@@ -100,8 +106,7 @@ impl Scripts {
             });
         };
 
-        let is_filler =
-            |word: &&String| matches!(word.as_str(), "run" | "run-script" | "-s" | "--silent");
+        let is_filler = |word: &&String| is_in("run run-script -s --silent", word);
         let filler_count = rest.iter().take_while(is_filler).count();
         let (name, arguments) = rest[filler_count..].split_first()?;
         let is_own_runner = manager == Node::Bun && filler_count == 0;
@@ -114,7 +119,7 @@ impl Scripts {
         };
 
         let name = shell::unquote(name);
-        (self.0.contains_key(&name) && !is_own_runner).then(|| ScriptCall {
+        (self.line(&name).is_some() && !is_own_runner).then(|| ScriptCall {
             before,
             names: vec![name],
             arguments,
@@ -123,9 +128,81 @@ impl Scripts {
 
     fn matching(&self, glob: &str) -> Vec<String> {
         let glob = glob.replace("**", "*");
-        let names = self.0.keys().filter(|name| is_named(name, &glob));
-        names.cloned().collect()
+        let names = self.0.iter().map(|(name, _)| name);
+        names
+            .filter(|name| is_named(name, &glob))
+            .cloned()
+            .collect()
     }
+}
+
+impl Expansion<'_> {
+    fn script(&mut self, name: &str) -> Vec<Command> {
+        let Some(line) = self.scripts.line(name).filter(|_| self.calls_left > 0) else {
+            return Vec::new();
+        };
+        self.calls_left -= 1;
+
+        let mut commands = self.call(&format!("pre{name}"), &[], &[]);
+        for shell::Listed { words, may_fail } in shell::commands(line) {
+            if is_in(SHELL_WORDS, &words[0]) {
+                // Such a script stays whole, so nothing in it counts as a runner.
+                return vec![vec![self.call_line(name)]];
+            }
+
+            let count = commands.len();
+            match self.scripts.call_in(&words) {
+                Some(call) => {
+                    for name in &call.names {
+                        commands.extend(self.call(name, call.before, call.arguments));
+                    }
+                }
+                None if is_check(&words) => {}
+                None => commands.push(words),
+            }
+            if let Some(last) = commands[count..].last_mut().filter(|_| may_fail) {
+                last.extend(["||", "true"].map(String::from));
+            }
+        }
+        commands
+    }
+
+    /// Leaves a script without a runner to the manager, which gives it its own shell and hooks.
+    fn call(&mut self, name: &str, before: &[String], arguments: &[String]) -> Vec<Command> {
+        let mut inner = self.script(name);
+        if inner.iter().any(|command| (self.is_runner)(command)) {
+            if let Some(last) = inner.last_mut() {
+                last.extend_from_slice(arguments);
+            }
+            return inner
+                .iter()
+                .map(|command| wrapped(before, command))
+                .collect();
+        }
+
+        let is_checking = name
+            .split([':', '-'])
+            .any(|part| is_in(CHECKING_NAMES, part));
+        if inner.is_empty() || is_checking {
+            return Vec::new();
+        }
+
+        let mut command = [before, &[self.call_line(name)]].concat();
+        if !arguments.is_empty() && Node::of(self.directory) == Node::Npm {
+            command.push("--".into());
+        }
+        command.extend_from_slice(arguments);
+        vec![command]
+    }
+
+    fn call_line(&self, name: &str) -> String {
+        shell::join(&Node::of(self.directory).script_command(name))
+    }
+}
+
+/// Returns whether a word is one of those in a text.
+pub(crate) fn is_in(list: &str, word: &str) -> bool {
+    list.split_whitespace().any(|known| known == word)
 }
 
 /// Splits a command after the variables that it starts with.
@@ -145,7 +222,6 @@ fn is_check(command: &[String]) -> bool {
     let (_, words) = split_variables(command);
     let program = words.iter().find(|word| *word != "npx");
     program.is_some_and(|program| {
-        CHECKERS.split_whitespace().any(|name| name == program)
-            || program == "tsc" && words.iter().any(|word| word == "--noEmit")
+        is_in(CHECKERS, program) || program == "tsc" && words.iter().any(|word| word == "--noEmit")
     })
 }

@@ -6,6 +6,7 @@ use serde_json::Value;
 use crate::environment::Environment;
 use crate::package::Package;
 use crate::runner::{Naming, is_named};
+use crate::scripts::Scripts;
 use crate::test_script::TestScript;
 use crate::vscode::{Settings, is_blank, list};
 use crate::{cargo, disk, managers, shell};
@@ -58,6 +59,14 @@ impl Setup {
         if let Some(mut settings) = settings {
             setup.apply(&mut settings);
             setup.notes = settings.notes;
+        }
+
+        let lacks_script = runner.follows_script() && setup.script.is_none();
+        if lacks_script && Scripts::of(&package.directory).has_test() {
+            setup.notes.push(format!(
+                "{} runs without the `test` script, in which apex cannot find it",
+                runner.name
+            ));
         }
         setup
     }

@@ -9,16 +9,27 @@ pub fn quote(text: &str) -> String {
 
 /// Makes a line that runs these words. Only those that need it are quoted.
 pub fn join(words: &[String]) -> String {
-    let is_plain = |word: &str| {
-        let is_safe = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@".contains(c);
-        // At the start of a line, `NAME=VALUE` would be no word.
-        !word.is_empty() && word.chars().all(is_safe) && assignment(word).is_none()
-    };
     let quoted = words.iter().map(|word| match is_plain(word) {
         true => word.clone(),
         false => quote(word),
     });
     Vec::from_iter(quoted).join(" ")
+}
+
+/// Returns whether a text is the same word with and without quotes.
+pub(crate) fn is_plain(text: &str) -> bool {
+    let is_safe = |c: char| c.is_alphanumeric() || "-_./:=,+@".contains(c);
+    // At the start of a line, `NAME=VALUE` would be no word.
+    !text.is_empty() && text.chars().all(is_safe) && assignment(text).is_none()
+}
+
+/// Returns whether a line ends inside `$(` or backquotes, where quotes start anew.
+pub(crate) fn is_in_substitution(line: &str) -> bool {
+    let is_open = |(start, _): (usize, &str)| {
+        let rest = &line[start..];
+        rest.matches('(').count() > rest.matches(')').count()
+    };
+    line.matches('`').count() % 2 == 1 || line.match_indices("$(").any(is_open)
 }
 
 /// Removes a word's quotes. Its variables stay as they are written.
@@ -40,14 +51,25 @@ pub(crate) fn is_operator(word: &str) -> bool {
     rest.starts_with(['|', '&', '<', '>'])
 }
 
-/// Returns the words of each command between `&&`, `;` and line breaks.
-pub(crate) fn commands(line: &str) -> Vec<Vec<String>> {
+/// One command of a line.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Listed {
+    pub words: Vec<String>,
+    /// Whether the next one runs even if it fails.
+    pub may_fail: bool,
+}
+
+/// Returns the commands between `&&`, `;` and line breaks.
+pub(crate) fn commands(line: &str) -> Vec<Listed> {
     let mut commands = Vec::new();
     let mut words = Vec::new();
     let mut rest = line;
     while let Some(first) = rest.chars().next() {
         if let Some(after) = rest.strip_prefix("&&").or(rest.strip_prefix([';', '\n'])) {
-            commands.push(std::mem::take(&mut words));
+            commands.push(Listed {
+                words: std::mem::take(&mut words),
+                may_fail: first != '&',
+            });
             rest = after;
         } else if first.is_whitespace() {
             rest = &rest[first.len_utf8()..];
@@ -58,8 +80,11 @@ pub(crate) fn commands(line: &str) -> Vec<Vec<String>> {
         }
     }
 
-    commands.push(words);
-    commands.retain(|words| !words.is_empty());
+    commands.push(Listed {
+        words,
+        may_fail: false,
+    });
+    commands.retain(|command| !command.words.is_empty());
     commands
 }
 
@@ -100,7 +125,8 @@ mod tests {
             vec!["(cd d; e)"],
             vec!["f", "$(g h)", "2>&1", "|", "i", "||", "j", "'open"],
         ];
-        assert_eq!(commands(line), expected);
+        let commands = commands(line).into_iter();
+        assert_eq!(Vec::from_iter(commands.map(|it| it.words)), expected);
     }
 
     #[test]

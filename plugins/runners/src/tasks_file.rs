@@ -10,7 +10,7 @@ use crate::environment::substitute;
 use crate::fields::{OneOrMany, Text, Word};
 use crate::inputs::Inputs;
 use crate::lenient::{self, Preserved};
-use crate::shell::quote;
+use crate::shell::{self, quote};
 use crate::variables::Variables;
 use crate::{disk, lenient_types, managers, vscode};
 
@@ -245,11 +245,16 @@ impl Expansion<'_> {
                 let is_code = name.starts_with("env:")
                     || name.starts_with("config:")
                     || value == format!("${{{name}}}");
-                Ok(if is_code {
-                    value
-                } else {
-                    format!("{open}{}{open}", quote(&value))
-                })
+                if is_code || shell::is_plain(&value) {
+                    return Ok(value);
+                }
+                if shell::is_in_substitution(&before) {
+                    return Err(Error::failed(format!(
+                        "${{{name}}} has special characters, which cannot be quoted inside $(...); \
+                         pass it in the task's options.env"
+                    )));
+                }
+                Ok(format!("{open}{}{open}", quote(&value)))
             })?;
         }
         Ok(result)

@@ -4,8 +4,11 @@
 //! the script's own paths would run beside the selected ones.
 
 use crate::runner::{Runner, is_named};
-use crate::scripts::{Command, Scripts};
+use crate::scripts::{Command, Scripts, is_in};
 use crate::{disk, shell};
+
+/// mocha's other way of naming tests.
+const PATH_OPTION: &str = "--spec";
 
 pub(crate) struct TestScript {
     /// Never empty. Commands after the last are left out.
@@ -23,6 +26,8 @@ pub(crate) struct RunnerStart {
     pub options: Vec<String>,
     /// The tests that the script selects.
     pub paths: Vec<String>,
+    /// Both together, in their order, which holds even if a value has been taken for a path.
+    arguments: Vec<String>,
 }
 
 impl TestScript {
@@ -34,7 +39,8 @@ impl TestScript {
 
         let mut starts = Vec::new();
         let mut preparation = Vec::new();
-        for command in Scripts::of(directory).test_commands() {
+        let is_runner = |words: &[String]| RunnerStart::parse(runner, directory, words).is_some();
+        for command in Scripts::test_commands(directory, &is_runner) {
             match RunnerStart::parse(runner, directory, &command) {
                 Some(start) => starts.push(RunnerStart {
                     preparation: std::mem::take(&mut preparation),
@@ -66,12 +72,16 @@ impl TestScript {
                 continue;
             }
 
-            let mut words = [&start.before[..], &start.command, &start.options].concat();
-            words.push(shell::join(arguments));
-            if file.is_none() {
-                words.extend_from_slice(&start.paths);
-            }
-            commands.push(words.join(" "));
+            let added = [shell::join(arguments)];
+            let rest = match file {
+                Some(_) => [&start.options[..], &added].concat(),
+                None => [&added[..], &start.arguments].concat(),
+            };
+            commands.push(
+                [&start.before[..], &start.command, &rest]
+                    .concat()
+                    .join(" "),
+            );
         }
         commands.join(" && ")
     }
@@ -93,6 +103,7 @@ impl RunnerStart {
             command: vec![command[at].clone()],
             options: Vec::new(),
             paths: Vec::new(),
+            arguments: Vec::new(),
         };
         if own_words.is_empty() {
             // These are a subcommand such as vitest's `run`, without the final "...".
@@ -122,7 +133,8 @@ impl RunnerStart {
             if is_replaced {
                 continue;
             }
-            match is_option {
+            start.arguments.extend(words.clone());
+            match is_option && name != PATH_OPTION {
                 true => start.options.extend(words),
                 false => start.paths.extend(words),
             }
@@ -163,7 +175,6 @@ fn is_wrapper(before: &[String]) -> bool {
     // These options of a manager run it in other packages.
     const ELSEWHERE: &str = "--filter --recursive -F -r workspace workspaces";
 
-    let is_in = |list: &str, word: &str| list.split_whitespace().any(|known| known == word);
     let mut words = before
         .iter()
         .filter(|word| shell::assignment(word).is_none());

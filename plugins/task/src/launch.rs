@@ -137,7 +137,10 @@ fn script(label: &str, steps: &[TaskStep], has_password: bool) -> String {
         lines.push(format!("({command} && exec {}) {end}", shell::join(words)));
     }
 
-    lines.push("wait".into());
+    // A task without a command of its own lasts as long as its watchers.
+    if steps.last().is_some_and(|step| step.label != label) {
+        lines.push("wait".into());
+    }
     lines.join("\n")
 }
 

@@ -41,8 +41,11 @@ impl Terminals {
             tasks::until(|_| Some(())).await;
         }
 
-        let words = ["sh", "-c", &launch.script].map(String::from);
-        let mut process = Process::from_id(terminal::open(&words, &launch.directory, &[], None)?);
+        // Arguments are logged, and other users can see them. The script may have a password.
+        let words = ["sh", "-c", r#"eval "unset APEX_TASK; $APEX_TASK""#].map(String::from);
+        let script = [("APEX_TASK".into(), launch.script.clone())];
+        let mut process =
+            Process::from_id(terminal::open(&words, &launch.directory, &script, None)?);
         let id = process.id();
         self.0.borrow_mut().push(Run {
             root: root.into(),

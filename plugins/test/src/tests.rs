@@ -437,21 +437,25 @@ fn tap_has_subtests_directives_and_diagnostics_that_look_like_results() {
       ...
     1..2
 not ok 1 - outer # time=3ms
-ok 2 later # SKIP no database
+ok 2 later #2 # SKIP no database
 not ok 3 - planned # todo
-ok 4 issue #7
+ok 4 the #skipLink
 1..4
 ";
     let rows = [
         "1 failed, 2 passed, 2 skipped",
         "  ✗ bad  wrong",
         "  ✓ a # b",
-        " ○ later  no database",
-        " ✓ issue #7",
+        " ○ later #2  no database",
+        " ✓ the #skipLink",
     ];
     check("npm", text, &rows);
 
-    for cut_short in ["1..2\nok 1\n", "ok 1\nBail out! no disk\n"] {
+    for cut_short in [
+        "1..2\nok 1\n",
+        "TAP version 13\nok 1\n",
+        "ok 1\nBail out! no disk\n",
+    ] {
         let rows = run(&mut suite("npm"), &[], cut_short, 0);
         assert_eq!(rows[..2], ["1 passed", "npm exited with code 0"]);
     }

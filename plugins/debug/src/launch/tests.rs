@@ -180,6 +180,12 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
         (format!("{name}/").repeat(4) + "x y/").as_bytes()
     );
     assert!(tasks.steps("c", &variables(name)).is_err());
+
+    let nested = json!({"label": "a", "type": "shell", "command": "echo \"$(wc ${file})\""});
+    let tasks: TasksFile = read(&json!({"tasks": [nested]}));
+    assert!(tasks.steps("a", &variables(name)).is_err());
+    let steps = tasks.steps("a", &variables("/p/a.c")).unwrap();
+    assert_eq!(steps[0].program.words[2], "echo \"$(wc /p/a.c)\"");
 }
 
 #[test]

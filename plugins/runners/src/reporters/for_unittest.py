@@ -105,7 +105,9 @@ class Reporter:
 
     def conclude(self, test: Any, result: dict[str, Any]) -> None:
         if test is self.current:
-            self.result = result
+            # It can be skipped after a subtest has failed.
+            if self.result["status"] != "failed":
+                self.result = result
         else:
             self.send(test, {**result, "error": result["status"] == "failed"})
 
@@ -221,13 +223,13 @@ def run_unittest(options: list[str], selections: list[str]) -> None:
                 return super().loadTestsFromModule(module, *more, **keys)
             if selections:
                 return self.loadTestsFromNames([label(it) for it in selections])
+            start = discovery.start_directory or "."
+            found = self.discover(start, discovery.pattern, discovery.top_level_directory)
+            if found.countTestCases() or discovery.start_directory:
+                return found
             # Discovery does not enter a folder that is not a package.
-            plain = [it for it in ["test", "tests"] if not os.path.isfile(f"{it}/__init__.py")]
-            starts = [discovery.start_directory] if discovery.start_directory else [".", *plain]
-            top = discovery.top_level_directory
-            present = filter(os.path.isdir, starts)
-            found = [self.discover(it, discovery.pattern, top or it) for it in present]
-            return unittest.TestSuite(found)
+            plain = filter(os.path.isdir, ["test", "tests"])
+            return unittest.TestSuite([self.discover(it, discovery.pattern, it) for it in plain])
 
     missing = [it for it in selections if not is_runnable(it)]
     if missing:

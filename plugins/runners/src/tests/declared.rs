@@ -62,8 +62,8 @@ fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths(
         (
             json!({"pretest": "tsc", "test": "xo && c8 npm run -s unit -- --bail && tsd",
                 "unit": "TZ=$Z mocha -r ./setup.js -R dot --exit test/ 'it/**'"}),
-            "tsc && TZ=$Z c8 mocha -r ./setup.js --exit --bail test/ 'it/**'",
-            "tsc && TZ=$Z c8 mocha -r ./setup.js --exit --bail ./test/a.js",
+            "npm run pretest && TZ=$Z c8 mocha -r ./setup.js --exit test/ 'it/**' --bail",
+            "npm run pretest && TZ=$Z c8 mocha -r ./setup.js --exit --bail ./test/a.js",
         ),
         (
             json!({"test": "run-s lint test:*", "lint": "own-linter",
@@ -73,14 +73,29 @@ fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths(
         ),
         (
             json!({"test": "rm -rf .cache/jest; node --import tsx --test test/*.js"}),
-            "rm -rf .cache/jest && node --test --import tsx test/*.js",
-            "rm -rf .cache/jest && node --test --import tsx test/a.js",
+            "rm -rf .cache/jest || true && node --test --import tsx test/*.js",
+            "rm -rf .cache/jest || true && node --test --import tsx test/a.js",
         ),
         (
             json!({"test": "node --experimental-vm-modules node_modules/jest/bin/jest.js"}),
             "node --experimental-vm-modules node_modules/jest/bin/jest.js",
             "node --experimental-vm-modules node_modules/jest/bin/jest.js \
                 --runTestsByPath ./test/a.js",
+        ),
+        (
+            json!({"test": "npm run format:test", "format:test": "mocha --spec 'test/*.js' -g test"}),
+            "mocha --spec 'test/*.js' -g test",
+            "mocha -g test ./test/a.js",
+        ),
+        (
+            json!({"test": "cd p && jest"}),
+            "npm run test",
+            "npm run test",
+        ),
+        (
+            json!({"test": "npm-run-all -p a b", "a": "own", "b": "npx ava"}),
+            "npm run test",
+            "npm run test",
         ),
         (json!({"test": "npm test"}), "npm run test", "npm run test"),
         (
@@ -93,6 +108,14 @@ fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths(
         assert_eq!(project.line("test/a.js", true), whole);
         assert_eq!(project.line("test/a.js", false), file);
     }
+}
+
+#[test]
+fn scripts_that_a_glob_names_run_in_the_order_of_the_manifest() {
+    let manifest =
+        r#"{"scripts": {"test": "run-s b:* unit", "b:z": "z", "b:a": "a", "unit": "ava"}}"#;
+    let line = Project::new("order", &[("package.json", manifest)]).line("a.js", true);
+    assert_eq!(line, "npm run b:z && npm run b:a && ava");
 }
 
 #[test]
@@ -127,12 +150,12 @@ fn a_debugger_gets_the_variables_and_options_of_the_script() {
 fn the_user_s_command_beats_the_script_and_the_project_s_beats_both() {
     let project = Project::with_scripts("layers", &json!({"test": "jest --ci"}));
     let first_word = || -> apex_sdk::Result<String> {
-        let user = "runner.jest.command = ['mine', '...']";
+        let user = "runner.jest.command = ['jest', '--mine', '...']";
         let runners = Runners::of_project(&project.0, "user.toml", user)?;
         let package = runners.source(&project.write("a.js", "")).unwrap().package;
         Ok(Setup::new(&package, None, None).words(&[], None).remove(0))
     };
-    assert_eq!(first_word().unwrap(), "mine");
+    assert_eq!(first_word().unwrap(), "jest");
 
     project.write(".apex/test.toml", "runner.jest.command = ['ours', '...']");
     assert_eq!(first_word().unwrap(), "ours");
@@ -253,6 +276,10 @@ fn a_project_s_tests_run_once_and_a_target_of_make_only_if_nothing_else_is_known
         (
             vec![makefile, ("sub/Makefile", "test:"), ("a.c", "")],
             "make .",
+        ),
+        (
+            vec![makefile, ("tools/test_a.py", "")],
+            "make ., pytest ./tools",
         ),
         (vec![("Makefile", "all:")], ""),
         (

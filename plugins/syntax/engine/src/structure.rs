@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use apex_sdk::Rope;
-use tree_sitter::QueryCapture;
+use tree_sitter::{Node, QueryCapture};
 
 use crate::definitions::{Definition, Kind, Listing, owners};
 use crate::document::Parsed;
@@ -81,7 +81,9 @@ fn collect(parsed: Parsed, all: &mut Vec<Definition>) {
             let mut captures = found.captures().iter();
             captures.find(|capture| name_of(capture).starts_with(prefix))
         };
-        if let Some((whole, name)) = captured("definition.").zip(captured("name")) {
+        if let Some((whole, name)) = captured("definition.").zip(captured("name"))
+            && !is_variable_of_callback(whole.node)
+        {
             all.push(Definition {
                 name: parsed.chars(name.node.byte_range()),
                 whole: parsed.chars(whole.node.byte_range()),
@@ -92,6 +94,14 @@ fn collect(parsed: Parsed, all: &mut Vec<Definition>) {
     Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
         collect(part, all);
     });
+}
+
+/// An anonymous function is no definition, so [`without_locals`] could not tell what it contains.
+fn is_variable_of_callback(node: Node) -> bool {
+    let is_callback =
+        |outer: Node| matches!(outer.kind(), "arrow_function" | "function_expression");
+    node.kind() == "variable_declarator"
+        && std::iter::successors(node.parent(), Node::parent).any(is_callback)
 }
 
 fn kind_of(capture: &str, node: &str) -> Kind {

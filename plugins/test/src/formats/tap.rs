@@ -18,6 +18,8 @@ pub struct Parser {
     held: Vec<(usize, Report)>,
     /// Whether the lines are diagnostics of the last result, which can look like anything.
     is_in_yaml: bool,
+    /// Whether a line has announced TAP, and with it a plan.
+    has_version: bool,
     planned: Option<usize>,
     count: usize,
     has_bailed_out: bool,
@@ -33,6 +35,7 @@ impl Parser {
             is_tap: package.runner.output == Format::Tap,
             held: Vec::new(),
             is_in_yaml: false,
+            has_version: false,
             planned: None,
             count: 0,
             has_bailed_out: false,
@@ -42,7 +45,11 @@ impl Parser {
     }
 
     pub fn is_unfinished(&self) -> bool {
-        self.has_bailed_out || self.planned.is_some_and(|planned| self.count < planned)
+        let is_short = match self.planned {
+            Some(planned) => self.count < planned,
+            None => self.has_version,
+        };
+        self.has_bailed_out || is_short
     }
 
     pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) {
@@ -63,6 +70,7 @@ impl Parser {
             self.planned = Some(self.planned.unwrap_or_default().saturating_add(count));
             self.is_tap = true;
         } else if line.starts_with("TAP version ") {
+            self.has_version = true;
             self.is_tap = true;
         } else if text.starts_with("Bail out!") {
             self.has_bailed_out = true;
@@ -100,24 +108,16 @@ impl Parser {
             false => rest,
         };
 
-        let (title, directive) = rest.split_once(" #").unwrap_or((rest, ""));
-        let (word, reason) = directive
-            .trim()
-            .split_once(' ')
-            .unwrap_or((directive.trim(), ""));
-        let is_skipped = ["skip", "todo"].map(|start| word.to_lowercase().starts_with(start));
-        let is_skipped = is_skipped.contains(&true);
-        let has_directive = is_skipped || word.starts_with("time=");
-
-        let title = if has_directive { title } else { rest }.trim();
+        let (title, reason) = split_directive(rest);
+        let title = title.trim();
         let title = title
             .strip_prefix("- ")
             .unwrap_or(title)
             .replace("\\#", "#");
         Some(Report {
             names: vec![if title.is_empty() { text.into() } else { title }],
-            status: if is_skipped { Status::Skipped } else { status },
-            message: if is_skipped { reason } else { "" }.into(),
+            status: reason.map_or(status, |_| Status::Skipped),
+            message: reason.unwrap_or_default().into(),
             ..Report::default()
         })
     }
@@ -164,6 +164,20 @@ impl Parser {
             }
         }
     }
+}
+
+/// Returns the title, and the reason if a directive skips the test. A title can have a `#` too.
+fn split_directive(text: &str) -> (&str, Option<&str>) {
+    let mut marks = text.match_indices(" #");
+    let found = marks.find_map(|(at, mark)| {
+        let directive = text[at + mark.len()..].trim();
+        let (word, reason) = directive.split_once(' ').unwrap_or((directive, ""));
+        match word.to_lowercase().trim_end_matches(':') {
+            "skip" | "skipped" | "todo" => Some((&text[..at], Some(reason))),
+            other => other.starts_with("time=").then_some((&text[..at], None)),
+        }
+    });
+    found.unwrap_or((text, None))
 }
 
 /// Reads a line such as `1..5` at the outermost level.
