@@ -1,6 +1,7 @@
 //! The package managers of JavaScript and Python, through which a project's commands run.
 
-use apex_sdk::programs;
+use apex_sdk::{Error, Result, programs};
+use serde_json::Value;
 
 use crate::disk;
 
@@ -85,9 +86,16 @@ impl Node {
 }
 
 /// Reads a directory's `package.json`, if it is valid.
-pub(crate) fn manifest(directory: &str) -> Option<serde_json::Value> {
-    let text = disk::read(&disk::join(directory, "package.json"))?;
-    serde_json::from_str(text.trim_start_matches('\u{feff}')).ok()
+pub(crate) fn manifest(directory: &str) -> Option<Value> {
+    read_manifest(directory)?.ok()
+}
+
+/// Returns none if a directory has no `package.json`.
+pub fn read_manifest(directory: &str) -> Option<Result<Value>> {
+    let path = disk::join(directory, "package.json");
+    let text = disk::read(&path)?;
+    let parsed = serde_json::from_str(text.trim_start_matches('\u{feff}'));
+    Some(parsed.map_err(|why| Error::failed(format!("{path}: {why}"))))
 }
 
 /// Returns whether a directory is the root of several JavaScript packages.

@@ -255,7 +255,10 @@ impl Package {
             Some((before, "name}")) => format!("{before}{}", self.name(test)),
             Some((before, "pattern}")) => format!("{before}{pattern}"),
             Some((before, "module}")) => format!("{before}{}", self.module(test)),
-            Some((before, "title}")) => format!("{before}{}", title(test).replace(ANY, "*")),
+            Some((before, "title}")) => {
+                // ava takes a first `!` for a negation.
+                format!("{before}{}", title(test).replace([ANY, '!'], "*"))
+            }
             Some((before, "title-pattern}")) => {
                 format!("{before}^{}$", names::expression(title(test)))
             }

@@ -36,7 +36,9 @@ lenient_types! {
         detail: String,
         hide: bool,
         is_background: bool,
-        depends_on: OneOrMany<Text>,
+        /// Labels, or objects that describe a script.
+        depends_on: OneOrMany<Value>,
+        depends_order: String,
         command: OneOrMany<Word>,
         args: OneOrMany<Word>,
         options: Value,
@@ -62,6 +64,15 @@ pub struct TaskStep {
     pub program: Program,
     /// Whether it keeps running, as a watcher does.
     pub is_background: bool,
+    /// Steps with the same number can run at the same time, after those with lower ones.
+    pub stage: usize,
+}
+
+/// A task that another one needs, or that one itself.
+struct Needed {
+    label: String,
+    json: Value,
+    stage: usize,
 }
 
 impl Task {
@@ -99,8 +110,8 @@ impl TasksFile {
     /// Returns the JSON of all that a task runs, in which its variables can be found.
     pub fn source(&self, label: &str, platform: &str) -> Result<String> {
         let mut source = format!("{}{}", self.options, self.section(platform).options);
-        for (_, json) in self.with_dependencies(label, platform, &mut Vec::new())? {
-            source += &json.to_string();
+        for needed in self.with_dependencies(label, platform)? {
+            source += &needed.json.to_string();
         }
         Ok(source)
     }
@@ -113,7 +124,7 @@ impl TasksFile {
         };
 
         let mut steps = Vec::new();
-        for (label, json) in self.with_dependencies(label, variables.platform, &mut Vec::new())? {
+        for Needed { label, json, stage } in self.with_dependencies(label, variables.platform)? {
             let task: Task = lenient::read(&json);
             let words = expansion.words(&label, &task)?;
             if !words.is_empty() {
@@ -121,41 +132,69 @@ impl TasksFile {
                     label,
                     program: expansion.command(words, &task)?,
                     is_background: task.is_background,
+                    stage,
                 });
             }
         }
         Ok(steps)
     }
 
-    fn with_dependencies(
+    fn with_dependencies(&self, label: &str, platform: &str) -> Result<Vec<Needed>> {
+        let mut all = Vec::new();
+        self.add(label, platform, 0, &mut BTreeMap::new(), &mut all)?;
+        all.sort_by_key(|needed| needed.stage);
+        Ok(all)
+    }
+
+    /// Adds a task after its dependencies, from a stage on. Returns the stage that follows it,
+    /// which `ends` remembers for each label.
+    fn add(
         &self,
         label: &str,
         platform: &str,
-        seen: &mut Vec<String>,
-    ) -> Result<Vec<(String, Value)>> {
-        if seen.iter().any(|earlier| earlier == label) {
-            return Ok(Vec::new());
+        first: usize,
+        ends: &mut BTreeMap<String, usize>,
+        all: &mut Vec<Needed>,
+    ) -> Result<usize> {
+        if let Some(end) = ends.get(label) {
+            return Ok(*end);
         }
-        seen.push(label.into());
+        // This ends a circle.
+        ends.insert(label.into(), first);
 
+        let json = self.definition(label, platform)?;
+        let task: Task = lenient::read(&json);
+        let mut stage = first;
+        for dependency in task.depends_on.iter() {
+            let name = lenient::read::<Task>(dependency).name();
+            let name = name.unwrap_or_else(|| vscode::text(dependency));
+            let start = if task.depends_order == "sequence" {
+                stage
+            } else {
+                first
+            };
+            stage = stage.max(self.add(&name, platform, start, ends, all)?);
+        }
+
+        ends.insert(label.into(), stage + 1);
+        all.push(Needed {
+            label: label.into(),
+            json,
+            stage,
+        });
+        Ok(stage + 1)
+    }
+
+    fn definition(&self, label: &str, platform: &str) -> Result<Value> {
         let defined = self.tasks.iter().find(|task| task.known.matches(label));
-        let json = match (defined, label.strip_prefix("npm: ")) {
-            (Some(task), _) => vscode::for_platform(&task.json, platform),
+        match (defined, label.strip_prefix("npm: ")) {
+            (Some(task), _) => Ok(vscode::for_platform(&task.json, platform)),
             // VS Code has a task for each script, which the file need not define.
-            (None, Some(script)) => serde_json::json!({"type": "npm", "script": script}),
-            (None, None) => {
-                return Err(Error::failed(format!(
-                    "the task {label:?} is not in .vscode/tasks.json; define it there"
-                )));
-            }
-        };
-
-        let mut all = Vec::new();
-        for dependency in lenient::read::<Task>(&json).depends_on.iter() {
-            all.extend(self.with_dependencies(dependency.as_str(), platform, seen)?);
+            (None, Some(script)) => Ok(serde_json::json!({"type": "npm", "script": script})),
+            (None, None) => Err(Error::failed(format!(
+                "the task {label:?} is not in .vscode/tasks.json; define it there"
+            ))),
         }
-        all.push((label.into(), json));
-        Ok(all)
     }
 
     fn section(&self, platform: &str) -> &PlatformSection {
@@ -193,7 +232,8 @@ impl Expansion<'_> {
             "shell" | "cppbuild" => {
                 let mut line = self.shell_text(&words.next().unwrap_or_default())?;
                 for word in words {
-                    let is_bare = word.contains(' ') && !word.starts_with(['"', '\'']);
+                    let is_broken = word.is_empty() || shlex::split(&word).is_none();
+                    let is_bare = is_broken || word.contains(' ') && !word.starts_with(['"', '\'']);
                     line.push(' ');
                     line += &if is_bare {
                         quote(&expand(word)?)

@@ -2,7 +2,7 @@
 
 use apex_sdk::{Error, Result};
 use runners::disk;
-use runners::managers::Node;
+use runners::managers::{self, Node};
 use runners::scripts::Scripts;
 use runners::tasks_file::TasksFile;
 
@@ -31,7 +31,7 @@ pub enum Kind {
 
 pub struct Catalogue {
     pub tasks: Vec<Task>,
-    /// Why `tasks.json` could not be read. The other tasks do not depend on it.
+    /// Why `tasks.json` or a `package.json` could not be read. The other tasks do not depend on it.
     pub problem: Option<Error>,
 }
 
@@ -49,7 +49,9 @@ impl Catalogue {
         }));
 
         let inner = disk::ancestors(start).filter(|above| disk::inside(root, above).is_some());
+        let mut problem = file.err();
         for directory in inner.chain([root]) {
+            problem = problem.or_else(|| managers::read_manifest(directory)?.err());
             for task in in_directory(root, directory) {
                 // `tasks.json` can define a package's script again, with further options.
                 if tasks.iter().all(|known| known.label != task.label) {
@@ -57,10 +59,7 @@ impl Catalogue {
                 }
             }
         }
-        Self {
-            tasks,
-            problem: file.err(),
-        }
+        Self { tasks, problem }
     }
 
     /// Finds a task by its label, or by its own name if the nearest directory has it only once.
@@ -98,7 +97,10 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
         directory: directory.into(),
         kind: Kind::Command(words, target.parameters),
     };
-    let read = |name: &str| disk::read(&disk::join(directory, name));
+    let read = |name: &str| {
+        let text = disk::read(&disk::join(directory, name))?;
+        Some(text.trim_start_matches('\u{feff}').to_owned())
+    };
 
     let mut tasks = Vec::new();
     let scripts = Scripts::of(directory).0.into_iter();

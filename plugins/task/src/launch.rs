@@ -6,9 +6,10 @@ use apex_sdk::program::Program;
 use apex_sdk::{Call, Error, Result, ask};
 use runners::tasks_file::{TaskStep, TasksFile};
 use runners::variables::{self, Variables};
-use runners::{disk, environment, inputs, managers, shell};
+use runners::{disk, environment, inputs, managers};
 
 use crate::catalogue::{Kind, Task};
+use crate::script::Script;
 
 /// What the user has been asked, by the name of the parameter or the variable.
 pub type Answers = BTreeMap<String, String>;
@@ -40,6 +41,7 @@ pub async fn prepare(call: &Call, task: Task, mut answers: Answers) -> Result<Op
                 label: task.label.clone(),
                 program: Program::new(&[], &task.directory).arguments(&words),
                 is_background: false,
+                stage: 0,
             }]
         }
         Kind::VsCode => {
@@ -69,9 +71,15 @@ pub async fn prepare(call: &Call, task: Task, mut answers: Answers) -> Result<Op
     // Only the project is trusted, so a step that works elsewhere goes there by itself.
     let own = &last.program.directory;
     let is_inside = disk::inside(&task.directory, own).is_some() && disk::exists(own);
+    let directory = if is_inside { own } else { &task.directory }.clone();
+    let script = Script {
+        label: &task.label,
+        directory: &directory,
+        has_password,
+    };
     Ok(Some(Launch {
-        directory: if is_inside { own } else { &task.directory }.clone(),
-        script: script(&task.label, &steps, has_password),
+        script: script.text(&steps),
+        directory,
         label: task.label,
         answers: if has_password {
             Answers::new()
@@ -104,73 +112,4 @@ async fn ask_inputs(
         variables.answers.insert(name.into(), answer);
     }
     Ok(Some(variables))
-}
-
-/// Names the terminal, and runs the steps until one fails. A watcher runs beside the later steps.
-fn script(label: &str, steps: &[TaskStep], has_password: bool) -> String {
-    let printable = |text: &str| shell::quote(&text.replace(char::is_control, " "));
-    let mut lines = vec![format!(r"printf '\033]2;%s\007' {}", printable(label))];
-
-    for (index, step) in steps.iter().enumerate() {
-        let Program {
-            words,
-            directory,
-            environment,
-            ..
-        } = &step.program;
-        let shown = match &words[..] {
-            _ if has_password => step.label.clone(),
-            [_shell, option, line] if option == "-c" => line.clone(),
-            _ => shell::join(words),
-        };
-        lines.push(format!(
-            r"printf '\033[2m$ %s\033[m\n' {}",
-            printable(&shown)
-        ));
-
-        let mut command = format!("cd {}", shell::quote(directory));
-        for (name, value) in environment {
-            command += &format!(" && export {}", shell::quote(&format!("{name}={value}")));
-        }
-        let is_beside = step.is_background && index + 1 < steps.len();
-        let end = if is_beside { "&" } else { "|| exit" };
-        lines.push(format!("({command} && exec {}) {end}", shell::join(words)));
-    }
-
-    // A task without a command of its own lasts as long as its watchers.
-    if steps.last().is_some_and(|step| step.label != label) {
-        lines.push("wait".into());
-    }
-    lines.join("\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn steps_stop_at_a_failure_and_their_words_stay_text() {
-        let step = |words: &[&str]| TaskStep {
-            label: "step".into(),
-            program: Program::new(words, "/").variables(&[("A".into(), "'$(a)".into())]),
-            is_background: false,
-        };
-        let steps = [
-            step(&["printenv", "A"]),
-            step(&["echo", "`b`;\n*"]),
-            step(&["sh", "-c", "exit 3"]),
-            step(&["echo", "never"]),
-        ];
-
-        let script = script("$(c)\x07", &steps, true);
-        let output = std::process::Command::new("sh")
-            .args(["-c", &script])
-            .output()
-            .unwrap();
-
-        let text = String::from_utf8(output.stdout).unwrap();
-        let text = text.replace("\x1b[2m$ step\x1b[m\n", "");
-        assert_eq!(text, "\x1b]2;$(c) \x07'$(a)\n`b`;\n*\n");
-        assert_eq!(output.status.code(), Some(3));
-    }
 }

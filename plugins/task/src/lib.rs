@@ -6,6 +6,8 @@ mod targets;
 
 mod catalogue;
 
+mod script;
+
 mod launch;
 
 mod terminals;

@@ -1,11 +1,17 @@
 //! The terminals of the tasks that run or have ended.
 
 use std::cell::RefCell;
+use std::time::Duration;
 
-use apex_sdk::program::Process;
+use apex_sdk::program::{Process, Program};
 use apex_sdk::{ChildEvent, Error, ExitStatus, Result, process, tasks, terminal};
 
 use crate::launch::Launch;
+
+/// How long a task may take to clean up.
+const STOP_TIME_MAX: Duration = Duration::from_secs(3);
+/// Does what Ctrl-C does to a program and its children.
+const INTERRUPT_SCRIPT: &str = r#"group=$(ps -o pgid= -p "$0") && kill -s INT -- -$((group))"#;
 
 #[derive(Default)]
 pub struct Terminals(RefCell<Vec<Run>>);
@@ -90,7 +96,7 @@ impl Terminals {
         let mut is_any_left = false;
         for run in runs.iter_mut().filter(|run| is_meant(run)) {
             if run.state == RunState::Running {
-                process::kill(run.process);
+                tasks::spawn(stop(run.process, run.root.clone()));
                 run.state = RunState::Stopping;
             }
             is_any_left |= run.state != RunState::Ended;
@@ -112,4 +118,17 @@ impl Terminals {
             change(run);
         }
     }
+}
+
+/// Interrupts a task, and kills whatever is left of it after a while.
+async fn stop(process: u64, root: String) -> Result {
+    let started = terminal::started(process);
+    if let Some(pid) = started.map(|opened| opened.pid).filter(|pid| *pid != 0) {
+        let interrupt = Program::new(&["sh", "-c", INTERRUPT_SCRIPT, &pid.to_string()], &root);
+        if interrupt.read().await.is_ok() {
+            tasks::sleep(STOP_TIME_MAX).await;
+        }
+    }
+    process::kill(process);
+    Ok(())
 }

@@ -24,7 +24,9 @@ function report(test, status, error) {
   namesakes.set(key, occurrence);
 
   const failure = error && { message: String(error.message), detail: String(error.stack) };
-  const result = { file, names, occurrence, status, error: test.type === "hook", ...failure };
+  // A hook cannot be selected, so it runs again with its file.
+  const kind = test.type === "hook" ? "error" : "result";
+  const result = { kind, file, names, occurrence, status, ...failure };
   write(`##apex ${JSON.stringify(result)}\n${status}: ${names.join(" ")}\n`);
   if (failure) write(`${failure.detail}\n`);
 }

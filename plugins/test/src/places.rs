@@ -88,7 +88,9 @@ pub fn mentions(text: &str) -> impl Iterator<Item = (&str, usize)> {
     let is_own = |line: &&str| !line.contains("node_modules/") && !line.contains("-packages/");
     text.lines().filter(is_own).filter_map(|line| {
         line.match_indices(':').take(8).find_map(|(at, _)| {
-            let digits = line[at + 1..].split(|c: char| !c.is_ascii_digit()).next()?;
+            // Maven writes `FILE:[LINE,COLUMN]`.
+            let rest = line[at + 1..].trim_start_matches('[');
+            let digits = rest.split(|c: char| !c.is_ascii_digit()).next()?;
             let number = digits.parse::<u32>().ok()?.checked_sub(1)?;
             let (_, extension) = line[..at].rsplit_once('.')?;
             extension

@@ -5,6 +5,7 @@ use std::fs;
 use apex_tests::harness::Editor;
 use apex_tests::harness::home::{Daemon, Patience};
 use apex_tests::harness::processes::is_running;
+use apex_tests::harness::pty::Button;
 
 use super::runnable;
 
@@ -36,6 +37,23 @@ fn a_picked_task_runs_in_the_panel_has_errors_to_visit_and_repeats_with_one_key(
     editor.ui.wait_for("make: check exited with code 2");
     editor.command("NextError");
     editor.ui.wait_for("saw none");
+}
+
+#[test]
+fn a_task_that_is_repeated_in_its_own_terminal_gets_the_keyboard_again() {
+    let makefile = "ask:\n\t@echo >>runs; echo name$$(wc -l <runs)?; read it; echo hello $$it";
+    let (mut editor, _daemon) = open(&[("Makefile", makefile)]);
+
+    editor.command("Task ask");
+    let prompt = editor.ui.wait_for("name1?");
+    editor.ui.click(Button::B1, prompt);
+    editor.ui.keys("you\r");
+    editor.ui.wait_for("ended");
+
+    editor.ui.keys(REPEAT);
+    editor.ui.wait_for("name2?");
+    editor.ui.keys("again\r");
+    editor.ui.wait_for("hello again");
 }
 
 #[test]
@@ -71,11 +89,15 @@ fn a_script_lists_and_runs_the_tasks_of_each_kind_and_gets_their_status() {
         let error = run(command).stderr;
         assert!(error.contains(expected), "{command}: {error}");
     }
+
+    editor.home.file("p/package.json", b"{,}");
+    assert!(run("Task b").stderr.contains("p/package.json: key must be"));
 }
 
 #[test]
 fn a_task_needs_trust_and_its_earlier_run_ends_before_it_starts_again() {
-    let makefile = "serve:\n\t@echo $$$$ >>pids; echo run$$(wc -l <pids); exec sleep 600";
+    let makefile = "serve:\n\t@trap 'sleep 0.2; touch cleaned; exit' INT; echo $$$$ >>pids; \
+        echo run$$(wc -l <pids); while :; do sleep 1; done";
     let (mut editor, _daemon) = runnable::open("task", &[], &[("Makefile", makefile)]);
     let pids = editor.home.files().join("pids");
     let running = || {
@@ -92,6 +114,7 @@ fn a_task_needs_trust_and_its_earlier_run_ends_before_it_starts_again() {
     editor.ui.keys(REPEAT);
     editor.ui.wait_for("run2");
     assert_eq!(running(), 1);
+    assert!(editor.home.files().join("cleaned").exists());
 
     editor.command("TaskStop");
     let patience = Patience::new();

@@ -283,7 +283,7 @@ async fn with_gdb(
 /// Opens an idle terminal for gdb, which never asks for one, and returns its device.
 async fn open_terminal(workspace: &Workspace<'_>) -> Result<(IdleTerminal, String)> {
     let status = workspace.build_directory(&workspace.folder).await? + "/status-";
-    let script = r#"printf '\033]2;program\007'; trap 'exit $(cat "$0$$"; rm "$0$$")' TERM
+    let script = r#"printf '\033]2;Program\007'; trap 'exit $(cat "$0$$"; rm "$0$$")' TERM
         sleep 2147483647 & wait"#;
     let idle = ["sh", "-c", script, &status].map(String::from);
     let mut running = Process::from_id(terminal::open(&idle, &workspace.folder, &[], None)?);

@@ -189,6 +189,23 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
 }
 
 #[test]
+fn dependencies_share_a_stage_unless_they_are_in_sequence() {
+    let task = |label| json!({"label": label, "command": label});
+    for (order, expected) in [("parallel", [0, 0, 1]), ("sequence", [0, 1, 2])] {
+        let needs = json!(["a", {"type": "npm", "script": "b"}]);
+        let all =
+            json!({"label": "all", "command": "c", "dependsOn": needs, "dependsOrder": order});
+        let file: TasksFile = read(&json!({"tasks": [task("a"), all]}));
+
+        let steps = file.steps("all", &variables("")).unwrap();
+        assert_eq!(
+            Vec::from_iter(steps.iter().map(|step| step.stage)),
+            expected
+        );
+    }
+}
+
+#[test]
 fn a_task_has_several_forms_and_runs_beside_bad_ones() {
     let file = json!({"options": 1, "linux": {"options": {"env": {"JOBS": 2}}}, "tasks": [
         null,

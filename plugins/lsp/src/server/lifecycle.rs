@@ -145,7 +145,13 @@ async fn run(server: &Rc<Server>, child: Child) -> String {
 }
 
 async fn initialize(server: &Rc<Server>) -> Result {
-    let client: Value = serde_json::from_str(capabilities::CLIENT).expect("a unit test parses it");
+    let mut client: Value =
+        serde_json::from_str(capabilities::CLIENT).expect("a unit test parses it");
+    if server.config.name == "clangd" {
+        // It then keeps its notes in the message, where scripts and agents get them too.
+        client["textDocument"]["publishDiagnostics"]["relatedInformation"] = false.into();
+    }
+
     let mut params = json!({
         "processId": null,
         "clientInfo": {"name": "apex", "version": env!("CARGO_PKG_VERSION")},

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import glob
 import importlib
 import json
 import os
@@ -109,7 +110,8 @@ class Reporter:
             if self.result["status"] != "failed":
                 self.result = result
         else:
-            self.send(test, {**result, "error": result["status"] == "failed"})
+            kind = "error" if result["status"] == "failed" else "result"
+            self.send(test, {**result, "kind": kind})
 
     def send(self, test: Any, more: dict[str, Any]) -> None:
         report = identify(test)
@@ -190,8 +192,8 @@ def is_runnable(selection: str) -> bool:
         return True
     try:
         kind = getattr(importlib.import_module(label(file)), names[0], None)
-    except (ImportError, unittest.SkipTest):
-        # The runner reports these.
+    except Exception:  # noqa: BLE001
+        # A module can raise anything, and the runner reports it.
         return True
     return isinstance(kind, type) and issubclass(kind, unittest.TestCase)
 
@@ -222,7 +224,7 @@ def run_unittest(options: list[str], selections: list[str]) -> None:
             if module is not sys.modules["__main__"]:
                 return super().loadTestsFromModule(module, *more, **keys)
             if selections:
-                return self.loadTestsFromNames([label(it) for it in selections])
+                return unittest.TestSuite([self.load(it) for it in selections])
             start = discovery.start_directory or "."
             found = self.discover(start, discovery.pattern, discovery.top_level_directory)
             if found.countTestCases() or discovery.start_directory:
@@ -230,6 +232,17 @@ def run_unittest(options: list[str], selections: list[str]) -> None:
             # Discovery does not enter a folder that is not a package.
             plain = filter(os.path.isdir, ["test", "tests"])
             return unittest.TestSuite([self.discover(it, discovery.pattern, it) for it in plain])
+
+        def load(self, selection: str) -> unittest.TestSuite:
+            folder, file = os.path.split(os.path.abspath(selection.split("::")[0]))
+            module = label(os.path.join(folder, file))
+            try:
+                importlib.import_module(module)
+            except Exception:  # noqa: BLE001
+                # Unlike loading by name, discovery reports any error as that of its file.
+                top = os.path.join(folder, *[".."] * module.count("."))
+                return self.discover(folder, glob.escape(file), os.path.normpath(top))
+            return self.loadTestsFromName(label(selection))
 
     missing = [it for it in selections if not is_runnable(it)]
     if missing:

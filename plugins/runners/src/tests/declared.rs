@@ -83,7 +83,7 @@ fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths(
                 --runTestsByPath ./test/a.js",
         ),
         (
-            json!({"test": "npm run format:test", "format:test": "mocha --spec 'test/*.js' -g test"}),
+            json!({"test": "npm run format:t", "format:t": "mocha --spec 'test/*.js' -g test"}),
             "mocha --spec 'test/*.js' -g test",
             "mocha -g test ./test/a.js",
         ),

@@ -154,6 +154,13 @@ impl Parser {
     /// ava starts a title with its file's path, without the parts that all test files have.
     fn find_file(&mut self, report: &mut Report) {
         let name = report.names[0].clone();
+        if let Some(file) = broken_file(&name).map(|file| disk::join(&self.directory, file))
+            && disk::is_file(&file)
+        {
+            report.file = file;
+            return report.names.clear();
+        }
+
         for (at, _) in name.rmatch_indices(PATH_SEPARATOR) {
             let path = name[..at].replace(PATH_SEPARATOR, "/");
             let entry = self.files.entry(path);
@@ -206,6 +213,16 @@ fn cause(detail: &str) -> &str {
         .copied()
         .find(|line| !matches!(*line, "" | "---"));
     keyed.or(first).unwrap_or_default()
+}
+
+/// Returns the file in one of ava's reports about a file that has failed as a whole.
+fn broken_file(title: &str) -> Option<&str> {
+    let starts = ["Uncaught exception in ", "Unhandled rejection in "];
+    let exited = title.split_once(" exited with a non-zero exit code");
+    let named = starts
+        .iter()
+        .find_map(|start| Some(title.split_once(start)?.1));
+    named.or(exited.map(|(file, _)| file))
 }
 
 fn test_file(directory: &str, path: &str) -> Option<String> {

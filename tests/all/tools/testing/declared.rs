@@ -30,6 +30,34 @@ class A(unittest.TestCase):
 }
 
 #[test]
+fn unittest_s_broken_files_and_classes_each_fail_again() {
+    let class = "import unittest
+class A(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls): raise OSError('early')
+    def test_a(self): pass
+";
+    let project = Project::new(&[
+        ("t/test_a.py", class),
+        ("t/test_b.py", "import absent"),
+        ("t/test_c.py", "("),
+        ("t/__init__.py", ""),
+    ]);
+
+    for command in ["Test package", "Test failed"] {
+        assert!(project.fail(command).ends_with(": 3 failed\n"));
+        project.wait_text("+Tests", |text| {
+            let rows = [
+                "OSError: early",
+                "test_b.py  ModuleNot",
+                "test_c.py  SyntaxError",
+            ];
+            rows.iter().all(|row| text.contains(row))
+        });
+    }
+}
+
+#[test]
 fn a_test_in_a_base_class_runs_for_the_classes_of_any_file_that_inherit_it() {
     for (import, parent) in [("pytest", "object"), ("unittest", "unittest.TestCase")] {
         let heirs = format!(

@@ -117,7 +117,10 @@ fn mocha_runs_only_the_selected_file_beside_those_of_its_configuration() {
     let text = "describe('a', () => {\n  it('b', () => {})\n  it('c')\n})";
     let project = with_modules(&[
         ("t/a.js", text),
-        ("t/b.js", "it('d', () => { throw Error('wrong') })"),
+        (
+            "t/b.js",
+            "describe('d', () => { before(() => no()); it('e', () => {}) })",
+        ),
         (".mocharc.json", r#"{"spec": "t/*.js"}"#),
         ("package.json", r#"{"scripts": {"test": "mocha -R dot"}}"#),
     ]);
@@ -126,8 +129,9 @@ fn mocha_runs_only_the_selected_file_beside_those_of_its_configuration() {
     assert!(
         project
             .fail("Test project")
-            .contains("1 failed, 1 passed, 1 skipped")
+            .contains("1 error, 1 passed, 1 skipped")
     );
+    assert!(project.fail("Test failed").ends_with(": 1 failed\n"));
 }
 
 #[test]
@@ -144,6 +148,10 @@ fn ava_s_failures_are_found_in_their_files_and_run_again_alone() {
 
     assert!(project.fail("Test project").contains("1 failed, 1 passed"));
     assert!(project.fail("Test failed").ends_with(": 1 failed\n"));
+
+    project.editor.home.file("test/c.mjs", b"(");
+    let error = project.fail("Test project");
+    assert!(error.contains("1 failed, 1 error, 1 passed"), "{error}");
 }
 
 #[test]

@@ -334,8 +334,26 @@ fn adopt_answers(
     }
 }
 
+/// Returns whether a window is a tool's terminal, and the keyboard is in an earlier one that can
+/// no longer use it. That is where a user repeats a program that reads input.
+fn replaces_ended_program(ws: &Workspace, window: WindowId) -> bool {
+    let is_ended_program = |focus: WindowId| {
+        let terminal = ws.terminal(ViewId::Body(focus));
+        is_output_terminal(ws.state(), focus)
+            && terminal.is_some_and(|(_, term)| !term.is_running())
+    };
+    let earlier = ws.focused_window().filter(|focus| *focus < window);
+    is_output_terminal(ws.state(), window) && earlier.is_some_and(is_ended_program)
+}
+
 /// Shows a window's output without moving the focus. The text after `from` may become a message.
 fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, cause: Cause) {
+    if replaces_ended_program(ws, window) {
+        ws.geometry.panes.shown.panel = Some(window);
+        ws.set_focus(ViewId::Body(window));
+        return ws.arrange();
+    }
+
     let panel = ws.geometry.panes.shown.visible_panel();
     let found = ws.text(ViewId::Body(window));
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {

@@ -7,8 +7,11 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 
 use super::catalog::{STDIN_WINDOW, is_output_terminal, last_component, terminal_project};
+use crate::view::file_row::shortened;
 
 const OUTPUT: &str = "Output";
+/// The most cells of the title that a program gives its terminal.
+const PROGRAM_WIDTH_MAX: usize = 24;
 
 /// Returns a window's title, unless its name is what the user knows it by. Panels with the same
 /// title are a group.
@@ -23,7 +26,11 @@ pub(crate) fn title(state: &State, window: WindowId) -> Option<String> {
         );
     }
     if is_output_terminal(state, window) {
-        return Some("Program".into());
+        let term = state.term(state.buffer_of(ViewId::Body(window))?.term())?;
+        return Some(match term.title.trim() {
+            "" => "Program".into(),
+            own => shortened(own, PROGRAM_WIDTH_MAX),
+        });
     }
     let name = scratch_name(state, window)?;
     let owner = state
