@@ -218,6 +218,7 @@ fn crash(text: &str) -> Option<&str> {
         "Fatal Python error: ",
         "INTERNALERROR> ",
         "ERROR: ",
+        "[ERROR] /",
         "signal: ",
         "_pytest.outcomes.Exit: ",
     ];

@@ -215,14 +215,10 @@ fn cause(detail: &str) -> &str {
     keyed.or(first).unwrap_or_default()
 }
 
-/// Returns the file in one of ava's reports about a file that has failed as a whole.
+/// Returns the file in ava's report about a file that has failed as a whole.
 fn broken_file(title: &str) -> Option<&str> {
-    let starts = ["Uncaught exception in ", "Unhandled rejection in "];
-    let exited = title.split_once(" exited with a non-zero exit code");
-    let named = starts
-        .iter()
-        .find_map(|start| Some(title.split_once(start)?.1));
-    named.or(exited.map(|(file, _)| file))
+    let (file, _) = title.split_once(" exited with a non-zero exit code")?;
+    Some(file)
 }
 
 fn test_file(directory: &str, path: &str) -> Option<String> {

@@ -150,8 +150,8 @@ fn ava_s_failures_are_found_in_their_files_and_run_again_alone() {
     assert!(project.fail("Test failed").ends_with(": 1 failed\n"));
 
     project.editor.home.file("test/c.mjs", b"(");
-    let error = project.fail("Test project");
-    assert!(error.contains("1 failed, 1 error, 1 passed"), "{error}");
+    project.fail("Test project");
+    project.see(&["✗ test/c.mjs"]);
 }
 
 #[test]
