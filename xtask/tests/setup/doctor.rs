@@ -82,7 +82,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: agent, debug, find, fmt, git, lsp, syntax, test, tree, watch fix: unset APEX_",
+        "missing: agent, debug, find, fmt, git, lsp, syntax, task, test, tree, watch fix: unset",
         "pytest is not installed fix: python3 -m pip install pytest",
         "warning debuggers debugpy is not installed fix:",
         "fix: rustup component add rustfmt",
