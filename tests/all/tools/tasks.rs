@@ -19,7 +19,8 @@ fn open(files: &[(&str, &str)]) -> (Editor, Daemon) {
 
 #[test]
 fn a_picked_task_runs_in_the_panel_has_errors_to_visit_and_repeats_with_one_key() {
-    let makefile = "check: ## Looks closely\n\t@echo a.txt:2: saw $$(head -1 a.txt); seq 99; false";
+    let makefile = "check: ## Looks closely\n\t@it=$$(head -1 a.txt); echo a.txt:2: saw $$it; \
+        seq 99; echo done with $$it; false";
     let (mut editor, _daemon) = open(&[("a.txt", "one\ntwo\n"), ("Makefile", makefile)]);
 
     editor.command("Task");
@@ -33,8 +34,9 @@ fn a_picked_task_runs_in_the_panel_has_errors_to_visit_and_repeats_with_one_key(
     editor.ui.keys("\x1b[1;5Hn");
     editor.ui.wait_for("none");
 
+    // The notice of the first run has the same text as that of the second.
     editor.ui.keys(REPEAT);
-    editor.ui.wait_for("make: check exited with code 2");
+    editor.ui.wait_for("done with none");
     editor.command("NextError");
     editor.ui.wait_for("saw none");
 }
