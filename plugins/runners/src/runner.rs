@@ -163,8 +163,7 @@ impl Runner {
 
     /// Returns whether the word after an option is its value, even if it looks like a path.
     pub(crate) fn takes_value(&self, option: &str) -> bool {
-        let mut known = self.value_options.split_whitespace();
-        known.any(|name| name == option)
+        is_in(&self.value_options, option)
     }
 
     pub(crate) fn check(&self) -> Result<(), String> {
@@ -193,4 +192,9 @@ pub fn is_named(path: &str, glob: &str) -> bool {
     let start = path.rmatch_indices('/').nth(glob.matches('/').count());
     let end = start.map_or(path, |it| &path[it.0 + 1..]);
     glob::Pattern::new(glob).is_ok_and(|it| it.matches(end))
+}
+
+/// Returns whether a word is one of those in a text.
+pub(crate) fn is_in(list: &str, word: &str) -> bool {
+    list.split_whitespace().any(|known| known == word)
 }

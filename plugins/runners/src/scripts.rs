@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::managers::{self, Node};
-use crate::runner::is_named;
+use crate::runner::{is_in, is_named};
 use crate::{disk, lenient, shell};
 
 /// Ends the search in scripts that call each other in a circle.
@@ -198,11 +198,6 @@ impl Expansion<'_> {
     fn call_line(&self, name: &str) -> String {
         shell::join(&Node::of(self.directory).script_command(name))
     }
-}
-
-/// Returns whether a word is one of those in a text.
-pub(crate) fn is_in(list: &str, word: &str) -> bool {
-    list.split_whitespace().any(|known| known == word)
 }
 
 /// Splits a command after the variables that it starts with.

@@ -23,7 +23,7 @@ pub(crate) fn is_plain(text: &str) -> bool {
     !text.is_empty() && text.chars().all(is_safe) && assignment(text).is_none()
 }
 
-/// Returns whether a line ends inside `$(` or backquotes, where quotes start anew.
+/// Returns whether a line ends inside `$(` or backquotes, which have their own quoting.
 pub(crate) fn is_in_substitution(line: &str) -> bool {
     let is_open = |(start, _): (usize, &str)| {
         let rest = &line[start..];

@@ -3,8 +3,8 @@
 //! `npm test -- ARGUMENTS` cannot do that: the runner need not be the script's last command, and
 //! the script's own paths would run beside the selected ones.
 
-use crate::runner::{Runner, is_named};
-use crate::scripts::{Command, Scripts, is_in};
+use crate::runner::{Runner, is_in, is_named};
+use crate::scripts::{Command, Scripts};
 use crate::{disk, shell};
 
 /// mocha's other way of naming tests.

@@ -11,7 +11,7 @@ use runners::{disk, environment, inputs, managers};
 use crate::catalogue::{Kind, Task};
 use crate::script::Script;
 
-/// What the user has been asked, by the name of the parameter or the variable.
+/// The user's answers, by the name of the parameter or the variable.
 pub type Answers = BTreeMap<String, String>;
 
 pub struct Launch {

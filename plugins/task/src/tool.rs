@@ -14,6 +14,8 @@ use crate::terminals::{End, Terminals};
 /// The stored keys for the label and the directory of a project's last task.
 const LAST_LABEL: &str = "last.label";
 const LAST_DIRECTORY: &str = "last.directory";
+/// The exit codes for SIGHUP, SIGINT, SIGKILL and SIGTERM, as after Ctrl-C or closing the window.
+const INTERRUPTED_CODES: [i32; 4] = [129, 130, 137, 143];
 
 #[derive(Default)]
 pub struct Tasks(Rc<Shared>);
@@ -53,8 +55,10 @@ impl Shared {
         // After a yes, the UI runs the command again.
         runners::check_trust(&root)?;
 
-        let is_repeat = call.name() == "TaskAgain";
-        let last = load(&root, LAST_LABEL)?.filter(|_| is_repeat);
+        let last = match call.name() {
+            "TaskAgain" => load(&root, LAST_LABEL)?,
+            _ => None,
+        };
         let (task, answers) = match last {
             Some(label) => {
                 let directory = load(&root, LAST_DIRECTORY)?.unwrap_or_default();
@@ -98,8 +102,7 @@ impl Shared {
     async fn run_for_user(&self, root: &str, launch: &Launch) -> Result {
         let problem = match self.terminals.run(root, launch).await {
             Ok(End::Exited(0) | End::Stopped) => return Ok(()),
-            // The user has closed its window, or pressed Ctrl-C there.
-            Ok(End::Exited(129 | 130 | 137 | 143)) => return Ok(()),
+            Ok(End::Exited(code)) if INTERRUPTED_CODES.contains(&code) => return Ok(()),
             Ok(End::Exited(code)) => format!("{}; use `NextError`", failure(launch, code)),
             Err(error) => error.message,
         };

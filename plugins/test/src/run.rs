@@ -75,9 +75,11 @@ async fn steps(
     let is_project = matches!(request, Request::Project(_));
     for Selection { package, .. } in &selections {
         // A missing runner needs no question. The other packages of a project can run without it.
-        let installed = program::check(&Setup::new(package, None, None));
-        if !is_project && !runners::is_undecided(&installed) {
-            installed?;
+        if !is_project {
+            let installed = program::check(&Setup::new(package, None, None));
+            if !runners::is_undecided(&installed) {
+                installed?;
+            }
         }
 
         // The project's own file of runners can name any program, and a directory above it.
