@@ -51,11 +51,12 @@ impl Script<'_> {
             environment,
             ..
         } = &step.program;
-        let shown = match &words[..] {
-            _ if self.has_password => step.label.clone(),
+        let line = match &words[..] {
             [_shell, option, line] if option == "-c" => line.clone(),
             _ => shell::join(words),
         };
+        let is_hidden = self.has_password || resembles_location(&line);
+        let shown = if is_hidden { &step.label } else { &line };
 
         let mut parts = vec![
             format!("cd {}", shell::quote(directory)),
@@ -77,6 +78,21 @@ impl Script<'_> {
         let leave = announce("Leaving");
         format!("({}; code=$?; {leave}; exit $code)", parts.join(" && "))
     }
+}
+
+/// Returns whether `NextError` could take a part of a command line for a place in a file.
+fn resembles_location(line: &str) -> bool {
+    const BEFORE_NUMBER: [&str; 5] = [":", ": ", ":[", "(", " line "];
+
+    line.match_indices(char::is_numeric).any(|(at, _)| {
+        let mut names = BEFORE_NUMBER
+            .iter()
+            .filter_map(|mark| line[..at].strip_suffix(mark));
+        names.any(|before| {
+            let name = before.rsplit(' ').next().unwrap_or_default();
+            name.contains(char::is_alphabetic)
+        })
+    })
 }
 
 /// Returns a command that prints a faint line.
@@ -136,6 +152,29 @@ mod tests {
             format!("\x1b]2;$(c) \x07'$(a)\n`b`;\n*\n{announced}\x1b[m\n")
         );
         assert_eq!(code, Some(3));
+    }
+
+    #[test]
+    fn a_command_line_that_resembles_an_error_is_shown_as_its_label() {
+        let script = Script {
+            label: "",
+            directory: "/",
+            has_password: false,
+        };
+        for (line, shown) in [
+            ("rspec a_spec.rb:12", "step"),
+            ("echo 'a.ts(1,2): x'", "step"),
+            ("echo a.sh: line 3", "step"),
+            ("serve -p 80:8080 -j4", "serve -p 80:8080 -j4"),
+        ] {
+            let command = script.command(&TaskStep {
+                label: "step".into(),
+                program: Program::new(&["sh", "-c", line], "/"),
+                is_background: false,
+                stage: 0,
+            });
+            assert!(command.contains(&say(&format!("$ {shown}"))), "{command}");
+        }
     }
 
     #[test]
