@@ -22,10 +22,9 @@ pub struct Workspace<'a> {
 impl<'a> Workspace<'a> {
     /// Fails unless the project is trusted.
     pub async fn open(folder: &str, say: &'a dyn Fn(&str)) -> Result<Self> {
-        let all = output(&Program::new(&["/usr/bin/env", "-0"], folder)).await?;
         Ok(Self {
             folder: folder.into(),
-            environment: environment::parse(&all),
+            environment: environment::inherited(folder).await?,
             say,
             has_password: false,
         })
