@@ -159,6 +159,10 @@ impl Runners {
 
     /// Returns a file with its runner and its package.
     pub fn source(&self, path: &str) -> Result<Source, String> {
+        disk::reading_once(|| self.find_source(path))
+    }
+
+    fn find_source(&self, path: &str) -> Result<Source, String> {
         let name = disk::name(path);
         let fitting = self.0.iter().filter(|runner| runner.is_for(path));
         let ranked = fitting.filter_map(|runner| Some((Reverse(evidence(runner, path)?), runner)));
@@ -180,10 +184,14 @@ impl Runners {
     /// Returns the runners that a directory's `test` script starts, or else the one for any script.
     fn scripted(&self, directory: &str) -> Vec<Package> {
         let all = self.0.iter();
-        let mut found = Vec::from_iter(all.filter(|it| TestScript::find(it, directory).is_some()));
-        if found.is_empty() && Scripts::of(directory).has_test() {
-            found.extend(self.0.iter().find(|runner| runner.is_whole_script()));
-        }
+        let is_started = |runner: &&Rc<Runner>| TestScript::find(runner, directory).is_some();
+        let mut found = disk::reading_once(|| {
+            let mut found = Vec::from_iter(all.filter(is_started));
+            if found.is_empty() && Scripts::of(directory).has_test() {
+                found.extend(self.0.iter().find(|runner| runner.is_whole_script()));
+            }
+            found
+        });
 
         // A runner that is `like` another is started by the same program.
         found.dedup_by_key(|runner| runner.programs.clone());

@@ -1,13 +1,41 @@
 //! Paths, and the files of open projects. Unit tests read the real disk instead of asking apex.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
 use apex_sdk::{Error, Result, directories, files};
 
 const NOTHING: u32 = 0;
 const REGULAR_FILE: u32 = 1;
 pub(crate) const IS_TOOL: bool = cfg!(target_family = "wasm");
 
+/// The text of each file that has been read, or none if it could not be.
+type Texts = BTreeMap<String, Option<String>>;
+
+thread_local! {
+    /// It exists during [`reading_once`].
+    static REMEMBERED: RefCell<Option<Texts>> = const { RefCell::new(None) };
+}
+
+/// Runs `work`, in which [`read`] fetches each file only once. Every runner looks at the same
+/// manifests. `work` cannot wait, so no text outlives the decision that it is read for.
+pub(crate) fn reading_once<T>(work: impl FnOnce() -> T) -> T {
+    if REMEMBERED.with_borrow(Option::is_some) {
+        return work();
+    }
+
+    REMEMBERED.set(Some(Texts::new()));
+    let result = work();
+    REMEMBERED.set(None);
+    result
+}
+
 pub fn read(path: &str) -> Option<String> {
-    try_read(path).ok()
+    let fetch = || try_read(path).ok();
+    REMEMBERED.with_borrow_mut(|remembered| match remembered {
+        Some(texts) => texts.entry(path.into()).or_insert_with(fetch).clone(),
+        None => fetch(),
+    })
 }
 
 pub fn try_read(path: &str) -> Result<String> {

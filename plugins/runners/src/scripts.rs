@@ -41,6 +41,10 @@ struct Expansion<'a> {
 
 impl Scripts {
     pub fn of(directory: &str) -> Self {
+        disk::reading_once(|| Self::read(directory))
+    }
+
+    fn read(directory: &str) -> Self {
         let manifest = managers::manifest(directory).unwrap_or_default();
         let by_name: BTreeMap<String, String> = lenient::read(&manifest["scripts"]);
         let mut all = Vec::from_iter(by_name);

@@ -40,7 +40,7 @@ impl Setup {
                 interpreter = settings.interpreter(key);
             }
         }
-        Self::new(package, settings, interpreter)
+        disk::reading_once(|| Self::new(package, settings, interpreter))
     }
 
     pub fn new(package: &Package, settings: Option<Settings>, interpreter: Option<String>) -> Self {
@@ -95,9 +95,7 @@ impl Setup {
     pub fn words(&self, arguments: &[String], file: Option<&str>) -> Vec<String> {
         let rest = [&self.options, arguments].concat();
         match &self.script {
-            Some(script) => {
-                managers::Node::of(&self.directory).line_command(script.line(&rest, file))
-            }
+            Some(script) => script.manager.line_command(script.line(&rest, file)),
             None => [self.command.clone(), rest].concat(),
         }
     }

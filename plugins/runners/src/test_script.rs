@@ -3,6 +3,7 @@
 //! `npm test -- ARGUMENTS` cannot do that: the runner need not be the script's last command, and
 //! the script's own paths would run beside the selected ones.
 
+use crate::managers::Node;
 use crate::runner::{Runner, is_in, is_named};
 use crate::scripts::{Command, Scripts};
 use crate::{disk, shell};
@@ -13,6 +14,7 @@ const PATH_OPTION: &str = "--spec";
 pub(crate) struct TestScript {
     /// Never empty. Commands after the last are left out.
     starts: Vec<RunnerStart>,
+    pub manager: Node,
 }
 
 /// One command of the script that starts the runner. Its words have the script's quotes.
@@ -49,7 +51,14 @@ impl TestScript {
                 None => preparation.push(command),
             }
         }
-        (!starts.is_empty()).then_some(Self { starts })
+        if starts.is_empty() {
+            return None;
+        }
+
+        Some(Self {
+            starts,
+            manager: Node::of(directory),
+        })
     }
 
     pub fn first(&self) -> &RunnerStart {

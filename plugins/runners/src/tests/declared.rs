@@ -294,3 +294,18 @@ fn a_project_s_tests_run_once_and_a_target_of_make_only_if_nothing_else_is_known
         assert_eq!(Project::new("once", &[]).packages(&files), expected);
     }
 }
+
+#[test]
+fn a_manifest_is_read_once_for_a_decision_and_again_for_the_next() {
+    let project = Project::with_scripts("once", &json!({"test": "jest"}));
+    let path = disk::join(&project.0, "package.json");
+    let runners = Runners::with("").unwrap();
+    let runner = || runners.packages_with(&path)[0].runner.name.clone();
+
+    disk::reading_once(|| {
+        assert_eq!(runner(), "jest");
+        std::fs::write(&path, r#"{"scripts": {"test": "mocha"}}"#).unwrap();
+        assert_eq!(runner(), "jest");
+    });
+    assert_eq!(runner(), "mocha");
+}
