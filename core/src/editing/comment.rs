@@ -3,55 +3,56 @@
 //! Comments that need a closing mark do not nest. Marks inside such a comment therefore get a
 //! backslash, as in `/\* a *\/`, which uncommenting removes again.
 
+mod place;
+
 use alloc::format;
 use alloc::vec::Vec;
 
+use self::place::{PHP_MARKS, Place};
 use super::cells::{margin, skip_blanks, skip_blanks_back};
 use super::code::{Class, Code, LOOKAHEAD_COUNT, Region};
 use super::context::Context;
-use super::language::Property;
+use super::lines;
 use super::plan::{Plan, PlanError};
 use super::selection::Selection;
-use super::syntax::{JSX_MARKS, Marks, Syntax, Template};
-use super::{lines, tags};
+use super::syntax::{JSX_MARKS, Marks};
 use crate::sort::Sort;
 use crate::text::edit::Splice;
 use crate::text::{Span, Text};
 
-/// The marks for HTML that contains PHP, which would still run inside `<!-- -->`.
-const PHP_MARKS: Marks<'static> = ["<?php /*", "*/ ?>"];
+/// How many times the language is looked up, since each reads the text before its line. With more
+/// blocks than this, neighbours count as one selection.
+const LOOKUP_COUNT_MAX: usize = 256;
 
 /// Uncomments each block of adjacent lines if all are comments, and otherwise comments them at
-/// their common margin.
+/// their common margin. The marks are those of the language in which the block starts.
 ///
 /// # Errors
-/// [`PlanError::NoCommentSyntax`] in an unknown language, and [`PlanError::PartOfComment`] if the
-/// lines have only one end of a block comment.
+/// - [`PlanError::NoCommentSyntax`] in an unknown language.
+/// - [`PlanError::PartOfComment`] if the lines have only one end of a block comment.
+/// - [`PlanError::MixedLanguages`] if they have only one end of some embedded code.
+/// - [`PlanError::InsideTag`] if they start or end within a tag that cannot contain a comment.
 pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
     let blocks = lines::with_text(cx);
     if blocks.is_empty() {
         return Ok(cx.selections.clone().into());
     }
-    let syntax = Syntax::of_line(cx).ok_or(PlanError::NoCommentSyntax)?;
-    let usual = syntax.comment_marks().ok_or(PlanError::NoCommentSyntax)?;
-    let (code, is_jsx) = (
-        Code::at_selections(cx, syntax, LOOKAHEAD_COUNT),
-        syntax.has(Property::Jsx),
-    );
-    let mut splices = Vec::new();
-    for lines in &blocks {
-        let start = code.index(lines[0].q0).filter(|_| is_jsx);
-        let is_child = start.is_some_and(|at| tags::is_jsx_child(&code, at));
-        let has_php = |line: &Span| cx.text.slice(*line).contains("<?");
-        let marks = if is_child {
-            JSX_MARKS
-        } else if syntax.php_markup() == Some(Template::Php) && lines.iter().any(has_php) {
-            PHP_MARKS
-        } else {
-            usual
-        };
-        splices.extend(toggle_block(&cx.text, &code, lines, marks)?);
+
+    let mut places = Vec::new();
+    for neighbours in blocks.chunks(blocks.len().div_ceil(LOOKUP_COUNT_MAX)) {
+        places.push(Place::new(cx, neighbours)?);
     }
+
+    let mut splices = Vec::new();
+    for alike in places.chunk_by(Place::has_same_syntax) {
+        let code = Code::at_selections(cx, alike[0].syntax, LOOKAHEAD_COUNT);
+        for place in alike {
+            for lines in place.blocks {
+                splices.extend(toggle_block(&cx.text, &code, lines, place)?);
+            }
+        }
+    }
+
     splices.order_by_key(|splice| splice.at);
     // Several cursors can be in one comment.
     splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
@@ -63,8 +64,9 @@ fn toggle_block(
     text: &Text,
     code: &Code,
     lines: &[Span],
-    marks: Marks<'_>,
+    place: &Place<'_>,
 ) -> Result<Vec<Splice>, PlanError> {
+    let marks = place.marks(text, code, lines);
     let all = Span::new(lines[0].q0, lines[lines.len() - 1].q1);
     let around = |q| code.region_around(code.index(q)?).filter(is_block);
     let [first, last] = [all.q0, all.q1].map(|q| around(q).map(|it| it.start));
@@ -79,11 +81,15 @@ fn toggle_block(
             return Err(PlanError::PartOfComment);
         }
     }
+
+    // A comment can be removed even from where it should not be.
     let found = lines.iter().map(|line| uncomment(text, *line, marks));
-    Ok(match found.collect::<Option<Vec<_>>>() {
-        Some(found) => found.concat(),
-        None => comment(text, lines, marks),
-    })
+    if let Some(found) = found.collect::<Option<Vec<_>>>() {
+        return Ok(found.concat());
+    }
+
+    place.check(marks)?;
+    Ok(comment(text, lines, marks))
 }
 
 fn is_block(region: &Region) -> bool {

@@ -62,6 +62,12 @@ pub enum PlanError {
     /// A count would exceed the limit on repeated text, which is given.
     #[error("that count would add more than {0} MiB of text; use a smaller one")]
     CountTooLarge(usize),
+    /// The lines to comment have only one end of the code that is embedded in another language.
+    #[error("not commented: the lines cross into another language; select all of it or none")]
+    MixedLanguages,
+    /// The lines to comment start or end among a tag's attributes.
+    #[error("not commented: a comment cannot be inside a tag; select the whole tag")]
+    InsideTag,
 }
 
 impl Plan {

@@ -29,6 +29,8 @@ pub(super) struct Syntax<'a> {
     pub(super) start: u64,
     /// Whether the text is in a fence or an element, whose own language may be unknown.
     pub(super) is_embedded: bool,
+    /// Where the code starts, if it is a section of a page or a template.
+    section: Option<u64>,
     /// The template whose markup this is.
     template: Option<Template>,
     /// The marks of a comment here, if they are not the language's.
@@ -49,7 +51,11 @@ struct Surroundings<'a> {
 
 impl<'a> Surroundings<'a> {
     fn new(cx: &'a Context<'a>, q: u64) -> Self {
-        let line = cx.text.line_content(q);
+        Self::of_span(cx, cx.text.line_content(q))
+    }
+
+    /// Reads the text as if a span were a line.
+    fn of_span(cx: &'a Context<'a>, line: Span) -> Self {
         let from = line.q0.saturating_sub(LOOKBEHIND_COUNT);
         let from = from.max(cx.text.content_start());
         let own = Span::new(line.q0, line.q1.min(line.q0 + 256));
@@ -98,7 +104,7 @@ impl<'a> Surroundings<'a> {
 impl<'a> Syntax<'a> {
     /// Returns the language of the line that contains `q`. Only PHP can start within a line.
     pub(super) fn at(cx: &'a Context<'a>, q: u64) -> Option<Self> {
-        Self::find(cx, q, true)
+        Self::find(cx, || Surroundings::new(cx, q), Some(q))
     }
 
     /// Returns the language at the primary cursor.
@@ -106,17 +112,30 @@ impl<'a> Syntax<'a> {
         Self::at(cx, cx.selections.primary().span().q0)
     }
 
-    /// Returns the language in which the line of the primary cursor starts.
-    pub(super) fn of_line(cx: &'a Context<'a>) -> Option<Self> {
-        Self::find(cx, cx.selections.primary().span().q0, false)
+    /// Returns the language in which a line starts. One that ends a section, such as `</script>`,
+    /// is outside it.
+    pub(super) fn of_line(cx: &'a Context<'a>, line: Span) -> Option<Self> {
+        Self::find(cx, || Surroundings::of_span(cx, line), None)
     }
 
-    fn find(cx: &'a Context<'a>, q: u64, reads_line: bool) -> Option<Self> {
+    /// Returns the language that an empty line would have if it were inserted at a position.
+    pub(super) fn between_lines(cx: &'a Context<'a>, q: u64) -> Option<Self> {
+        Self::of_line(cx, Span::at(q))
+    }
+
+    /// Calls `read` only if the buffer's language can contain others. `q` is a position in the
+    /// line, if not its start.
+    fn find(
+        cx: &'a Context<'a>,
+        read: impl FnOnce() -> Surroundings<'a>,
+        q: Option<u64>,
+    ) -> Option<Self> {
         let mut outer = Self {
             languages: cx.settings.languages(),
             name: cx.language_name()?,
             start: cx.text.content_start(),
             is_embedded: false,
+            section: None,
             template: None,
             marks: None,
         };
@@ -127,7 +146,7 @@ impl<'a> Syntax<'a> {
             return Some(outer);
         }
 
-        let around = Surroundings::new(cx, q);
+        let around = read();
         if is_page && let Some(first) = around.front_matter() {
             let name = match first.trim_end() {
                 "+++" => "toml",
@@ -138,7 +157,7 @@ impl<'a> Syntax<'a> {
         }
         Some(match outer.template {
             _ if has_fences => outer.in_markdown(&around),
-            Some(Template::Php) => outer.in_php(&around, reads_line.then_some(q)),
+            Some(Template::Php) => outer.in_php(&around, q),
             Some(template) => outer.in_template(template, &around),
             None => outer.in_markup(&around),
         })
@@ -192,8 +211,14 @@ impl<'a> Syntax<'a> {
         if read.trim_start().is_empty() && around.own.starts_with('<') {
             read.push('<');
         }
-        if template.open_code(&read, around.is_whole()).is_some() {
+        if let Some(offset) = template.open_code(&read, around.is_whole()) {
+            // Code that is open from the first character read may have started at any time.
+            let section = match offset {
+                0 => self.start,
+                _ => around.position(offset.min(around.before.len())),
+            };
             return Self {
+                section: Some(section),
                 template: None,
                 ..self
             };
@@ -216,6 +241,7 @@ impl<'a> Syntax<'a> {
         // The code is indented from the line that opens it.
         let start = around.cx.text.line_content(around.position(offset)).q0;
         let with_marks = |marks| Self {
+            section: Some(start),
             marks: Some(marks),
             ..self
         };
@@ -235,6 +261,7 @@ impl<'a> Syntax<'a> {
     fn embedding(self, name: &str, start: u64) -> Self {
         let outer = Self {
             is_embedded: true,
+            section: Some(start),
             ..self
         };
         self.languages.of_fence(name).map_or(outer, |name| Self {
@@ -255,6 +282,16 @@ impl<'a> Syntax<'a> {
     /// Returns whether both are the same text in the same language.
     pub(super) fn is_same(self, other: Self) -> bool {
         self.start == other.start && self.name == other.name
+    }
+
+    /// Returns whether this is a section of a page or a template, and not its own text.
+    pub(super) const fn is_section(self) -> bool {
+        self.section.is_some()
+    }
+
+    /// Returns whether this is still the section that an earlier position is in.
+    pub(super) fn continues(self, earlier: Self, q: u64) -> bool {
+        self.name == earlier.name && self.section.is_some_and(|start| start <= q)
     }
 
     /// Returns the kind of template if this is the HTML of a PHP file.

@@ -1,5 +1,7 @@
 //! The nesting of HTML, XML and JSX elements.
 
+use memchr::{memchr, memmem};
+
 use super::code::{Code, is_word_byte};
 use super::enclosed::depth_of;
 
@@ -62,4 +64,75 @@ pub(super) fn is_jsx_child(code: &Code, at: usize) -> bool {
     let text = code.masked(start.max(at.saturating_sub(JSX_COUNT_MAX))..at);
     let nesting = nesting(&text, true);
     nesting.depth > 0 && !nesting.is_in_tag
+}
+
+/// Returns whether markup ends among the attributes of a tag. Unlike [`nesting`], it reads a whole
+/// page, with its comments, scripts and quoted values. The markup must be in lower case.
+pub(super) fn ends_in_tag(mut markup: &[u8]) -> bool {
+    while let Some(at) = memchr(b'<', markup) {
+        markup = &markup[at..];
+        let len = if markup.get(1).is_some_and(u8::is_ascii_alphabetic) {
+            let Some(len) = tag_len(markup) else {
+                return true;
+            };
+            len + raw_text_len(markup, len)
+        } else {
+            opaque_len(markup).unwrap_or(1)
+        };
+        markup = &markup[len..];
+    }
+    false
+}
+
+/// Returns the length of the tag that a text starts with, if it ends.
+fn tag_len(text: &[u8]) -> Option<usize> {
+    let mut quote = None;
+    let mut brace_count = 0_usize;
+    let mut at = 1;
+    loop {
+        if let Some(len) = opaque_len(&text[at..]) {
+            at += len;
+            continue;
+        }
+
+        let byte = *text.get(at)?;
+        if quote == Some(byte) {
+            quote = None;
+        } else if quote.is_none() {
+            let follows_name = || text[..at].trim_ascii_end().ends_with(b"=");
+            match byte {
+                b'{' => brace_count += 1,
+                b'}' if brace_count > 0 => brace_count -= 1,
+                b'"' | b'\'' if follows_name() => quote = Some(byte),
+                b'>' if brace_count == 0 => return Some(at + 1),
+                // The tag is unfinished, or is a comparison as in `{{ a<b }}`.
+                b'<' | b'}' if brace_count == 0 => return Some(at),
+                _ => {}
+            }
+        }
+        at += 1;
+    }
+}
+
+/// Returns the length of the comment, data or PHP that a text starts with, if it does.
+fn opaque_len(text: &[u8]) -> Option<usize> {
+    let marks = [["<!--", "-->"], ["<![cdata[", "]]>"], ["<?", "?>"]];
+    let mut marks = marks.into_iter();
+    let [_, close] = marks.find(|[open, _]| text.starts_with(open.as_bytes()))?;
+    Some(memmem::find(text, close.as_bytes()).map_or(text.len(), |at| at + close.len()))
+}
+
+/// Returns the length of the script or style after the tag that a text starts with, or else 0.
+fn raw_text_len(text: &[u8], tag_len: usize) -> usize {
+    let (tag, rest) = text.split_at(tag_len);
+    let mut names = tag[1..].split(|byte| byte.is_ascii_whitespace() || *byte == b'>');
+    let close = match names.next() {
+        Some(b"script") => "</script",
+        Some(b"style") => "</style",
+        _ => return 0,
+    };
+    if tag.ends_with(b"/>") {
+        return 0;
+    }
+    memmem::find(rest, close.as_bytes()).unwrap_or(rest.len())
 }
