@@ -173,6 +173,11 @@ impl<'a> Indenter<'a> {
         }
         let rules = self.rules()?;
         let mut text = self.rest_of_line(start, len);
+        if typed == '>' && is_at_end && matches!(&text[..], b"</script" | b"</style") {
+            let wanted = self.element_margin(line.q0)?;
+            return (wanted != own).then_some((Span::new(line.q0, start), wanted));
+        }
+
         let old = rules.lead(&text);
         text.push(narrow(typed));
         let new = rules.lead(&text);
@@ -192,6 +197,13 @@ impl<'a> Indenter<'a> {
         }
         let wanted = margins.wanted(index, new).filter(|wanted| *wanted != own)?;
         Some((Span::new(line.q0, start), wanted))
+    }
+
+    /// Returns the margin of the start tag of the script or style that is open at a line's start.
+    fn element_margin(&self, q: u64) -> Option<Margin> {
+        let code = Syntax::between_lines(self.cx, q)?;
+        let follows_tag = self.reader.chars_before(code.start).next() == Some('>');
+        follows_tag.then(|| self.blanks(self.reader.line_content(code.start)))
     }
 
     fn rules(&self) -> Option<Rules<'a>> {

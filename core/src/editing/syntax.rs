@@ -390,7 +390,10 @@ fn open_element(languages: &Languages<'_>, before: &str, next: &str) -> Option<(
             let value = attributes.split_once("lang=").map_or("", |(_, rest)| rest);
             let named = value.split(['"', '\'', ' ']).find(|it| !it.is_empty());
             let name = named.and_then(|it| languages.named(it)).unwrap_or(default);
-            return (!next.starts_with("</")).then(|| (name.into(), before.len() - inside.len()));
+
+            // Other closing tags are in a string or in JSX.
+            let is_closed = next.to_ascii_lowercase().starts_with(tag);
+            return (!is_closed).then(|| (name.into(), before.len() - inside.len()));
         }
     }
 }

@@ -164,7 +164,7 @@ impl<'a> Rules<'a> {
             Dialect::Nix | Dialect::Haskell if is("in") => Lead::Clause("let"),
             Dialect::Nix | Dialect::Haskell if is("then else") => Lead::Clause("if"),
             Dialect::Haskell if is("where") => Lead::Clause("where"),
-            Dialect::Haskell if is("deriving") || starts(&["| ", "= "]) => Lead::Alternative,
+            Dialect::Haskell if is("deriving") || starts(&["| ", "= ", "{ "]) => Lead::Alternative,
             Dialect::Haskell if !is("let") => return haskell_lead(line),
             Dialect::Svelte if starts(&["{/", "{:"]) && !starts(&["{/*"]) => Lead::End,
             Dialect::Handlebars if starts(&["{{/", "{{else"]) => Lead::End,

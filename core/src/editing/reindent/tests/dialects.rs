@@ -273,6 +273,12 @@ data T
   | B
   deriving (Eq)
 
+data P = P
+  { a :: Int,
+    b :: Int
+  }
+  deriving (Show)
+
 main :: IO ()
 main = do
   a <- getLine
@@ -368,6 +374,14 @@ fn haskell_is_indented_like_ormolu() {
 fn the_blocks_of_templates_nest_with_their_elements() {
     retype("f.svelte", SVELTE);
     retype("f.hbs", "{{#if a}}¶  <p>b</p>¶{{else}}¶  c¶{{/if}}¶z");
+}
+
+#[test]
+fn the_end_of_a_script_or_style_returns_to_its_start_tag() {
+    let page = "<head>¶  <script>¶    a();¶  </script>¶  <style>¶    b {¶    }¶  </style>¶</head>";
+    for name in ["f.html", "f.vue", "f.svelte"] {
+        retype(name, page);
+    }
 }
 
 #[test]
