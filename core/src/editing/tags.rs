@@ -1,6 +1,9 @@
 //! The nesting of HTML, XML and JSX elements.
 
-use memchr::{memchr, memmem};
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use memchr::{memchr, memchr_iter, memmem};
 
 use super::code::{Code, is_word_byte};
 use super::enclosed::depth_of;
@@ -82,6 +85,37 @@ pub(super) fn ends_in_tag(mut markup: &[u8]) -> bool {
         markup = &markup[len..];
     }
     false
+}
+
+/// Returns the parts of a page in which indentation is content, in order: `pre` and `textarea`
+/// elements, and the template strings of scripts.
+pub(super) fn verbatim(page: &[u8]) -> Vec<Range<usize>> {
+    let mut parts = Vec::new();
+    let mut read_len = 0;
+    for start in memchr_iter(b'<', page) {
+        if start < read_len {
+            continue;
+        }
+        let rest = &page[start + 1..];
+        let is_name_end = |byte: &u8| byte.is_ascii_whitespace() || b"<>".contains(byte);
+        let name = rest.split(is_name_end).next().unwrap_or(rest);
+        if !matches!(name, b"pre" | b"textarea" | b"script") {
+            continue;
+        }
+        let Some(len) = memmem::find(rest, &[b"</", name].concat()) else {
+            break;
+        };
+
+        read_len = start + 1 + len;
+        if name == b"script" {
+            let ticks = memchr_iter(b'`', &rest[..len]).map(|at| start + 1 + at);
+            let ticks: Vec<_> = ticks.filter(|at| page[at - 1] != b'\\').collect();
+            parts.extend(ticks.chunks_exact(2).map(|pair| pair[0]..pair[1]));
+        } else {
+            parts.push(start..read_len);
+        }
+    }
+    parts
 }
 
 /// Returns the length of the tag that a text starts with, if it ends.

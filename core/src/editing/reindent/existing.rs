@@ -2,17 +2,23 @@
 //! indentation defines keep their meaning.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::margins::Margins;
 use super::rules::{Lead, Margin, Rules, Style};
 use crate::editing::code::Class;
 use crate::editing::context::Context;
+use crate::editing::language::Property;
 use crate::editing::syntax::Syntax;
+use crate::editing::tags;
 
 pub(in crate::editing) struct Reindenter<'a> {
     margins: Margins<'a>,
     /// The new margin for each old one, in a language such as Python.
     levels: BTreeMap<Margin, Margin>,
+    /// The parts of a page whose blanks are content, as indices in order.
+    verbatim: Vec<Range<usize>>,
 }
 
 impl<'a> Reindenter<'a> {
@@ -20,13 +26,30 @@ impl<'a> Reindenter<'a> {
     pub(in crate::editing) fn new(cx: &'a Context<'a>) -> Option<Self> {
         let syntax = Syntax::of(cx)?;
         let rules = Rules::new(syntax);
-        let mut ends = cx.selections.spans().flat_map(|it| [it.q0, it.q1]);
-        let is_uniform = ends.all(|q| Syntax::at(cx, q).is_some_and(|other| other.is_same(syntax)));
+
+        // Two sections of PHP have HTML between them.
+        let first = cx.selections.spans().next()?.q0;
+        let is_same = |other: Syntax<'_>| {
+            other.is_same(syntax) && (!syntax.is_section() || other.continues(syntax, first))
+        };
+        let mut ends = cx.selections.spans().flat_map(|span| [span.q0, span.q1]);
+        let is_uniform = ends.all(|q| Syntax::at(cx, q).is_some_and(is_same));
         // The rules of HTML would flatten the code between the two ends.
         let may_contain_code = syntax.php_markup().is_some();
-        (is_uniform && !may_contain_code && !rules.is_prose).then(|| Self {
-            margins: Margins::new(cx, rules),
+        if !is_uniform || may_contain_code || rules.is_prose {
+            return None;
+        }
+
+        let margins = Margins::new(cx, rules);
+        let verbatim = if syntax.has(Property::Tags) {
+            tags::verbatim(&margins.code().bytes)
+        } else {
+            Vec::new()
+        };
+        Some(Self {
+            margins,
             levels: BTreeMap::new(),
+            verbatim,
         })
     }
 
@@ -36,7 +59,14 @@ impl<'a> Reindenter<'a> {
         let new = self.wanted(line)?;
         let code = &mut self.margins.statements.code;
         code.new_margins.insert(line, new.clone());
-        (new != code.written_margin(line)).then_some(new)
+
+        // The lines after a verbatim one still follow the margin that it would have.
+        let index = self.verbatim.partition_point(|part| part.end < line);
+        let is_verbatim = self
+            .verbatim
+            .get(index)
+            .is_some_and(|part| part.start < line);
+        (!is_verbatim && new != code.written_margin(line)).then_some(new)
     }
 
     /// Returns the margin for typing in the empty line at `q`.

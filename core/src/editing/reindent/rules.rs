@@ -152,6 +152,7 @@ impl<'a> Rules<'a> {
 
         Some(match dialect {
             Dialect::Ruby if starts(&[".", "&."]) && !starts(&[".."]) => Lead::Operator,
+            Dialect::Ruby if starts(&["=begin", "=end"]) => Lead::Directive,
             Dialect::Elixir if starts(&["|>"]) => Lead::Alternative,
             Dialect::Elixir if starts(&["when "]) => Lead::Operator,
             Dialect::Elixir if is_elixir_clause(line) => Lead::Case,

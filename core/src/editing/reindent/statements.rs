@@ -39,6 +39,13 @@ impl Statements<'_> {
     /// Returns the start of the directive that ends at an index.
     fn directive(&self, end: usize) -> Option<usize> {
         let code = &self.code;
+
+        // Ruby's block comments are in the first column too.
+        let is_ruby = self.rules.dialect == Some(Dialect::Ruby);
+        if is_ruby && code.line(code.line_start(end)?).starts_with(b"=end") {
+            return memchr::memmem::rfind(&code.bytes[..end], b"=begin");
+        }
+
         let continues = |end: usize| code.bytes[..end].trim_ascii_end().ends_with(b"\\");
         if !self.rules.has_directives || continues(end) {
             return None;

@@ -1,5 +1,7 @@
 //! Everyday code in the languages that have rules of their own.
 
+use alloc::vec::Vec;
+
 use super::retype;
 use crate::editing::Context;
 use crate::editing::reindent::existing::Reindenter;
@@ -384,31 +386,46 @@ fn the_end_of_a_script_or_style_returns_to_its_start_tag() {
     }
 }
 
+/// Returns the numbers of the lines that indenting a whole text moves, unless that is refused.
+fn moved_lines(name: &str, text: &str) -> Option<Vec<u64>> {
+    let state = State::new();
+    let text = Text::from(text);
+    let whole = Span::new(0, text.len());
+    let buffer = Buffer::new(BufferKind::File, name.into());
+    let cx = Context::new(&state, &buffer, &whole.into()).with_text(text.clone(), whole.into());
+
+    let mut reindenter = Reindenter::new(&cx)?;
+    let is_moved = |line: &u64| reindenter.indent(text.line_start(*line)).is_some();
+    Some((0..=text.line_of(text.len())).filter(is_moved).collect())
+}
+
 #[test]
 fn indenting_again_changes_nothing() {
-    let state = State::new();
     let all = [
         ("f.rb", RUBY),
         ("f.ex", ELIXIR),
         ("f.sh", SHELL),
         ("f.cmake", CMAKE),
         ("f.nix", NIX),
+        ("f.svelte", SVELTE),
     ];
     for (name, samples) in all {
-        let text = Text::from(samples.replace("----\n", "").as_str());
-        let whole = Span::new(0, text.len());
-        let buffer = Buffer::new(BufferKind::File, name.into());
-        let cx = Context::new(&state, &buffer, &whole.into()).with_text(text.clone(), whole.into());
-
-        let mut reindenter = Reindenter::new(&cx).unwrap();
-        for line in 0..=text.line_of(text.len()) {
-            assert_eq!(
-                reindenter.indent(text.line_start(line)),
-                None,
-                "{name}:{line}"
-            );
-        }
+        let moved = moved_lines(name, &samples.replace("----\n", ""));
+        assert_eq!(moved, Some(Vec::new()), "{name}");
     }
+}
+
+#[test]
+fn indenting_again_keeps_the_blanks_that_have_a_meaning() {
+    let page = "<p>\n  <pre>\n a\n</pre>\n<br>\n  <script>\n    b = `\nc`;\n  </script>\n</p>";
+    assert_eq!(moved_lines("f.html", page), Some(Vec::from([4])));
+
+    let ruby = "class A\n=begin\n  a\n=end\n  b\nend";
+    assert_eq!(moved_lines("f.rb", ruby), Some(Vec::new()));
+
+    let php = "<?php\nif ($a) {\n    b();\n}\n";
+    assert_eq!(moved_lines("f.php", php), Some(Vec::new()));
+    assert_eq!(moved_lines("f.php", "<?php\n?>\n  <p>\n<?php\n"), None);
 }
 
 #[test]
