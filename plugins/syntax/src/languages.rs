@@ -24,8 +24,17 @@ const CSS_TAGS: &str = "
     (keyframes_statement (keyframes_name) @name) @definition.keyframes";
 
 // The tags queries of these lack private members, fields or some kinds of types.
-const SCRIPT_TAGS: &str = "
-    (class_body (method_definition name: (_) @name) @definition.method)";
+const SCRIPT_TAGS: &str = r#"
+    (class_body (method_definition name: (_) @name) @definition.method)
+    (program
+      (lexical_declaration
+        (variable_declarator name: (identifier) @name value: (_) @value) @definition.object)
+      (#not-kind-eq? @value "arrow_function" "function_expression")
+      (#not-match? @value "^require[(]"))
+    (export_statement
+      (lexical_declaration
+        (variable_declarator name: (identifier) @name value: (_) @value) @definition.object)
+      (#not-kind-eq? @value "arrow_function" "function_expression"))"#;
 const JAVASCRIPT_TAGS: &str = "(field_definition property: (_) @name) @definition.field";
 const TYPESCRIPT_TAGS: &str = "
     (public_field_definition name: (_) @name) @definition.field
@@ -44,6 +53,19 @@ const RUST_TAGS: &str = "
     (const_item name: (_) @name) @definition.constant
     (static_item name: (_) @name) @definition.constant
     (field_declaration name: (_) @name) @definition.field";
+const GO_TAGS: &str = "
+    (type_alias name: (_) @name) @definition.type
+    (method_elem name: (_) @name) @definition.method
+    (type_spec
+      (struct_type (field_declaration_list (field_declaration name: (_) @name) @definition.field)))
+    (source_file (const_declaration (const_spec name: (identifier) @name) @definition.constant))
+    (source_file (var_declaration (var_spec name: (identifier) @name) @definition.variable))
+    (source_file
+      (var_declaration (var_spec_list (var_spec name: (identifier) @name) @definition.variable)))";
+
+// The crates' queries for these take each use of an enum for its definition.
+const C_TAGS: &str = include_str!("../queries/c/tags.scm");
+const CPP_TAGS: &str = include_str!("../queries/cpp/tags.scm");
 
 // The crates' queries for these lack scripts in other languages, or are written for Neovim.
 const HTML_HIGHLIGHTS: &str = include_str!("../queries/html/highlights.scm");
@@ -59,23 +81,18 @@ pub static LANGUAGES: [Language; 18] = [
         &[rust::HIGHLIGHTS_QUERY],
         &[rust::TAGS_QUERY, RUST_TAGS],
     ),
-    Language::new(
-        "c",
-        || c::LANGUAGE.into(),
-        &[c::HIGHLIGHT_QUERY],
-        &[c::TAGS_QUERY],
-    ),
+    Language::new("c", || c::LANGUAGE.into(), &[c::HIGHLIGHT_QUERY], &[C_TAGS]),
     Language::new(
         "cpp",
         || cpp::LANGUAGE.into(),
         &[c::HIGHLIGHT_QUERY, cpp::HIGHLIGHT_QUERY],
-        &[cpp::TAGS_QUERY],
+        &[C_TAGS, CPP_TAGS],
     ),
     Language::new(
         "go",
         || go::LANGUAGE.into(),
         &[go::HIGHLIGHTS_QUERY],
-        &[go::TAGS_QUERY],
+        &[go::TAGS_QUERY, GO_TAGS],
     )
     .with_first_pattern_winning(),
     Language::new(

@@ -83,10 +83,11 @@ fn collect(parsed: Parsed, all: &mut Vec<Definition>) {
         };
         if let Some((whole, name)) = captured("definition.").zip(captured("name"))
             && !is_variable_of_callback(whole.node)
+            && !repeats_target(parsed, whole.node, name.node)
         {
             all.push(Definition {
                 name: parsed.chars(name.node.byte_range()),
-                whole: parsed.chars(whole.node.byte_range()),
+                whole: parsed.chars(with_body(whole.node).byte_range()),
                 kind: kind_of(name_of(whole), whole.node.kind()),
             });
         }
@@ -94,6 +95,37 @@ fn collect(parsed: Parsed, all: &mut Vec<Definition>) {
     Injection::visit_parts(parsed, 0..parsed.text.len_bytes(), |part| {
         collect(part, all);
     });
+}
+
+/// In C, a function's name is in a declarator that may be nested in others, beside the body.
+fn with_body(node: Node) -> Node {
+    if node.kind() != "function_declarator" {
+        return node;
+    }
+
+    let mut ancestors = std::iter::successors(node.parent(), Node::parent);
+    match ancestors.find(|outer| !outer.kind().ends_with("_declarator")) {
+        Some(outer) if outer.kind() == "function_definition" => outer,
+        _ => node,
+    }
+}
+
+/// In `res.send = function send() {}`, the assignment is already the definition.
+fn repeats_target(parsed: Parsed, function: Node, name: Node) -> bool {
+    if function.kind() != "function_expression" {
+        return false;
+    }
+
+    let target = function.prev_named_sibling();
+    let target = target.map(|target| target.child_by_field_name("property").unwrap_or(target));
+    let text_of = |node: Node| parsed.text.byte_slice(node.byte_range());
+    let is_assigned = function.parent().is_some_and(|outer| {
+        matches!(
+            outer.kind(),
+            "assignment_expression" | "variable_declarator" | "pair"
+        )
+    });
+    is_assigned && target.is_some_and(|target| text_of(target) == text_of(name))
 }
 
 /// An anonymous function is no definition, so [`without_locals`] could not tell what it contains.
@@ -110,7 +142,7 @@ fn kind_of(capture: &str, node: &str) -> Kind {
         node,
         "variable_declarator" | "pair" | "assignment_expression"
     ) {
-        return if capture == "definition.key" {
+        return if matches!(capture, "definition.key" | "definition.object") {
             Kind::Container
         } else {
             Kind::Value

@@ -1,4 +1,4 @@
-//! What marks a definition in each Sublime Text syntax.
+//! The scopes or patterns that mark a definition in each Sublime Text syntax.
 //!
 //! By convention, the scope `entity.name` marks the name in a definition. Many syntaxes also give
 //! it to calls and to the uses of types, and some give it to nothing. The common languages among
@@ -10,7 +10,9 @@ use syntax_engine::definitions::Kind::{self, Container, Function, Value};
 pub enum Marks {
     /// The syntax keeps to the convention.
     Scopes,
-    /// It may not, so a name counts only after one of the [`KEYWORDS`].
+    /// The same, except in the lines that match a pattern, which the syntax gets wrong.
+    ScopesExcept(&'static [Pattern]),
+    /// It may not keep to the convention, so a name counts only after one of the [`KEYWORDS`].
     ScopesAfterKeyword,
     /// The first pattern that matches a line of code decides.
     Patterns(&'static [Pattern]),
@@ -18,12 +20,14 @@ pub enum Marks {
 
 pub struct Pattern {
     pub kind: Kind,
-    /// Matches after the indentation. The first group is the name, and `<modifiers>` stands for
-    /// [`MODIFIERS`].
+    /// Matches after the indentation, and `<modifiers>` stands for [`MODIFIERS`]. The first group is
+    /// the name. Without a group, the line defines nothing.
     pub source: &'static str,
     /// Whether it counts only at the top level or directly in a container, because a statement can
     /// look the same.
     pub is_member: bool,
+    /// Whether each word in the group is a name of its own.
+    pub is_list: bool,
 }
 
 /// Words such as `private`, and annotations with their arguments.
@@ -53,7 +57,6 @@ pub fn of(syntax: &str) -> Marks {
     match syntax {
         "Bourne Again Shell (bash)"
         | "C"
-        | "C#"
         | "C++"
         | "Clojure"
         | "D"
@@ -63,10 +66,11 @@ pub fn of(syntax: &str) -> Marks {
         | "LaTeX"
         | "Objective-C"
         | "Objective-C++"
-        | "PHP"
         | "Python"
-        | "Ruby"
         | "Rust" => Marks::Scopes,
+        "C#" => Marks::ScopesExcept(CSHARP),
+        "PHP" => Marks::ScopesExcept(PHP),
+        "Ruby" => Marks::ScopesExcept(RUBY),
         "CMake" => Marks::Patterns(CMAKE),
         "CSS" | "Less" | "SCSS" => Marks::Patterns(STYLES),
         "Dart" => Marks::Patterns(DART),
@@ -101,14 +105,21 @@ const fn anywhere(kind: Kind, source: &'static str) -> Pattern {
         kind,
         source,
         is_member: false,
+        is_list: false,
     }
 }
 
 const fn member(kind: Kind, source: &'static str) -> Pattern {
     Pattern {
-        kind,
-        source,
         is_member: true,
+        ..anywhere(kind, source)
+    }
+}
+
+const fn members(kind: Kind, source: &'static str) -> Pattern {
+    Pattern {
+        is_list: true,
+        ..member(kind, source)
     }
 }
 
@@ -119,6 +130,13 @@ const CMAKE: &[Pattern] = &[
         r"(?i:project|option|add_(?:executable|library|custom_target))",
         r"\s*\(\s*([^\s()]+)",
     )),
+];
+
+#[rustfmt::skip]
+const CSHARP: &[Pattern] = &[
+    // A region is often not indented, and would then take the members from their class.
+    anywhere(Container, r"#\s*region\b"),
+    anywhere(Container, r"<modifiers>record\s+(?:struct|class)\s+(\w+)"),
 ];
 
 #[rustfmt::skip]
@@ -173,6 +191,8 @@ const LUA: &[Pattern] = &[
 
 const MAKE: &[Pattern] = &[
     anywhere(Function, r"^define\s+(\S+)"),
+    // This only sets a variable for a target.
+    anywhere(Value, r"^[^\s:=#][^:=#]*:\s*(?:\w+\s+)?[\w.-]+\s*[:+?!]*="),
     // Special targets such as `.PHONY` only list the others.
     anywhere(
         Function,
@@ -203,6 +223,14 @@ const PERL: &[Pattern] = &[
 ];
 
 #[rustfmt::skip]
+const PHP: &[Pattern] = &[
+    anywhere(Container, r"enum\s+(\w+)\s*(?:[:{]|implements\b|$)"),
+    member(Value, r"case\s+(\w+)\s*[=;]"),
+    member(Value, r"(?:\w+\s+)*const\s+(?:[\w?|\\]+\s+)?(\w+)\s*="),
+    member(Value, r"(?:public|protected|private|var|readonly)\s+(?:[\w?|&\\]+\s+)*(\$\w+)"),
+];
+
+#[rustfmt::skip]
 const POWERSHELL: &[Pattern] = &[
     anywhere(Function, r"(?i:function|filter|workflow)\s+([\w:.-]+)"),
     anywhere(Container, r"(?i:class|enum)\s+(\w+)"),
@@ -222,6 +250,13 @@ const R: &[Pattern] = &[
     anywhere(Function, r"^([\w.$]+)\s*=\s*(?:function|\\)\s*\("),
     anywhere(Container, r"([\w.]+)\s*(?:<-|=)\s*(?:\w+::)?(?:R6Class|setRefClass|setClass)\("),
     anywhere(Container, r#"set(?:Class|Generic|Method)\(\s*["']([\w.]+)"#),
+];
+
+#[rustfmt::skip]
+const RUBY: &[Pattern] = &[
+    members(Value, r"(?:private\s+)?attr_(?:reader|writer|accessor)[\s(]+((?::\w+[,\s]*)+)"),
+    anywhere(Container, r#"(?:RSpec\.)?(?:describe|context)[\s(]+["']?(.+?)["']?\)?\s+do\b"#),
+    anywhere(Function, r#"(?:it|test)[\s(]+["'](.+?)["'].*\sdo\b"#),
 ];
 
 #[rustfmt::skip]

@@ -36,12 +36,13 @@ impl Finder {
         let mut scopes = Vec::new();
         let mut patterns = Vec::new();
 
-        if let Marks::Patterns(all) = marks {
+        if let Marks::Patterns(all) | Marks::ScopesExcept(all) = marks {
             for pattern in all {
                 let source = pattern.source.replace("<modifiers>", marks::MODIFIERS);
                 patterns.push((Regex::new(format!(r"\A\s*+(?:{source})")), pattern));
             }
-        } else {
+        }
+        if !matches!(marks, Marks::Patterns(_)) {
             for (kind, prefixes) in marks::SCOPES {
                 let prefixes = prefixes.split(' ').filter_map(|name| Scope::new(name).ok());
                 scopes.extend(prefixes.map(|prefix| (prefix, *kind)));
@@ -94,28 +95,51 @@ impl Finder {
         });
 
         names.retain(|name| !line[name.at.clone()].trim().is_empty());
-        match self.marks {
-            Marks::Scopes => {}
-            Marks::ScopesAfterKeyword => names.retain(|name| follows_keyword(line, name)),
-            Marks::Patterns(_) if is_code => names.extend(self.matching_name(line)),
-            Marks::Patterns(_) => {}
+        if matches!(self.marks, Marks::ScopesAfterKeyword) {
+            names.retain(|name| follows_keyword(line, name));
+        }
+        if is_code && let Some(matching) = self.matching_names(line) {
+            names = matching;
         }
         Line { is_code, names }
     }
 
-    fn matching_name(&self, line: &str) -> Option<Name> {
+    /// Returns `None` if no pattern matches.
+    fn matching_names(&self, line: &str) -> Option<Vec<Name>> {
         let mut groups = Region::new();
         let mut patterns = self.patterns.iter();
         let (_, pattern) =
             patterns.find(|(regex, _)| regex.search(line, 0, line.len(), Some(&mut groups)))?;
 
-        let (start, end) = groups.pos(1)?;
-        Some(Name {
-            at: start..end,
+        let Some((start, end)) = groups.pos(1) else {
+            return Some(Vec::new());
+        };
+        let name = |at| Name {
+            at,
             kind: pattern.kind,
             is_member: pattern.is_member,
-        })
+        };
+        if pattern.is_list {
+            return Some(words(line, start..end).into_iter().map(name).collect());
+        }
+        Some(vec![name(start..end)])
     }
+}
+
+fn words(line: &str, within: Range<usize>) -> Vec<Range<usize>> {
+    let mut words: Vec<Range<usize>> = Vec::new();
+    for (offset, letter) in line[within.clone()].match_indices(is_word) {
+        let start = within.start + offset;
+        match words.last_mut() {
+            Some(word) if word.end == start => word.end += letter.len(),
+            _ => words.push(start..start + letter.len()),
+        }
+    }
+    words
+}
+
+fn is_word(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
 }
 
 fn kind_of(prefixes: &[(Scope, Kind)], stack: &[Scope]) -> Option<Kind> {
@@ -128,7 +152,7 @@ fn kind_of(prefixes: &[(Scope, Kind)], stack: &[Scope]) -> Option<Kind> {
 
 fn follows_keyword(line: &str, name: &Name) -> bool {
     let before = line[..name.at.start].trim_end_matches([' ', '\t', '(', '!']);
-    let mut words = before.rsplit(|c: char| !c.is_alphanumeric() && c != '_');
+    let mut words = before.rsplit(|c| !is_word(c));
     let word = words.next().unwrap_or_default();
 
     // As in `end function area`.

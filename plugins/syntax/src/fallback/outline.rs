@@ -126,7 +126,9 @@ impl Outline {
             }
             let position = |offset: usize| at + line[..offset].chars().count();
             let range = position(name.at.start)..position(name.at.end);
-            let start = if block.definitions.is_empty() {
+
+            // The values of one declaration do not own each other.
+            let start = if block.definitions.is_empty() || name.is_member && !block.has_members {
                 at
             } else {
                 range.start

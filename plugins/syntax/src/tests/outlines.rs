@@ -83,6 +83,14 @@ fn a_definition_ends_with_its_body() {
 }
 
 #[test]
+fn a_function_in_c_includes_its_body() {
+    Bundled::register();
+    let text = "static char *name(void) { return 0; }";
+    let listing = structure::outline(parse("c", text).parsed().unwrap());
+    assert_eq!(listing.definitions[0].whole, 0..text.len());
+}
+
+#[test]
 fn an_outline_that_takes_too_long_says_where_it_stopped() {
     let mut finder = Finder::new(Parser::new("ruby").unwrap());
     let mut allowed = 0..2;
