@@ -20,8 +20,8 @@ pub enum Marks {
 
 pub struct Pattern {
     pub kind: Kind,
-    /// Matches after the indentation, and `<modifiers>` stands for [`MODIFIERS`]. The first group is
-    /// the name. Without a group, the line defines nothing.
+    /// Matches after the indentation, and `<modifiers>` stands for [`MODIFIERS`]. The first group
+    /// is the name. Without a group, the line defines nothing.
     pub source: &'static str,
     /// Whether it counts only at the top level or directly in a container, because a statement can
     /// look the same.
