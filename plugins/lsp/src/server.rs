@@ -99,6 +99,8 @@ pub struct Server {
     pub lacks_trust: Cell<bool>,
     /// How often it has asked for its inlay hints to be fetched again.
     pub hint_refresh_count: Cell<u64>,
+    /// How often it has been asked for completions.
+    pub listing_count: Cell<u64>,
     /// Whether it is down because its process did not answer `initialize`.
     pub has_failed_to_start: Cell<bool>,
     /// Set when it has started or failed to, until the workspace has reacted.
@@ -131,6 +133,7 @@ impl Server {
             touched_at: Instant::now().into(),
             lacks_trust: Cell::default(),
             hint_refresh_count: Cell::default(),
+            listing_count: Cell::default(),
             has_failed_to_start: Cell::default(),
             is_start_unseen: Cell::default(),
             status: Status::Starting.into(),

@@ -2,7 +2,11 @@
 
 mod extent;
 
+mod offer;
+
 mod items;
+
+mod again;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -15,19 +19,18 @@ use apex_sdk::{
 };
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
-use lsp_types::request::{Completion, Request as _, ResolveCompletionItem};
-use lsp_types::{Command, CompletionItem, CompletionTriggerKind, Range, TextEdit};
-use ropey::Rope;
+use lsp_types::request::{Completion, Request as _};
+use lsp_types::{Command, CompletionTriggerKind};
 use serde_json::json;
 
 use self::items::{Candidates, Cursor};
+use self::offer::{Import, Listing, Offer, Resolved};
 use super::actions;
 use super::context::{Context, Need, is_trigger, notice, position_params};
 use super::several;
 use super::signature::Signatures;
 use crate::document::Document;
-use crate::markup::Prose;
-use crate::protocol::message::Json;
+use crate::markup::{Prose, one_line};
 use crate::server::Server;
 use crate::tasks::{self, Signal, Slot};
 use crate::text;
@@ -37,8 +40,6 @@ use crate::workspace::Served;
 const STRAGGLER_WAIT: Duration = Duration::from_millis(100);
 /// The user may still be looking at the menu before the latest.
 const MENU_COUNT_MAX: usize = 3;
-/// Each key that the user types can make a server abandon a request.
-const RESOLVE_ATTEMPT_COUNT_MAX: usize = 20;
 
 #[derive(Default)]
 pub struct Completer {
@@ -51,12 +52,14 @@ struct Menu {
     document: Rc<Document>,
     cursor: Cursor,
     window: WindowId,
-    originals: Vec<(Rc<Server>, Json)>,
+    offers: Vec<Offer>,
     /// The command of each item that has been resolved.
     commands: RefCell<BTreeMap<u32, Option<Command>>>,
     resolved: Signal,
     /// The items that the user has inserted.
     accepted: RefCell<BTreeSet<u32>>,
+    /// The items that were resolved before the user inserted them, without settling their import.
+    unsettled: RefCell<BTreeSet<u32>>,
 }
 
 impl Completer {
@@ -73,7 +76,7 @@ impl Completer {
             cursor.is_requested = request.trigger.is_empty();
             let Candidates {
                 items,
-                originals,
+                offers,
                 is_incomplete,
                 ..
             } = gather(&served, &cursor, &request.trigger).await;
@@ -83,10 +86,11 @@ impl Completer {
                     document: served.document,
                     cursor,
                     window: request.window,
-                    originals,
+                    offers,
                     commands: RefCell::default(),
                     resolved: Signal::default(),
                     accepted: RefCell::default(),
+                    unsettled: RefCell::default(),
                 };
                 let mut menus = this.menus.borrow_mut();
                 menus.push_front(Rc::new(menu));
@@ -109,12 +113,15 @@ impl Completer {
         }
     }
 
-    /// Runs the command of an item that the user has inserted.
+    /// Adds any import that an inserted item still lacks, and runs its command.
     pub fn accepted(&self, request: u64, index: u32, signatures: &Rc<Signatures>) {
         if let Some(menu) = self.menu(request) {
             menu.accepted.borrow_mut().insert(index);
             let signatures = Rc::clone(signatures);
-            tasks::spawn(async move { menu.run_command(index, &signatures).await });
+            tasks::spawn(async move {
+                tasks::logged(menu.settle_import(index).await);
+                menu.run_command(index, &signatures).await
+            });
         }
     }
 
@@ -126,92 +133,88 @@ impl Completer {
 
 impl Menu {
     async fn resolve(&self, index: u32) -> Result {
-        let Some((server, original)) = self.originals.get(index as usize) else {
+        let Some(offer) = self.offers.get(index as usize) else {
             return Ok(());
         };
-        let item: CompletionItem = server.parse(original)?;
+        let item = offer.item()?;
         let detail = items::detail(&item);
-        let options = server
-            .options(Completion::METHOD, &self.document)
-            .unwrap_or_default();
-        if options["resolveProvider"] != true {
+        let server = &offer.listing.server;
+
+        // A server that is down has no options, and asking it tells the user why.
+        let options = server.options(Completion::METHOD, &self.document);
+        if options.is_some_and(|options| options["resolveProvider"] != true) {
             let known = items::documentation(&item, &detail);
             self.commands.borrow_mut().insert(index, item.command);
             return self.send(index, &known, self.document.version(), &[]);
         }
 
+        let resolved = offer.resolve(&self.document).await;
+        let mut resolved = resolved.unwrap_or_else(|_| Resolved {
+            item: item.clone(),
+            import: Import::Unknown,
+        });
         let has_edits = item.additional_text_edits.iter().flatten().next().is_some();
-        let lacks_edits = || !has_edits && self.accepted.borrow().contains(&index);
-        let (resolved, base, extra) = match self.fetch(server, original).await {
-            Ok(answer) => answer,
-            Err(error) => {
-                if lacks_edits() {
-                    let message = format!(
-                        "{} may lack its import: {}; check it, or complete it again",
-                        item.label, error.message
-                    );
-                    notice(Level::Warning, &message)?;
-                }
-                (item.clone(), self.document.version(), Vec::new())
+        let is_accepted = self.accepted.borrow().contains(&index);
+        if !has_edits && matches!(resolved.import, Import::Unknown) {
+            if is_accepted {
+                resolved.import = self.ask_again(offer).await?;
+            } else {
+                self.unsettled.borrow_mut().insert(index);
             }
-        };
-        let documentation = items::documentation(&resolved, &detail);
-        let command = resolved.command.or(item.command);
+        }
+
+        let documentation = items::documentation(&resolved.item, &detail);
+        let command = resolved.item.command.or(item.command);
         self.commands.borrow_mut().insert(index, command);
+        let Import::Found { base, splices } = resolved.import else {
+            return self.send(index, &documentation, self.document.version(), &[]);
+        };
 
         // apex forgets a request after a few more, which someone who types on soon makes.
-        let sent = self.send(index, &documentation, base, &extra);
-        if sent.as_ref().is_err_and(Error::is_outdated) && lacks_edits() && !extra.is_empty() {
-            let edit = Edit {
-                buffer: self.document.buffer,
-                base,
-                splices: extra,
-            };
-            return tasks::propose(&[Change::Edit(edit)]).await.map(drop);
+        let sent = self.send(index, &documentation, base, &splices);
+        if sent.as_ref().is_err_and(Error::is_outdated) && is_accepted && !has_edits {
+            return self.add_import(offer, base, splices).await;
         }
         sent
     }
 
-    /// Returns a resolved item, and its extra edits with the version that they refer to.
-    async fn fetch(
-        &self,
-        server: &Server,
-        original: &Json,
-    ) -> Result<(CompletionItem, u64, Vec<Splice>)> {
-        let mut attempt_count = 0;
-        let (base, reply) = loop {
-            attempt_count += 1;
-            let base = self.document.current();
-            let params = server.parse(original)?;
-            match server.request(ResolveCompletionItem::METHOD, params).await {
-                Err(error) if error.retry && attempt_count < RESOLVE_ATTEMPT_COUNT_MAX => {}
-                reply => break (base, reply?),
-            }
-        };
-
-        // A server that has nothing to add may answer with null.
-        let resolved = server.parse::<Option<CompletionItem>>(&reply)?;
-        let resolved = resolved.map_or_else(|| server.parse(original), Ok)?;
-        let edits = resolved
-            .additional_text_edits
-            .as_deref()
-            .unwrap_or_default();
-        let listed = self.cursor.base.text();
-        if !edits
-            .iter()
-            .all(|edit| suits_both(edit, listed, base.text()))
-        {
-            return Err(server.error("the text changed before it answered"));
+    /// The UI may have taken the item's earlier answer as final, so this edits the buffer itself.
+    async fn settle_import(&self, index: u32) -> Result {
+        if !self.unsettled.borrow_mut().remove(&index) {
+            return Ok(());
         }
 
-        let extra = server.encoding().splices(base.text(), edits);
-        Ok((resolved, base.version(), extra.map_err(Error::failed)?))
+        let offer = &self.offers[index as usize];
+        match self.ask_again(offer).await? {
+            Import::Found { base, splices } => self.add_import(offer, base, splices).await,
+            Import::Needless | Import::Unknown => Ok(()),
+        }
+    }
+
+    async fn ask_again(&self, offer: &Offer) -> Result<Import> {
+        match again::find_import(offer, &self.document, self.cursor.offset).await {
+            Ok(import) => Ok(import),
+            Err(error) => warn_of_loss(offer, &error).map(|()| Import::Unknown),
+        }
+    }
+
+    async fn add_import(&self, offer: &Offer, base: u64, splices: Vec<Splice>) -> Result {
+        let edit = Edit {
+            buffer: self.document.buffer,
+            base,
+            splices,
+        };
+        match tasks::propose(&[Change::Edit(edit)]).await {
+            Ok(_) => Ok(()),
+            Err(error) => warn_of_loss(offer, &error),
+        }
     }
 
     async fn run_command(&self, index: u32, signatures: &Rc<Signatures>) -> Result {
-        let Some((server, _)) = self.originals.get(index as usize) else {
+        let Some(offer) = self.offers.get(index as usize) else {
             return Ok(());
         };
+        let server = &offer.listing.server;
         let is_resolved = || self.commands.borrow().contains_key(&index);
         tasks::timeout(server.timeout(), self.resolved.wait_until(is_resolved)).await;
         let Some(command) = self.commands.borrow_mut().remove(&index).flatten() else {
@@ -234,24 +237,13 @@ impl Menu {
     }
 }
 
-/// Returns whether an edit means the same in the text for which its item was listed and in the one
-/// for which it was resolved. The server may have used either.
-fn suits_both(edit: &TextEdit, listed: &Rope, resolved: &Rope) -> bool {
-    if listed == resolved {
-        return true;
-    }
-
-    let Range { start, end } = edit.range;
-    let change = text::difference(listed, resolved).at;
-    let changed_line = listed.char_to_line(change.q0 as usize);
-
-    // No encoding has fewer units than code points, so this errs on the safe side.
-    let changed_column = change.q0 as usize - listed.line_to_char(changed_line);
-    let is_before = (end.line as usize, end.character as usize) <= (changed_line, changed_column);
-
-    // A script's imports can be below the template in which the user types.
-    let is_on_later_line = start.line as usize > listed.char_to_line(change.q1 as usize);
-    is_before || is_on_later_line && listed.len_lines() == resolved.len_lines()
+fn warn_of_loss(offer: &Offer, cause: &Error) -> Result {
+    let message = format!(
+        "{} may lack its import, so check it or complete it again: {}",
+        one_line(&offer.item()?.label),
+        cause.message
+    );
+    notice(Level::Warning, &message)
 }
 
 async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
@@ -268,6 +260,7 @@ async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
             return None;
         };
         Some(async move {
+            let listing = Listing::start(server, cursor.base.clone());
             let mut reply = server.request(Completion::METHOD, params.clone()).await;
             // A change elsewhere in the project makes some servers abandon a request.
             if reply.as_ref().is_err_and(|error| error.retry)
@@ -275,7 +268,7 @@ async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
             {
                 reply = server.request(Completion::METHOD, params).await;
             }
-            (server, reply)
+            (listing, reply)
         })
     });
     let mut replies = FuturesUnordered::from_iter(requests);
@@ -288,13 +281,14 @@ async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
                 .await
                 .flatten()
         };
-        let Some((server, reply)) = next else {
+        let Some((listing, reply)) = next else {
             candidates.is_incomplete |= !replies.is_empty();
             items::distinguish(&mut candidates.items);
             return candidates;
         };
+        let server = &listing.server;
         candidates.is_incomplete |= server.progress.borrow().is_indexing();
-        if let Err(error) = reply.and_then(|json| candidates.add(server, &json, cursor)) {
+        if let Err(error) = reply.and_then(|json| candidates.add(&listing, &json, cursor)) {
             candidates.is_incomplete = true;
             server.log.borrow_mut().add(&error.message);
         }
@@ -317,37 +311,13 @@ pub async fn list(context: &Context) -> Result {
     );
     let cursor = cursor.ok_or_else(|| Error::failed("the text changed meanwhile; try again"))?;
     let mut candidates = Candidates::default();
-    candidates.add(server, &reply.json, &cursor)?;
-    for (server, reply) in others {
-        candidates.add(server, &reply.json, &cursor)?;
+    for (server, reply) in [(server, reply)].into_iter().chain(others) {
+        let listing = Listing::start(server, cursor.base.clone());
+        candidates.add(&listing, &reply.json, &cursor)?;
     }
     let lines = candidates
         .items
         .iter()
         .map(|item| format!("{}\t{}\t{}\n", item.label, item.kind, item.detail));
     context.call.print(&String::from_iter(lines))
-}
-
-#[cfg(test)]
-mod tests {
-    use lsp_types::Position;
-
-    use super::*;
-
-    #[test]
-    fn an_import_survives_typing_unless_its_place_is_ambiguous() {
-        for (resolved, line, character, expected) in [
-            ("a\nzi\nb\n", 2, 1, true),
-            ("a\nzip(\nb\n", 0, 0, true),
-            ("a\nzip(\nb\n", 1, 0, true),
-            ("a\nzip(\nb\n", 2, 0, true),
-            ("a\nzip(\n\nb\n", 2, 0, false),
-            ("a\nunzi\nb\n", 1, 2, false),
-        ] {
-            let at = Position::new(line, character);
-            let edit = TextEdit::new(Range::new(at, at), "import zip".into());
-            let suits = suits_both(&edit, &"a\nzi\nb\n".into(), &resolved.into());
-            assert_eq!(suits, expected, "{resolved:?} at {line}:{character}");
-        }
-    }
 }

@@ -49,7 +49,7 @@ fn is_name(text: &str) -> bool {
     !text.contains(' ') && !text.starts_with(['.', '&'])
 }
 
-/// What a symbol is directly inside of.
+/// The kind of symbol that directly contains another.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Within {
     Container,
@@ -59,7 +59,7 @@ enum Within {
     Local,
 }
 
-/// What the children of a symbol inherit.
+/// The context that a symbol passes to its children.
 #[derive(Clone)]
 struct Parent {
     /// The index of the nearest listed entry.

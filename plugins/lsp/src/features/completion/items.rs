@@ -1,7 +1,6 @@
 //! Converts a server's completion items into rows of the menu.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
 use apex_sdk::overlays::Completion;
 use apex_sdk::{Mirror, Result, Span};
@@ -10,8 +9,9 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use super::extent::{self, Surroundings};
+use super::offer::{Listing, Offer};
 use crate::markup::{self, Prose, one_line};
-use crate::protocol::message::{Json, List};
+use crate::protocol::message::List;
 use crate::server::Server;
 use crate::text::{self, Encoding};
 
@@ -70,11 +70,29 @@ impl Cursor {
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct CompletionList<'a> {
+pub struct CompletionList<'a> {
     #[serde(default)]
     is_incomplete: bool,
     #[serde(borrow)]
     items: Option<List<&'a RawValue>>,
+}
+
+impl<'a> CompletionList<'a> {
+    pub fn parse(server: &Server, reply: &'a RawValue) -> Result<Self> {
+        let list = if reply.get().starts_with('{') {
+            serde_json::from_str(reply.get())
+        } else {
+            List::parse(reply).map(|items| Self {
+                is_incomplete: false,
+                items: Some(items),
+            })
+        };
+        list.map_err(|error| server.invalid(&error))
+    }
+
+    pub fn into_items(self) -> Vec<&'a RawValue> {
+        self.items.map(|list| list.items).unwrap_or_default()
+    }
 }
 
 /// The fields that decide whether an item is worth converting.
@@ -91,25 +109,18 @@ struct Rank {
 pub struct Candidates {
     pub items: Vec<Completion>,
     /// The source of each item, for resolving it.
-    pub originals: Vec<(Rc<Server>, Json)>,
+    pub offers: Vec<Offer>,
     pub is_incomplete: bool,
     len: usize,
 }
 
 impl Candidates {
     /// Adds the best items of a reply.
-    pub fn add(&mut self, server: &Rc<Server>, reply: &RawValue, cursor: &Cursor) -> Result {
-        let list = if reply.get().starts_with('{') {
-            serde_json::from_str(reply.get())
-        } else {
-            List::parse(reply).map(|items| CompletionList {
-                is_incomplete: false,
-                items: Some(items),
-            })
-        };
-        let list = list.map_err(|error| server.invalid(&error))?;
+    pub fn add(&mut self, listing: &Listing, reply: &RawValue, cursor: &Cursor) -> Result {
+        let server = &listing.server;
+        let list = CompletionList::parse(server, reply)?;
         self.is_incomplete |= list.is_incomplete;
-        let all = list.items.map(|list| list.items).unwrap_or_default();
+        let all = list.into_items();
         // The UI filters too. Doing it here keeps the limit from cutting off the matches.
         let is_long = all.len() > ITEM_COUNT_MAX || reply.get().len() > TOTAL_LEN_MAX;
         let prefix = if is_long {
@@ -144,7 +155,10 @@ impl Candidates {
             let row = item.and_then(|item| convert(item, cursor, &around, server.encoding()));
             if let Some(item) = row {
                 self.items.push(item);
-                self.originals.push((Rc::clone(server), json.to_owned()));
+                self.offers.push(Offer {
+                    listing: listing.clone(),
+                    json: json.to_owned(),
+                });
             }
         }
         Ok(())
