@@ -157,6 +157,42 @@ fn an_import_arrives_however_much_is_typed_before_the_server_answers() {
     wait_buffer(&editor, "a.x", &format!("import zip\n{typed}"));
 }
 
+/// Accepts an item, which the server resolves without its import once the text has changed.
+fn accept_too_early(editor: &mut Editor, item: &Value) {
+    let list = json!({"result": [item]});
+    on(&editor.home, "textDocument/completion", &list);
+    let late = json!({"wait": "gate", "result": item});
+    on(&editor.home, "completionItem/resolve", &late);
+
+    editor.ui.keys(&format!("{TO_END}z"));
+    editor.ui.wait_for("zip");
+    editor.ui.keys("\t");
+    wait_text("completionItem/resolve", || received(&editor.home));
+    wait_buffer(editor, "a.x", "one two\nthree\nzip");
+}
+
+#[test]
+fn an_import_that_the_server_has_dropped_is_asked_for_again() {
+    let mut editor = open();
+    accept_too_early(&mut editor, &json!({"label": "zip"}));
+
+    let item = json!({"label": "zip", "additionalTextEdits": [edit(0, 0, 0, "import zip\n")]});
+    let script = json!({"result": item});
+    on(&editor.home, "completionItem/resolve", &script);
+    fs::write(editor.home.path().join("gate"), "").unwrap();
+    wait_buffer(&editor, "a.x", "import zip\none two\nthree\nzip");
+}
+
+#[test]
+fn an_import_that_cannot_be_had_is_reported() {
+    let mut editor = open();
+    let item = json!({"label": "zip", "data": {"imports": ["zip"]}});
+    accept_too_early(&mut editor, &item);
+
+    fs::write(editor.home.path().join("gate"), "").unwrap();
+    editor.ui.wait_for("zip may lack its import");
+}
+
 #[test]
 fn the_outline_has_members_but_no_locals() {
     let mut editor = open();
