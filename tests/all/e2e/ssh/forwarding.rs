@@ -1,9 +1,10 @@
 //! A UI forwards ports as a plain login does. Both machines are this one, so each forward leads
 //! from one loopback port to another.
 
-use std::io::{Read as _, Write as _};
+use std::fs;
+use std::io::{Read, Write as _};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::os::unix::net::UnixStream;
+use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use apex_tests::harness::home::Patience;
@@ -49,7 +50,18 @@ fn connect(port: u16) -> Option<TcpStream> {
 
 /// Returns a connection to the server, if a port leads there.
 fn reach(port: u16) -> Option<TcpStream> {
-    let mut stream = connect(port)?;
+    greeted(connect(port)?)
+}
+
+fn reach_by_socks(proxy: u16, target: u16) -> Option<TcpStream> {
+    let mut stream = connect(proxy)?;
+    let [high, low] = target.to_be_bytes();
+    stream.write_all(&[4, 1, high, low, 127, 0, 0, 1, 0]).ok()?;
+    stream.read_exact(&mut [0; 8]).ok()?;
+    greeted(stream)
+}
+
+fn greeted<S: Read>(mut stream: S) -> Option<S> {
     let mut greeting = [0; GREETING.len()];
     stream.read_exact(&mut greeting).ok()?;
     (greeting == *GREETING).then_some(stream)
@@ -88,13 +100,15 @@ fn configured_and_added_forwards_return_after_a_reconnect_and_end_with_the_ui() 
          DynamicForward {dynamic}\nLocalForward HOME/near 127.0.0.1:{target}"
     ));
     let socket = machines.there.path().join("near");
+    // This leaves a dead socket, as a killed UI does.
+    drop(UnixListener::bind(&socket).unwrap());
     let mut ui = machines.screen();
     ui.wait_for(" on there ");
     add(&mut ui, &format!("{added}:{target}"));
     ui.wait_for(&format!("forwarding localhost:{added} to port {target}"));
     let reach_all = |ui: &Pty| {
-        wait(ui, || connect(dynamic));
-        wait(ui, || UnixStream::connect(&socket).ok());
+        wait(ui, || reach_by_socks(dynamic, target));
+        wait(ui, || greeted(UnixStream::connect(&socket).ok()?));
         [local, remote, added].map(|port| wait(ui, || reach(port)))
     };
     reach_all(&ui);
@@ -164,6 +178,39 @@ fn an_added_port_is_only_on_loopback_and_is_refused_if_busy() {
     ui.wait_for(&format!("forwarding localhost:{port}"));
     assert!(reach(port).is_some());
     assert!(TcpStream::connect((Ipv4Addr::new(127, 0, 0, 2), port)).is_err());
+
+    add(&mut ui, &format!("{port}:1"));
+    ui.wait_for("apex forwards it already");
+    assert!(reach(port).is_some());
+}
+
+#[test]
+fn a_server_that_forbids_forwarding_is_named_at_the_first_connection() {
+    let port = free_port();
+    let machines = Machines::new("LogLevel INFO");
+    let settings = machines.there.path().join("sshd/sshd_config");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text + "AllowTcpForwarding no\n").unwrap();
+
+    let mut ui = machines.screen();
+    add(&mut ui, &format!("{port}:{}", serve()));
+    ui.wait_for("forwarding localhost:");
+    assert!(reach(port).is_none());
+    ui.wait_for("there has forbidden a forwarded connection");
+}
+
+#[test]
+fn a_socket_on_the_server_returns_once_the_old_one_is_deleted() {
+    let machines = Machines::new(&format!("RemoteForward HOME/far 127.0.0.1:{}", serve()));
+    let socket = machines.there.path().join("far");
+    let reach_socket = || greeted(UnixStream::connect(&socket).ok()?);
+    let mut ui = machines.screen();
+    wait(&ui, reach_socket);
+
+    reconnect(&machines, &mut ui);
+    ui.wait_for("delete the old socket there");
+    fs::remove_file(&socket).unwrap();
+    wait(&ui, reach_socket);
 }
 
 #[test]

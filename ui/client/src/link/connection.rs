@@ -27,7 +27,7 @@ pub enum Heard {
     Connected,
 }
 
-/// What ssh has for the user, apart from what is [`Heard`].
+/// An event of ssh that the user must see, as opposed to one of the daemon's connection.
 pub(crate) enum Aside {
     Login(LoginEvent),
     Forwarding(Report),

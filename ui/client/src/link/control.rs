@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use apex_core::timeouts::Deadline;
 use tokio::process::Command;
+use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::destination::Destination;
@@ -30,6 +31,8 @@ pub(super) struct Control {
     path: PathBuf,
     /// Whether only this process uses the master. Otherwise the user's other sessions do too.
     pub(super) is_private: bool,
+    /// Signals that the server has forbidden a connection through a forwarded port.
+    pub(super) prohibition: Notify,
 }
 
 /// Why a master has not done what it was asked.
@@ -54,6 +57,7 @@ impl Control {
             destination: destination.clone(),
             path,
             is_private: false,
+            prohibition: Notify::new(),
         }
     }
 
@@ -76,6 +80,7 @@ impl Control {
             destination: destination.clone(),
             path,
             is_private: true,
+            prohibition: Notify::new(),
         })
     }
 

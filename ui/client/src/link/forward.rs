@@ -4,6 +4,7 @@ use std::fmt;
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, TcpListener};
+use std::num::NonZeroU16;
 use std::os::unix::fs::FileTypeExt as _;
 use std::os::unix::net::UnixStream;
 
@@ -98,6 +99,14 @@ impl Forward {
         self.kind == Kind::Remote
     }
 
+    pub(super) fn listens_on_socket(&self) -> bool {
+        self.listener.starts_with('/')
+    }
+
+    pub(super) fn has_local_port(&self, port: NonZeroU16) -> bool {
+        !self.listens_on_server() && self.address_and_port().1.parse() == Ok(port)
+    }
+
     /// Fails if this machine's loopback port cannot be had. ssh would be content with the IPv6 one,
     /// and the user would reach one program or the other by chance.
     pub(super) fn check_port(&self) -> io::Result<()> {
@@ -115,7 +124,7 @@ impl Forward {
 
     /// ssh leaves the file of a local socket behind, and could not listen there again.
     pub(super) fn remove_closed_socket(&self) {
-        if self.listens_on_server() || !self.listener.starts_with('/') {
+        if self.listens_on_server() || !self.listens_on_socket() {
             return;
         }
 
@@ -137,7 +146,7 @@ impl Forward {
 
 impl fmt::Display for Forward {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.listener.starts_with('/') {
+        if self.listens_on_socket() {
             f.write_str(&self.listener)
         } else {
             write!(f, "port {}", self.address_and_port().1)

@@ -63,9 +63,13 @@ struct Entry {
 
 enum OpenError {
     InUse,
+    /// Another forward of this UI has the port.
+    Taken,
     Forbidden,
     /// ssh could not listen on the machine with this name.
     Refused(String),
+    /// The server with this name has not made a socket, usually because an old one is in the way.
+    SocketRefused(String),
     Unreachable,
     NoControl,
 }
@@ -74,8 +78,13 @@ impl fmt::Display for OpenError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::InUse => f.write_str("it is in use on this machine"),
+            Self::Taken => f.write_str("apex forwards it already"),
             Self::Forbidden => f.write_str("this machine does not let you listen on it"),
             Self::Refused(machine) => write!(f, "it is in use or not allowed on {machine}"),
+            Self::SocketRefused(server) => write!(
+                f,
+                "{server} refuses; delete the old socket there, or see `Help remote`"
+            ),
             Self::Unreachable => f.write_str("ssh does not answer"),
             Self::NoControl => f.write_str("ssh has no control socket; see `Help remote`"),
         }
@@ -154,12 +163,24 @@ impl Forwarder {
 impl Ports {
     async fn run(mut self, mut orders: UnboundedReceiver<Order>) {
         let mut retry_ms = RETRY_MS_MIN;
+        // A browser makes many connections, and one warning is enough.
+        let mut has_told_prohibition = false;
         loop {
             let has_closed = self.entries.iter().any(|entry| entry.state != State::Open);
             let must_retry = has_closed && self.is_connected && self.control.is_some();
             let order = tokio::select! {
                 biased;
                 order = orders.recv() => order,
+                () = prohibition(self.control.as_deref()), if !has_told_prohibition => {
+                    has_told_prohibition = true;
+                    let server = self.remote.destination();
+                    let warning = format!(
+                        "{server} has forbidden a forwarded connection; \
+                        check AllowTcpForwarding and PermitOpen in its sshd_config"
+                    );
+                    self.reports.send(Err(warning)).ok();
+                    continue;
+                }
                 () = sleep(Duration::from_millis(retry_ms)), if must_retry => {
                     retry_ms = RETRY_MS_MAX.min(2 * retry_ms);
                     self.open_all(None).await;
@@ -178,6 +199,7 @@ impl Ports {
                 }
                 Some(Order::Disconnect) => self.disconnect().await,
                 Some(Order::Add(ports)) => {
+                    has_told_prohibition = false;
                     let report = self.add(ports).await;
                     self.reports.send(report).ok();
                 }
@@ -262,6 +284,11 @@ impl Ports {
         let control = self.control.as_ref().ok_or(OpenError::NoControl)?;
         let forward = &entry.forward;
 
+        // A UI that was killed has left its socket. Retries do not disturb that of a running one.
+        if entry.state == State::Closed && control.is_private {
+            forward.remove_closed_socket();
+        }
+
         // A shared master may have opened a configured port itself.
         if control.is_private || entry.is_added {
             match forward.check_port().map_err(|error| error.kind()) {
@@ -275,7 +302,12 @@ impl Ports {
             Ok(()) => Ok(()),
             Err(ControlError::Unreachable) => Err(OpenError::Unreachable),
             Err(ControlError::Refused) if forward.listens_on_server() => {
-                Err(OpenError::Refused(self.remote.destination().to_string()))
+                let server = self.remote.destination().to_string();
+                if forward.listens_on_socket() {
+                    Err(OpenError::SocketRefused(server))
+                } else {
+                    Err(OpenError::Refused(server))
+                }
             }
             Err(ControlError::Refused) => Err(OpenError::Refused("this machine".into())),
         }
@@ -298,7 +330,16 @@ impl Ports {
         let is_same = |known: &Entry| known.forward == entry.forward;
         let known = self.entries.iter().position(is_same);
         let is_open = known.is_some_and(|index| self.entries[index].state == State::Open);
-        if !is_open && let Err(error) = self.open(&entry).await {
+        let has_port =
+            |other: &Entry| other.state == State::Open && other.forward.has_local_port(local);
+        let opened = if is_open {
+            Ok(())
+        } else if self.entries.iter().any(has_port) {
+            Err(OpenError::Taken)
+        } else {
+            self.open(&entry).await
+        };
+        if let Err(error) = opened {
             let advice = match error {
                 OpenError::NoControl => String::new(),
                 OpenError::Unreachable => "; try again".into(),
@@ -318,6 +359,14 @@ impl Ports {
         Ok(format!(
             "forwarding localhost:{local} to port {remote} on {server}"
         ))
+    }
+}
+
+/// Waits until the server forbids a connection through a forwarded port.
+async fn prohibition(control: Option<&Control>) {
+    match control {
+        Some(control) => control.prohibition.notified().await,
+        None => std::future::pending().await,
     }
 }
 

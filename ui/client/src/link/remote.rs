@@ -370,8 +370,8 @@ impl Remote {
             Ok(mut link) => {
                 let warning = ssh.noise.warning.map(|it| lines(it.as_bytes()).concat());
                 link.warning = warning.map(|it| format!("{}: {it}", self.destination));
-                link.control = ssh.control;
-                ssh.process.detach();
+                link.control.clone_from(&ssh.control);
+                ssh.process.detach(ssh.control.as_ref());
                 Ok(link)
             }
             Err(error) => {

@@ -17,6 +17,8 @@ use tokio::time::timeout;
 use super::control::Control;
 use super::noise::Noise;
 
+/// Part of ssh's message about a forwarded connection that the server does not allow.
+const PROHIBITED: &str = "open failed: administratively prohibited";
 /// How long ssh may take to exit once it is of no use.
 const END_MS: u64 = 1_000;
 /// Most lines of ssh's output that an error shows.
@@ -143,11 +145,20 @@ impl SshProcess {
     }
 
     /// Leaves ssh running. It would block if nobody read its standard error.
-    pub(super) fn detach(mut self) {
+    pub(super) fn detach(mut self, control: Option<&Arc<Control>>) {
         self.group.0 = None;
         let mut stderr = self.stderr;
+        let control = control.map(Arc::downgrade).unwrap_or_default();
+
         tokio::spawn(async move {
-            drop(tokio::io::copy(&mut stderr, &mut tokio::io::sink()).await);
+            // ssh writes each message at once.
+            let mut chunk = vec![0; 4 << 10];
+            while let Ok(len @ 1..) = stderr.read(&mut chunk).await {
+                let is_prohibited = String::from_utf8_lossy(&chunk[..len]).contains(PROHIBITED);
+                if is_prohibited && let Some(control) = control.upgrade() {
+                    control.prohibition.notify_one();
+                }
+            }
         });
     }
 
