@@ -3,8 +3,11 @@
 //! The user's shell runs them, and then becomes an apex that prints what it has inherited.
 //! If a script starts a second shell, that one reads a command from its input instead.
 
+mod guarded;
+
 use std::io::{self, Write as _};
 use std::os::unix::process::CommandExt as _;
+use std::path::Path;
 use std::process::{ExitCode, Stdio};
 use std::time::Duration;
 use std::{env, ffi};
@@ -28,8 +31,12 @@ const CONTINUE_FLAG: &str = "--continue-login";
 const PRINT_FLAG: &str = "--print-login";
 /// It means the same in every shell.
 const COMMAND: &str = r#"exec /bin/sh -c 'exec "$APEX_LOGIN" --print-login'"#;
-/// The input for a second shell, which must stay the parent of that apex.
+/// The input for a shell without a command, which must stay the parent of that apex.
 const SECOND_COMMAND: &str = r#"/bin/sh -c 'exec "$APEX_LOGIN" --continue-login'; exit"#;
+/// Comes before the command in a shell's input, so that a script's questions get empty answers.
+const EMPTY_ANSWERS: &str = "\n\n\n\n\n\n\n\n";
+/// The line that shows that a shell has read the command from its input.
+const SECOND_MARK: &[u8] = b"apex-second-shell\n";
 /// Starts the line that has the environment.
 const MARK: &[u8] = b"apex-login:";
 /// Starts that line instead if the scripts of a second shell have not finished.
@@ -37,10 +44,11 @@ const PARTIAL_MARK: &[u8] = b"apex-partial-login:";
 /// More than an environment can take as JSON.
 const LINE_LEN_MAX: u64 = 16 << 20;
 
-/// What a shell has printed.
+/// The environment that a shell has printed.
 struct Found {
     login: Login,
     is_complete: bool,
+    is_from_second_shell: bool,
 }
 
 /// Becomes the login shell or prints its environment, if this process was started for that.
@@ -48,11 +56,7 @@ pub(super) fn run_if_invoked() -> Option<ExitCode> {
     let mut arguments = env::args_os().skip(1);
     let result = match arguments.next()?.to_str()? {
         START_FLAG => Err(start(&arguments.next()?, arguments)),
-        CONTINUE_FLAG => {
-            run_second_shell();
-            // Only the first such line counts.
-            print(PARTIAL_MARK)
-        }
+        CONTINUE_FLAG => continue_login(),
         PRINT_FLAG => print(MARK),
         _ => return None,
     };
@@ -67,12 +71,25 @@ fn print(mark: &[u8]) -> io::Result<()> {
 /// Without a terminal, the parent has skipped its interactive scripts, such as `.zshrc`. This runs
 /// it again with them.
 #[expect(clippy::disallowed_methods, reason = "there is no runtime yet")]
-fn run_second_shell() {
+fn continue_login() -> io::Result<()> {
+    io::stdout().write_all(&[b"\n", SECOND_MARK].concat())?;
+
     if let Some(shell) = getppid().and_then(|parent| Process::from(parent).program()) {
+        if is_csh(shell.as_ref()) {
+            return print(MARK);
+        }
         let mut command = std::process::Command::new(shell);
         command.args(["-i", "-c", COMMAND]).stdin(Stdio::null());
         command.status().ok();
     }
+
+    // Only the first such line counts.
+    print(PARTIAL_MARK)
+}
+
+/// csh takes no other option with `-l`, and reads all of its scripts even without a terminal.
+fn is_csh(shell: &ffi::OsStr) -> bool {
+    shell.as_encoded_bytes().ends_with(b"csh")
 }
 
 /// An interactive shell would take the terminal, if a substitute for ssh has left one. Only the
@@ -93,35 +110,45 @@ pub(super) fn is_wanted() -> bool {
 
 /// Returns the environment after the login scripts, and a warning if some of them are left out.
 pub(super) async fn read() -> (Login, Option<String>) {
-    let warning = |problem: &str| {
-        Some(format!(
-            "login scripts {problem}; see {VARIABLE} in `Help remote`"
-        ))
-    };
-    match run_scripts().await {
-        Ok(found) if found.is_complete => (with_own_variables(found.login), None),
-        Ok(found) => (
-            with_own_variables(found.login),
-            warning("did not finish, so PATH may be incomplete"),
-        ),
-        Err(problem) => (login::of_process(), warning(&problem)),
+    let shell = env::var_os("SHELL").filter(|shell| !shell.is_empty());
+    let shell = shell.unwrap_or_else(|| "/bin/sh".into());
+    let warning = |problem| format!("login scripts {problem}; see {VARIABLE} in `Help remote`");
+
+    match run_scripts(&shell).await {
+        Ok(found) => {
+            let omission = omission(&found, &shell);
+            let problem = omission.map(|what| format!("{what}, so PATH may be incomplete"));
+            (with_own_variables(found.login), problem.map(warning))
+        }
+        Err(problem) => (login::of_process(), Some(warning(problem))),
     }
 }
 
-async fn run_scripts() -> Result<Found, String> {
-    let shell = env::var_os("SHELL").filter(|shell| !shell.is_empty());
-    let shell = shell.unwrap_or_else(|| "/bin/sh".into());
+/// Says how the scripts have fallen short of a plain login, if they have.
+fn omission(found: &Found, shell: &ffi::OsStr) -> Option<String> {
+    if !found.is_complete {
+        return Some("did not finish".into());
+    }
+    if found.is_from_second_shell {
+        return None;
+    }
+
+    let home = env::var_os("HOME")?;
+    let missed = guarded::find(Path::new(&home), Path::new(shell))?;
+    Some(format!("start {missed} only in a terminal"))
+}
+
+async fn run_scripts(shell: &ffi::OsStr) -> Result<Found, String> {
     let limit = Duration::from_millis(Deadline::Answer.scale(SCRIPTS_MS));
     let deadline = Instant::now() + limit;
 
-    // csh takes no other option with `-l`, and reads all of its scripts anyway.
-    let is_csh = shell.as_encoded_bytes().ends_with(b"csh");
-    if !is_csh && let Some(found) = run_shell(&shell, true, deadline).await? {
+    let is_csh = is_csh(shell);
+    if !is_csh && let Some(found) = run_shell(shell, true, deadline).await? {
         return Ok(found);
     }
 
     // Scripts start tmux only in an interactive shell, but may also set variables only there.
-    let mut found = run_shell(&shell, false, deadline)
+    let mut found = run_shell(shell, false, deadline)
         .await?
         .ok_or("exited early")?;
     found.is_complete &= is_csh;
@@ -136,7 +163,7 @@ async fn run_shell(
 ) -> Result<Option<Found>, String> {
     let spawned = spawn(shell, is_interactive);
     let mut child = spawned.map_err(|error| format!("cannot run ({error})"))?;
-    let input = if is_interactive {
+    let input = if is_interactive || is_csh(shell) {
         SECOND_COMMAND
     } else {
         COMMAND
@@ -167,21 +194,25 @@ fn spawn(shell: &ffi::OsStr, is_interactive: bool) -> io::Result<Child> {
 async fn find_login(shell: &mut Child, input: &str) -> Option<Found> {
     if let Some(mut stdin) = shell.stdin.take() {
         // A shell that needs no input may have finished already.
-        stdin.write_all(format!("{input}\n").as_bytes()).await.ok();
+        let input = format!("{EMPTY_ANSWERS}{input}\n");
+        stdin.write_all(input.as_bytes()).await.ok();
     }
 
     let mut output = BufReader::new(shell.stdout.take()?);
     let mut line = Vec::new();
+    let mut is_from_second_shell = false;
     loop {
         line.clear();
         let mut rest = (&mut output).take(LINE_LEN_MAX);
         let len = rest.read_until(b'\n', &mut line).await;
         len.ok().filter(|len| *len > 0)?;
 
+        is_from_second_shell |= line == SECOND_MARK;
         if let Some(json) = line.strip_prefix(MARK).or(line.strip_prefix(PARTIAL_MARK)) {
             return Some(Found {
                 login: serde_json::from_slice(json).ok()?,
                 is_complete: line.starts_with(MARK),
+                is_from_second_shell,
             });
         }
     }

@@ -102,6 +102,33 @@ fn a_second_shell_adds_its_variables_to_those_of_the_first() {
 }
 
 #[test]
+fn a_second_shell_that_needs_a_terminal_is_named_until_the_script_allows_for_apex() {
+    let machines = Machines::new("");
+    machines.write(".zshrc", "export B=zsh");
+    machines.write(".profile", "if [ -t 1 ]; then exec zsh; fi");
+    let warning = machines.run(&["new", "missed"]).stderr;
+    assert!(
+        warning.contains("start zsh only in a terminal"),
+        "{warning}"
+    );
+
+    let advised = r#"if [ -t 1 ] || [ -n "$APEX_LOGIN" ]; then exec zsh; fi"#;
+    machines.write(".profile", advised);
+    assert_eq!(machines.echo("advised", "$B"), "zsh");
+}
+
+#[test]
+fn a_question_of_a_script_gets_an_empty_answer() {
+    let machines = Machines::new("");
+    machines.write(".zshrc", "export B=zsh");
+    machines.write(
+        ".profile",
+        "read -r answer; export A=${answer:-no}; exec zsh",
+    );
+    assert_eq!(machines.echo("asked", "$A $B"), "no zsh");
+}
+
+#[test]
 fn new_files_and_directories_get_the_umask_of_the_login() {
     let machines = Machines::new("");
     machines.there.ok(&["daemon", "start"]);
@@ -144,6 +171,10 @@ fn other_shells_read_their_own_scripts() {
         (machines.sshd).on_login(&format!("export SHELL=$(command -v {shell})"));
         assert_eq!(machines.echo(shell, "$A"), shell);
     }
+
+    machines.write(".login", "setenv A tcsh\nexec zsh\n");
+    machines.write(".zshrc", "export B=zsh");
+    assert_eq!(machines.echo("second", "$A $B"), "tcsh zsh");
 }
 
 #[test]
