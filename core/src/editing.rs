@@ -21,6 +21,8 @@ mod selection;
 
 mod plan;
 
+mod planning;
+
 #[doc(hidden)]
 pub mod markdown;
 
@@ -71,6 +73,7 @@ mod tests;
 pub use self::context::Context;
 #[doc(hidden)]
 pub use self::context::{Kept, Shelf};
-pub use self::plan::{Plan, PlanError};
+pub use self::plan::Plan;
+pub use self::planning::PlanError;
 pub use self::selection::{Selection, Selections};
 pub use self::settings::BufferSettings;

@@ -5,6 +5,7 @@ use alloc::string::String;
 use super::context::Context;
 use super::cursors;
 use super::plan::Plan;
+use super::planning;
 use super::word::is_word;
 use crate::text::Span;
 use crate::text::edit::Splice;
@@ -19,7 +20,7 @@ pub fn change(cx: &Context<'_>, convert: fn(&str) -> String) -> Plan {
         (new != old).then(|| Splice::new(at, new))
     };
     let splices = cursors::words(cx).spans().filter_map(converted).collect();
-    Plan::in_place(splices, &cx.selections)
+    planning::in_place(splices, &cx.selections)
 }
 
 /// Returns a text with the first letter of each word in upper case, and the others in lower case.

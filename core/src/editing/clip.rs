@@ -7,7 +7,8 @@ use ecow::EcoString;
 
 use super::context::Context;
 use super::motion::{self, Target};
-use super::plan::{Builder, Plan, PlanError};
+use super::plan::Plan;
+use super::planning::{self, Builder, PlanError};
 use super::reindent::pasted::Shifter;
 use super::selection::Selection;
 use super::{cells, lines};
@@ -273,7 +274,7 @@ impl Clip {
             let splices = starts.map(|q| Splice::new(Span::at(q), next_text(q)));
             return Ok(Plan::following(splices.collect(), &cx.selections));
         }
-        Ok(Plan::at_each(&cx.selections, |out, selection| {
+        Ok(planning::at_each(&cx.selections, |out, selection| {
             let text = next_text(selection.span().q0);
             if is_selected {
                 Selection::from(out.replace(selection.span(), text))

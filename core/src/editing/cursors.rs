@@ -7,7 +7,7 @@ use core::iter::successors;
 use super::cells::{self, Ruler};
 use super::context::Context;
 use super::lines;
-use super::plan::PlanError;
+use super::planning::PlanError;
 use super::selection::{Selection, Selections};
 use super::word::{is_word, word_at};
 use crate::text::{Span, Text};

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::cells::{self, is_blank_line, margin};
 use super::code::Code;
 use super::context::Context;
-use super::plan::PlanError;
+use super::planning::PlanError;
 use super::selection::{Selection, Selections};
 use super::{pairs, word};
 use crate::text::Text;

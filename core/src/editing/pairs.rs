@@ -9,7 +9,8 @@ use super::code::Class;
 use super::context::Context;
 use super::delimiters::{Pair, Pairs, QUOTES, Quotes, closer_of, is_closer};
 use super::language::Property;
-use super::plan::{Builder, Plan, PlanError};
+use super::plan::Plan;
+use super::planning::{self, Builder, PlanError};
 use super::selection::Selection;
 use super::syntax::Syntax;
 use super::word::is_word;
@@ -243,5 +244,5 @@ fn sorted_plan(cx: &Context<'_>, mut splices: Vec<Splice>) -> Result<Plan, PlanE
     splices.order_by_key(|splice| splice.at);
     // Several cursors can mean one pair.
     splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
-    Ok(Plan::in_place(splices, &cx.selections))
+    Ok(planning::in_place(splices, &cx.selections))
 }

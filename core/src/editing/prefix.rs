@@ -11,7 +11,7 @@ use super::cells::{is_blank, skip_blanks, skip_blanks_back};
 use super::code::{Class, Code, LOOKAHEAD_COUNT, Region};
 use super::context::Context;
 use super::language::Property;
-use super::plan::Builder;
+use super::planning::Builder;
 use super::selection::Selection;
 use super::syntax::Syntax;
 use crate::text::reader::Reader;

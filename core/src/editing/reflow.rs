@@ -18,7 +18,8 @@ use self::line::{Kind, Line, LineReader};
 use super::cells::{self, is_blank_line};
 use super::context::Context;
 use super::language::Property;
-use super::plan::{Plan, PlanError};
+use super::plan::Plan;
+use super::planning::{self, PlanError};
 use super::{indent, lines};
 use crate::model::records::EDITORCONFIG;
 use crate::text::Span;
@@ -58,7 +59,7 @@ pub fn reflow(cx: &Context<'_>) -> Result<Plan, PlanError> {
             filler.fill(part, &mut splices);
         }
     }
-    let plan = has_paragraph.then(|| Plan::in_place(splices, &cx.selections));
+    let plan = has_paragraph.then(|| planning::in_place(splices, &cx.selections));
     plan.ok_or(PlanError::NoParagraph)
 }
 

@@ -32,7 +32,7 @@ use super::cells::is_blank;
 use super::code::narrow;
 use super::context::Context;
 use super::delimiters::{BRACKETS, is_closer};
-use super::plan::Builder;
+use super::planning::Builder;
 use super::selection::Selection;
 use super::syntax::Syntax;
 use crate::text::Span;

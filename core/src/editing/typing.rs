@@ -11,7 +11,8 @@ use super::indent::Indent;
 use super::lines;
 use super::motion::{self, Target};
 use super::pairs::{self, AutoPairs};
-use super::plan::{Builder, Plan};
+use super::plan::Plan;
+use super::planning::{self, Builder};
 use super::prefix::Prefixes;
 use super::prefix::nesting::Direction;
 use super::reindent::Indenter;
@@ -64,7 +65,7 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
     let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
     let prefixes = (typed == '/').then(|| Prefixes::for_typing(cx)).flatten();
     let text = EcoString::from(typed);
-    Plan::at_each(&cx.selections, |out, selection| {
+    planning::at_each(&cx.selections, |out, selection| {
         if let Some(after) = prefixes.as_ref().and_then(|it| it.close(out, selection)) {
             return after;
         }
@@ -104,7 +105,7 @@ fn break_lines(cx: &Context<'_>, ends_lists: bool) -> Plan {
     let reader = Reader::new(&cx.text);
     let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
     let prefixes = Prefixes::for_typing(cx);
-    Plan::at_each(&cx.selections, |out, selection| {
+    planning::at_each(&cx.selections, |out, selection| {
         if let Some(prefixes) = &prefixes {
             let ended = ends_lists.then(|| prefixes.end(out, selection)).flatten();
             if let Some(after) = ended.or_else(|| prefixes.break_line(out, selection)) {
@@ -142,7 +143,7 @@ pub fn open_above(cx: &Context<'_>) -> Plan {
     let (text, is_indented) = (&cx.text, cx.has_auto_indent());
     let starts = motion::go(cx, Target::LineStart, false);
     let prefixes = Prefixes::for_typing(cx);
-    Plan::at_each(&starts, |out, start| {
+    planning::at_each(&starts, |out, start| {
         let (margin, mut indentation) = (margin(text, start.head), String::new());
         if let Some(prefix) = prefixes.as_ref().and_then(|it| it.above(start.head)) {
             indentation = prefix;
@@ -169,10 +170,10 @@ pub fn tab(cx: &Context<'_>) -> Plan {
         return plan;
     }
     let Some(width) = soft_tab_width(cx) else {
-        return Plan::at_each(&cx.selections, |out, cursor| out.insert(cursor, "\t"));
+        return planning::at_each(&cx.selections, |out, cursor| out.insert(cursor, "\t"));
     };
     let mut ruler = Ruler::new(cx);
-    Plan::at_each(&cx.selections, |out, cursor| {
+    planning::at_each(&cx.selections, |out, cursor| {
         let spaces = ruler.column_of(cursor.head) % width..width;
         out.insert(cursor, spaces.map(|_| ' ').collect::<EcoString>())
     })
@@ -190,7 +191,7 @@ fn nest(cx: &Context<'_>, direction: Direction) -> Option<Plan> {
     let prefixes = Prefixes::for_typing(cx)?;
     let can_move = |cursor: &Selection| prefixes.nested(*cursor, direction).is_some();
     cx.selections.iter().all(can_move).then(|| {
-        Plan::at_each(&cx.selections, |out, cursor| {
+        planning::at_each(&cx.selections, |out, cursor| {
             let moved = prefixes.nest(out, cursor, direction);
             moved.unwrap_or_else(|| out.insert(cursor, ""))
         })
@@ -216,7 +217,7 @@ pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
         Extent::NextWord => Target::WordRight,
     };
     let mut destinations = motion::destinations(cx, target).into_iter();
-    Plan::at_each(&cx.selections, |out, from| {
+    planning::at_each(&cx.selections, |out, from| {
         let (q, to) = (from.head, destinations.next().unwrap_or(from.head));
         let to = match extent {
             _ if !from.is_empty() => from.anchor,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::editing::code::Code;
 use crate::editing::context::Context;
 use crate::editing::language::Property;
-use crate::editing::plan::PlanError;
+use crate::editing::planning::PlanError;
 use crate::editing::syntax::{JSX_MARKS, LOOKBEHIND_COUNT, Marks, Syntax, Template};
 use crate::editing::tags;
 use crate::text::{Span, Text};

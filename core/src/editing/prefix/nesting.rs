@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use super::{Kind, Prefixes, next_bullet, split_blanks, split_item};
 use crate::editing::cells::skip_blanks;
-use crate::editing::plan::Builder;
+use crate::editing::planning::Builder;
 use crate::editing::selection::Selection;
 use crate::text::{self, Span};
 
