@@ -237,7 +237,9 @@ fn before_closing_marks(cx: &Context<'_>, line_ends: &[u64], splices: Vec<Splice
         (at_end && is_closing).then(|| splice.count())
     };
     let lens: Vec<_> = cx.selections.iter().copied().map(closing_len).collect();
-    let (plan, mut lens) = (lines::growing(cx, splices), lens.into_iter());
+    let mut lens = lens.into_iter();
+
+    let mut plan = lines::growing(cx, splices);
     let selections = plan
         .selections
         .transform(|selection| match lens.next().flatten() {
@@ -246,5 +248,6 @@ fn before_closing_marks(cx: &Context<'_>, line_ends: &[u64], splices: Vec<Splice
             }
             _ => selection,
         });
-    Plan { selections, ..plan }
+    plan.selections = selections;
+    plan
 }

@@ -64,7 +64,7 @@ impl<'a> AutoPairs<'a> {
                 let start = out.replace(Span::at(at.span().q0), self.typed).q1;
                 let end = out.replace(Span::at(at.span().q1), close).q0;
                 let inside = at.with_span(Span::new(start, end)).with_goal(None);
-                inside.with_closers(at.closers.saturating_add(1))
+                inside.with_closers(at.closers().saturating_add(1))
             });
         }
         if self.quotation_end.take().is_some_and(|end| at.head <= end) {
@@ -76,14 +76,14 @@ impl<'a> AutoPairs<'a> {
             return None;
         }
         let pair = out.replace(at.span(), EcoString::from_iter([self.typed, close]));
-        Some(Selection::cursor(pair.q0 + 1).with_closers(at.closers.saturating_add(1)))
+        Some(Selection::cursor(pair.q0 + 1).with_closers(at.closers().saturating_add(1)))
     }
 
     /// Steps over a closer that was inserted automatically. If Enter has moved it to the next line,
     /// typing it on the blank line above pulls it back, so that no block is closed twice.
     pub(super) fn type_over(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
         let (text, q) = (&self.cx.text, at.head);
-        let closers = at.closers.checked_sub(1)?;
+        let closers = at.closers().checked_sub(1)?;
         if !at.is_empty() {
             // Another quote surrounds the selection again, as for a docstring.
             let is_bracket = is_closer(self.typed) && !QUOTES.contains(&self.typed);
@@ -166,7 +166,7 @@ fn is_escaped(text: &Text, q: u64) -> bool {
 /// Returns whether a cursor is inside an empty pair whose closer was inserted automatically.
 pub(super) fn is_in_empty_pair(text: &Text, cursor: Selection) -> bool {
     let expected = || closer_of(text.chars_before(cursor.head).next()?);
-    cursor.closers > 0
+    cursor.closers() > 0
         && expected().is_some_and(|close| text.char_at(cursor.head) == Some(close))
         && !is_escaped(text, cursor.head - 1)
 }
@@ -174,7 +174,7 @@ pub(super) fn is_in_empty_pair(text: &Text, cursor: Selection) -> bool {
 /// Returns how many automatic closers remain after a cursor moves to `to`, or erases up to it.
 pub(super) fn closers_after(text: &Text, from: Selection, to: u64) -> u8 {
     let passed = Selection::new(from.head, to).span();
-    if from.closers == 0 || passed.len() > REACH_COUNT_MAX {
+    if from.closers() == 0 || passed.len() > REACH_COUNT_MAX {
         return 0;
     }
     let leaves_pair = |c: &char| {
@@ -185,7 +185,7 @@ pub(super) fn closers_after(text: &Text, from: Selection, to: u64) -> u8 {
         }
     };
     let left = text.slice(passed).chars().filter(leaves_pair).count();
-    u8::try_from(left).map_or(0, |left| from.closers.saturating_sub(left))
+    u8::try_from(left).map_or(0, |left| from.closers().saturating_sub(left))
 }
 
 /// Puts each selection between `open` and its closer. At a cursor, it changes the pair there.

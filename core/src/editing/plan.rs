@@ -31,6 +31,8 @@ impl Plan {
         }
     }
 
+    /// Adds runs of lines that the change keeps together.
+    #[must_use]
     pub(super) fn keeping(mut self, lines: impl IntoIterator<Item = (Range<u64>, u64)>) -> Self {
         self.kept_lines.extend(lines);
         self

@@ -117,7 +117,7 @@ impl Builder {
     /// Replaces a selection, and returns the cursor after the new text.
     pub(super) fn insert(&mut self, selection: Selection, text: impl Into<EcoString>) -> Selection {
         let end = self.replace(selection.span(), text).q1;
-        Selection::cursor(end).with_closers(selection.closers)
+        Selection::cursor(end).with_closers(selection.closers())
     }
 
     /// Returns whether an earlier replacement extends past `q`.

@@ -89,7 +89,7 @@ impl<'a> Indenter<'a> {
         new.extend(margin.into_iter().map(char::from));
         new.push_str(&closer_line);
         let cursor = out.replace(at, new).q1 - closer_line.len() as u64;
-        Selection::cursor(cursor).with_closers(selection.closers)
+        Selection::cursor(cursor).with_closers(selection.closers())
     }
 
     /// Returns the margin of the line that a line break starts, unless it is the old line's.
@@ -108,8 +108,8 @@ impl<'a> Indenter<'a> {
             return Some(code.margin(code.head(index)?).into());
         }
         // After `f(a,` the next argument follows, not the closer that was inserted with the opener.
-        let is_open =
-            selection.closers > 0 && code.enclosing(index).map(|it| it + 1) != code.code_end(index);
+        let is_open = selection.closers() > 0
+            && code.enclosing(index).map(|it| it + 1) != code.code_end(index);
         margins.wanted(
             index,
             if is_open {

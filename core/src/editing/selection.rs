@@ -21,7 +21,7 @@ pub struct Selection {
     pub goal: Option<u64>,
     /// How many of the closing brackets and quotes after the head were inserted automatically and
     /// can be typed over. It is kept here so that it follows queued and proposed input.
-    pub(super) closers: u8,
+    closers: u8,
 }
 
 impl Selection {
@@ -48,6 +48,14 @@ impl Selection {
         Self { goal, ..self }
     }
 
+    /// Returns how many closing marks after the head can be typed over.
+    #[must_use]
+    pub(super) const fn closers(self) -> u8 {
+        self.closers
+    }
+
+    /// Returns the selection with another number of closing marks that can be typed over.
+    #[must_use]
     pub(super) const fn with_closers(self, closers: u8) -> Self {
         Self { closers, ..self }
     }

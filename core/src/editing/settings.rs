@@ -69,6 +69,7 @@ impl<'a> BufferSettings<'a> {
         name.as_deref()
     }
 
+    /// Sets the language, in place of detection.
     pub(super) fn assume_language(&mut self, name: &str) {
         self.language = Some(EcoString::from(name)).into();
     }

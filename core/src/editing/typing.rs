@@ -71,7 +71,7 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
         }
 
         // A closer that is stepped over moves its line, like one that is inserted.
-        let is_at_closer = selection.closers > 0
+        let is_at_closer = selection.closers() > 0
             && selection.is_empty()
             && is_closer(typed)
             && cx.text.char_at(selection.head) == Some(typed);
@@ -223,7 +223,7 @@ pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
             _ if !from.is_empty() => from.anchor,
             Extent::Selection => q,
             Extent::Previous if pairs::is_in_empty_pair(text, from) => {
-                return remove(out, Span::new(q - 1, q + 1), from.closers - 1);
+                return remove(out, Span::new(q - 1, q + 1), from.closers() - 1);
             }
             Extent::Previous
                 if to + 1 < q && text.char_at(q - 1).is_some_and(cluster::is_erased_alone) =>

@@ -134,7 +134,7 @@ impl Causes {
     /// Returns the right of the proposal or the script's command that has just arrived.
     pub(super) fn take_right(&mut self, node: &Node) -> Right {
         // An older daemon does not tell the user's own commands from the rest.
-        if !node.daemon_features.has(Feature::Causes) {
+        if !node.daemon_features().has(Feature::Causes) {
             return self.keyboard.direct();
         }
         match self.next.take() {
@@ -199,7 +199,7 @@ impl Causes {
                     let at = mem::replace(at, SAME_SELECTION);
                     self.undecided.push(Change::Select { view: *view, at });
                 }
-                Change::Board { name, .. } if !node.daemon_features.has(Feature::Causes) => {
+                Change::Board { name, .. } if !node.daemon_features().has(Feature::Causes) => {
                     self.expect(name.clone(), Writer::Update, None);
                 }
                 _ => {}

@@ -12,9 +12,10 @@ use alloc::vec::Vec;
 
 use super::escapes;
 use super::search::is_word;
-use crate::model::rule::surroundings;
-use crate::text::{Decoder, Text, encode};
+use crate::text::{Decoder, Span, Text, encode};
 
+/// How far from a click a match may extend, in characters.
+pub(super) const REACH_COUNT: u64 = 1024;
 /// The most places within a line at which one name may start.
 const START_COUNT_MAX: usize = 6;
 /// The most locations that are read from one line.
@@ -125,6 +126,15 @@ fn url_len(text: &str) -> usize {
 pub(super) fn file_url_path(url: &str) -> Option<String> {
     let rest = url.strip_prefix("file://")?;
     Some(unescape(&rest[rest.find('/')?..], '%', 2, 16))
+}
+
+/// Returns the part of a line that Look examines around a position.
+pub(super) fn surroundings(text: &Text, q: u64) -> Span {
+    let line = text.line_content(q);
+    Span::new(
+        line.q0.max(q.saturating_sub(REACH_COUNT)),
+        line.q1.min(q + REACH_COUNT),
+    )
 }
 
 fn line_at(text: &Text, q: u64) -> String {

@@ -125,11 +125,11 @@ impl Reader {
                 frame_package(line).map(Convention::Java)
             };
             let (directories, reach) = self.directories.of(line);
-            origins.push(Origin {
+            origins.push(Origin::new(
                 directories,
                 reach,
-                convention: convention.unwrap_or_default(),
-            });
+                convention.unwrap_or_default(),
+            ));
         }
         origins.resize(wanted.len(), Origin::default());
         origins

@@ -186,6 +186,7 @@ impl State {
         self.names.ending_in(component)
     }
 
+    /// Returns the buffers whose names are neither empty nor absolute.
     pub(crate) fn buffers_with_relative_names(&self) -> impl Iterator<Item = (BufferId, &Buffer)> {
         self.names
             .relative()

@@ -119,7 +119,7 @@ pub struct Node {
     pub(super) hashes: Hashes,
     pub(super) trackers: Trackers,
     pub(super) salt: private::Salt,
-    pub(crate) daemon_features: Features,
+    pub(super) daemon_features: Features,
 }
 
 /// The entries of one proposal. Nothing is sent while it is open, so it can be rolled back.
@@ -167,6 +167,12 @@ impl Node {
             salt: private::Salt::default(),
             daemon_features: Features::ALL,
         }
+    }
+
+    /// Returns the features of the daemon that has the session.
+    #[must_use]
+    pub(crate) const fn daemon_features(&self) -> Features {
+        self.daemon_features
     }
 
     /// Returns the attachment that owns this node.

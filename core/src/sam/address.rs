@@ -36,6 +36,7 @@ enum Part {
 pub(crate) struct Chain(Vec<Part>);
 
 impl Chain {
+    /// Returns whether any part names a file.
     pub(crate) fn names_file(&self) -> bool {
         self.0.iter().any(|part| matches!(part, Part::File(_)))
     }
@@ -63,15 +64,18 @@ pub(crate) struct Address {
 }
 
 impl Address {
+    /// Returns whether any part names a file.
     pub(crate) fn names_file(&self) -> bool {
         let lefts = self.lefts.iter().filter_map(|(chain, _)| chain.as_ref());
         lefts.chain(&self.last).any(Chain::names_file)
     }
 
+    /// Returns whether it names a file and nothing in it.
     pub(crate) fn is_only_file(&self) -> bool {
         self.lefts.is_empty() && self.last.as_ref().is_some_and(Chain::is_only_file)
     }
 
+    /// Returns whether its first part names a file.
     pub(crate) fn begins_with_file(&self) -> bool {
         let first = self
             .lefts

@@ -103,6 +103,7 @@ pub(crate) struct Word<'a> {
 }
 
 impl<'a> Word<'a> {
+    /// Reads up to the first unquoted character that `is_end` accepts.
     pub(crate) fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
         let mut word = Self {
             value: String::new(),

@@ -267,7 +267,7 @@ fn order(cx: &mut Context<'_>, order: ToolOrder, then: impl ThenWith<Answer>) ->
 }
 
 fn ask(cx: &mut Context<'_>, request: CatalogueRequest, then: impl ThenWith<Answer>) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(Feature::Catalogue) {
+    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(Feature::Catalogue) {
         return Err(extension::unsupported().into());
     }
     cx.ask_extension(Purpose::Query, Request::Catalogue(request), |cx, reply| {

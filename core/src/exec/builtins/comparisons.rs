@@ -20,7 +20,7 @@ pub(crate) fn is_available(env: &Env<'_>) -> bool {
 }
 
 pub(crate) fn require_support(env: &Env<'_>) -> Result {
-    if !env.has_extensions || !env.node().daemon_features.has(Feature::Comparisons) {
+    if !env.has_extensions || !env.node().daemon_features().has(Feature::Comparisons) {
         return Err(extension::unsupported().into());
     }
     Ok(())

@@ -44,7 +44,7 @@ fn await_exit(cx: &mut Context<'_>) -> Result {
 
 /// Reloads the files that have changed on disk, except those with unsaved changes.
 pub(crate) fn reload_changed(cx: &mut Context<'_>) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(Feature::AgentDisk) {
+    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(Feature::AgentDisk) {
         return Ok(());
     }
     cx.task().title = "reloading".into();

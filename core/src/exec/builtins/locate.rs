@@ -61,7 +61,7 @@ pub(super) fn first(
     }
     let directory = cx.env.directory(view);
     let can_search =
-        cx.env.has_extensions && cx.env.node().daemon_features.has(Feature::Extensions);
+        cx.env.has_extensions && cx.env.node().daemon_features().has(Feature::Extensions);
     if cx.env.is_offline() || !can_search {
         return probe(cx, &directory, references, then);
     }

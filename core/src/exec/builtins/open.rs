@@ -77,7 +77,7 @@ pub(crate) fn open_named(cx: &mut Context<'_>, name: &str, target: Target) -> Re
 
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
     if target.is_private || is_private_name(cx.env.state(), &join(directory, path)) {
-        if !cx.env.node().daemon_features.has(Feature::PrivateBuffers) {
+        if !cx.env.node().daemon_features().has(Feature::PrivateBuffers) {
             return Err(private::unsupported().into());
         }
         cx.task().is_private = true;
@@ -103,7 +103,7 @@ pub(crate) fn settings_file(cx: &mut Context<'_>, call: &Call) -> Result {
         ));
     }
     cx.env.require_lead()?;
-    if !cx.env.node().daemon_features.has(Feature::SettingsFile) {
+    if !cx.env.node().daemon_features().has(Feature::SettingsFile) {
         return Err(extension::unsupported().into());
     }
     cx.ask_extension(

@@ -3,11 +3,13 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::iter::once;
 
 use crate::exec::env::Env;
-use crate::exec::location;
+use crate::exec::location::{self, REACH_COUNT, surroundings};
 use crate::model::records;
-use crate::model::rule::Action;
+use crate::model::rule::{Action, Rule};
+use crate::sam::regexp::{Dialect, Regexp};
 use crate::text::name::quote;
 use crate::text::{Span, Text};
 
@@ -21,16 +23,16 @@ pub(super) struct Plumbed {
 pub(super) fn find(env: &Env<'_>, text: &Text, at: Span) -> Option<Plumbed> {
     let mut rules = records::PLUMBING_RULE.members(env.state().meta());
     let matched = rules.find_map(|(_, rule)| {
-        let captures = rule.captures(text, at)?;
-        let text = if rule.action == Action::Run {
+        let captures = captures(rule, text, at)?;
+        let text = if rule.action() == Action::Run {
             // As positional parameters, the captures are never parsed as shell code.
             let words: Vec<_> = captures.iter().map(|capture| quote(capture)).collect();
-            format!("sh -c {} {}", quote(rule.template), words.join(" "))
+            format!("sh -c {} {}", quote(rule.template()), words.join(" "))
         } else {
-            rule.expand(&captures)
+            expand(rule, &captures)
         };
         Some(Plumbed {
-            action: rule.action,
+            action: rule.action(),
             text,
         })
     });
@@ -52,4 +54,34 @@ pub(super) fn link(url: &str) -> Option<Plumbed> {
         action: Action::Url,
         text: url.into(),
     })
+}
+
+/// Returns the values of `$0` to `$9` if a rule matches around a click or a whole selection.
+fn captures(rule: Rule<'_>, text: &Text, at: Span) -> Option<Vec<String>> {
+    let mut regexp = Regexp::with_dialect(rule.pattern(), Dialect::Extended).ok()?;
+    let found = if at.is_empty() {
+        let all = regexp.find_all(text, surroundings(text, at.q0), usize::MAX);
+        let is_clicked = |span: &Span| !span.is_empty() && (span.q0..=span.q1).contains(&at.q0);
+        all.into_iter().find(is_clicked)?
+    } else {
+        let first = regexp.find(text, at.clamped(at.q0 + 2 * REACH_COUNT));
+        first.filter(|span| *span == at)?
+    };
+    let groups = regexp.submatches(text, found);
+    let spans = once(found).chain(groups.map(Option::unwrap_or_default));
+    Some(spans.map(|span| text.slice(span)).collect())
+}
+
+/// Substitutes captures for `$0` to `$9` in a rule's template.
+fn expand(rule: Rule<'_>, captures: &[String]) -> String {
+    let mut parts = rule.template().split('$');
+    let mut result = String::from(parts.next().unwrap_or_default());
+    for part in parts {
+        let digit = part.get(..1).and_then(|digit| digit.parse::<usize>().ok());
+        match digit.and_then(|digit| captures.get(digit)) {
+            Some(capture) => result.extend([capture.as_str(), &part[1..]]),
+            None => result.extend(["$", part]),
+        }
+    }
+    result
 }

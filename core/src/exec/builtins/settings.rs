@@ -201,7 +201,7 @@ pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {
         cx.say(&format!("Encoding {}", charset_of(cx.env.buffer(body)?.1)));
         return Ok(());
     }
-    if !cx.env.node().daemon_features.has(Feature::Encodings) {
+    if !cx.env.node().daemon_features().has(Feature::Encodings) {
         // It would write UTF-8 whatever the setting says.
         return Err(extension::unsupported().into());
     }

@@ -26,6 +26,7 @@ pub(crate) fn ends_journaling(op: &BufferOp) -> bool {
 }
 
 impl Buffer {
+    /// Returns whether the text is read-only.
     pub(crate) fn is_fixed(&self) -> bool {
         FIXED.get(self).is_some()
     }

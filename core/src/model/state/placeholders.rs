@@ -32,6 +32,7 @@ impl State {
         state
     }
 
+    /// Returns the shards that have yet to arrive.
     pub(crate) fn placeholders(&self) -> impl Iterator<Item = Shard> {
         self.placeholders.iter().copied()
     }

@@ -208,6 +208,7 @@ impl Change {
         )
     }
 
+    /// Returns the comparison that the change asks for, if it does.
     pub(crate) fn comparing(&self) -> Option<Comparing> {
         let Self::Annotate { layer, .. } = self else {
             return None;

@@ -4,7 +4,6 @@ use super::*;
 
 use crate::model::entry::Exec;
 use crate::protocol::wire::WireError;
-use crate::sam::command::{Command, Memory};
 
 /// A limit's name, its value, an action of a given size, and the message for exceeding it.
 type Row = (
@@ -308,19 +307,5 @@ fn frames_and_noise_have_their_limits() {
             is_taken,
             "{noise}"
         );
-    }
-}
-
-#[test]
-fn command_nesting_is_limited() {
-    for (depth, is_taken) in [
-        (limits::COMMAND_DEPTH_MAX - 1, true),
-        (limits::COMMAND_DEPTH_MAX, true),
-        (limits::COMMAND_DEPTH_MAX + 1, false),
-        (100_000, false),
-    ] {
-        let text = format!("{}p\n{}", "{\n".repeat(depth), "}\n".repeat(depth));
-        let parsed = Command::parse_all(&text, &mut Memory::default());
-        assert_eq!(parsed.is_ok(), is_taken, "{depth}");
     }
 }

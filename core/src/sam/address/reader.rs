@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::AddressError;
-use crate::sam::regexp::{self, Dialect, Regexp, RegexpError};
+use crate::sam::regexp::{self, Dialect, EscapeWarning, Regexp, RegexpError};
 
 /// A regular expression as it was written; compiled when it is first used.
 #[derive(Debug)]
@@ -44,14 +44,14 @@ pub(crate) struct Reader {
     chars: Vec<char>,
     at: usize,
     /// The pattern that an empty one repeats.
-    pub(crate) last_pattern: String,
-    pub(crate) dialect: Dialect,
+    last_pattern: String,
+    dialect: Dialect,
     /// The escaped letters read so far that mean only the letter.
-    pub(crate) plain_escapes: BTreeSet<char>,
+    pub(super) plain_escapes: BTreeSet<char>,
     /// Whether a pattern read so far explicitly matches a CR.
-    pub(crate) names_cr: bool,
+    names_cr: bool,
     /// Whether a pattern read so far lacks its closing delimiter.
-    pub(crate) has_open_pattern: bool,
+    pub(super) has_open_pattern: bool,
 }
 
 impl Reader {
@@ -65,6 +65,25 @@ impl Reader {
             names_cr: false,
             has_open_pattern: false,
         }
+    }
+
+    pub(crate) const fn dialect(&self) -> Dialect {
+        self.dialect
+    }
+
+    /// Returns whether a pattern has explicitly matched a CR since the last call.
+    pub(crate) const fn take_names_cr(&mut self) -> bool {
+        core::mem::replace(&mut self.names_cr, false)
+    }
+
+    /// Notes an escaped letter outside a pattern that means only the letter.
+    pub(crate) fn note_plain_escape(&mut self, letter: char) {
+        self.plain_escapes.insert(letter);
+    }
+
+    /// Returns the pattern for an empty one to repeat, and a warning about needless escapes.
+    pub(crate) fn finish(self) -> (String, Option<EscapeWarning>) {
+        (self.last_pattern, EscapeWarning::about(self.plain_escapes))
     }
 
     /// Returns how many bytes have been read. Costs that many.

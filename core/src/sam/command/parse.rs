@@ -33,7 +33,7 @@ pub(super) fn parse_all(
     loop {
         match parse(&mut reader, 0)? {
             Parsed::Command(command) => commands.push(Command {
-                names_cr: core::mem::take(&mut reader.names_cr),
+                names_cr: reader.take_names_cr(),
                 ..command
             }),
             Parsed::Close => return Err(SyntaxError::UnmatchedClose.into()),
@@ -43,8 +43,10 @@ pub(super) fn parse_all(
             break;
         }
     }
-    memory.pattern = reader.last_pattern;
-    Ok((commands, EscapeWarning::about(reader.plain_escapes)))
+
+    let (last_pattern, warning) = reader.finish();
+    memory.pattern = last_pattern;
+    Ok((commands, warning))
 }
 
 /// What was found where a command was looked for.
@@ -235,7 +237,7 @@ fn substitute(reader: &mut Reader) -> Result<Substitute, CommandError> {
 /// escapes, but for `\n`, an extended `\t` and the delimiter.
 fn escaped(reader: &mut Reader, delimiter: char, kind: TextKind) -> String {
     let is_replacement = kind == TextKind::Substitute;
-    let is_extended = reader.dialect == Dialect::Extended;
+    let is_extended = reader.dialect() == Dialect::Extended;
     let mut text = String::new();
     while let Some(c) = reader.peek() {
         if c == delimiter || c == '\n' {
@@ -259,7 +261,7 @@ fn escaped(reader: &mut Reader, delimiter: char, kind: TextKind) -> String {
             Some(next) => {
                 reader.take();
                 if is_extended && is_replacement && next != delimiter && next.is_alphabetic() {
-                    reader.plain_escapes.insert(next);
+                    reader.note_plain_escape(next);
                 }
                 if next != delimiter && (is_replacement || next != '\\') {
                     text.push('\\');

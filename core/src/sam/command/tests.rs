@@ -245,3 +245,19 @@ fn files_whose_names_have_blanks_are_read() {
     assert_eq!(read.0, [Source::File { name }]);
     assert_eq!(read.2, [Splice::new(Span::new(0, 4), "new")]);
 }
+
+#[test]
+fn command_nesting_is_limited() {
+    use crate::limits::COMMAND_DEPTH_MAX;
+
+    for (depth, is_taken) in [
+        (COMMAND_DEPTH_MAX - 1, true),
+        (COMMAND_DEPTH_MAX, true),
+        (COMMAND_DEPTH_MAX + 1, false),
+        (100_000, false),
+    ] {
+        let text = alloc::format!("{}p\n{}", "{\n".repeat(depth), "}\n".repeat(depth));
+        let parsed = Command::parse_all(&text, &mut Memory::default());
+        assert_eq!(parsed.is_ok(), is_taken, "{depth}");
+    }
+}

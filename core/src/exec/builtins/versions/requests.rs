@@ -50,7 +50,7 @@ pub(super) fn ask_timeline<T: DeserializeOwned>(
 }
 
 pub(super) fn has_timeline(env: &Env<'_>) -> bool {
-    env.node().daemon_features.has(Feature::Timeline)
+    env.node().daemon_features().has(Feature::Timeline)
 }
 
 pub(super) fn send_any(
@@ -58,7 +58,7 @@ pub(super) fn send_any(
     request: Request,
     then: impl ThenWith<Answer>,
 ) -> Result {
-    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(request.feature()) {
+    if !cx.env.has_extensions || !cx.env.node().daemon_features().has(request.feature()) {
         return Err(extension::unsupported().into());
     }
     cx.ask_extension(Purpose::Query, request, |cx, reply| {

@@ -204,7 +204,7 @@ pub(super) fn take_back_unclear(cx: &mut Context<'_>, view: ViewId, argument: &s
 }
 
 fn can_ask(cx: &mut Context<'_>) -> bool {
-    let features = cx.env.node().daemon_features;
+    let features = cx.env.node().daemon_features();
     features.has(Feature::UnclearChanges) && cx.env.has_ui() && cx.task().script.is_none()
 }
 

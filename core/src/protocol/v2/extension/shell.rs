@@ -56,6 +56,22 @@ pub struct Origin {
     pub convention: Convention,
 }
 
+impl Origin {
+    /// Returns the origin with these parts.
+    #[must_use]
+    pub(crate) const fn new(
+        directories: Vec<Vec<String>>,
+        reach: Reach,
+        convention: Convention,
+    ) -> Self {
+        Self {
+            directories,
+            reach,
+            convention,
+        }
+    }
+}
+
 /// Where a file may be if it is not in a directory of its [`Origin`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
