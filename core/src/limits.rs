@@ -57,10 +57,13 @@ pub const PASSED_COUNT_MAX: usize = 64;
 pub const COMMAND_DEPTH_MAX: usize = 64;
 /// Most bytes that a command prints for an edit, or that a file has which is read into a text.
 pub const YIELD_LEN_MAX: usize = 64 << 20;
-/// The most bytes that one Edit script may insert and print, [`EDIT_CHANGE_LEN`] included.
-pub(crate) const EDIT_LEN_MAX: u64 = 256 << 20;
-/// The bytes that each change counts in addition to its text.
-pub(crate) const EDIT_CHANGE_LEN: u64 = 32;
+/// Internal: the most bytes that one Edit script may insert and print, [`EDIT_CHANGE_LEN`]
+/// included.
+#[doc(hidden)]
+pub const EDIT_LEN_MAX: u64 = 256 << 20;
+/// Internal: the bytes that each change counts in addition to its text.
+#[doc(hidden)]
+pub const EDIT_CHANGE_LEN: u64 = 32;
 /// Bytes of one of the steps that a larger edit is cut into.
 pub const STEP_LEN_MAX: usize = APPEND_LEN_MAX / 2;
 const _: () = assert!(PIECE_LEN_MAX < STEP_LEN_MAX && STEP_LEN_MAX < ENTRY_LEN_MAX);

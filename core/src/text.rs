@@ -10,14 +10,16 @@ mod census;
 pub mod charset;
 pub mod cluster;
 mod code_points;
-pub(crate) mod conflict;
+#[doc(hidden)]
+pub mod conflict;
 #[doc(hidden)]
 pub mod diff;
 pub mod digest;
 pub mod edit;
 pub mod lines;
 pub mod name;
-pub(crate) mod reader;
+#[doc(hidden)]
+pub mod reader;
 pub mod wildcard;
 
 use alloc::string::String;
@@ -33,7 +35,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::builder::{NotUtf8, TextBuilder};
 use self::census::Census;
-pub(crate) use self::code_points::{count, split};
+#[doc(hidden)]
+pub use self::code_points::count;
+pub(crate) use self::code_points::split;
 
 /// Longest literal, in bytes, that is looked for by its own searcher; longer ones need a table.
 pub(crate) const LITERAL_LEN_MAX: usize = 256;
@@ -349,8 +353,9 @@ impl Text {
         None
     }
 
-    /// Returns the byte at which a position stands; the end for what lies past it.
-    pub(crate) fn byte_of(&self, q: u64) -> usize {
+    /// Internal: returns the byte at which a position stands; the end for what lies past it.
+    #[doc(hidden)]
+    pub fn byte_of(&self, q: u64) -> usize {
         if q >= self.len() {
             return self.len_in_bytes();
         }

@@ -18,8 +18,9 @@ pub fn command_tool<'a>(state: &'a State, word: &str, view: ViewId) -> Option<&'
     choose(state, word, view, Vec::new())
 }
 
-/// Like [`command_tool`], as if these further tools offered the command too.
-pub(crate) fn choose<'a>(
+/// Internal: like [`command_tool`], as if these further tools offered the command too.
+#[doc(hidden)]
+pub fn choose<'a>(
     state: &'a State,
     word: &str,
     view: ViewId,

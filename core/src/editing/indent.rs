@@ -17,8 +17,9 @@ use crate::text::{Span, Text};
 pub const SETTING: &str = Property::IndentUnit.key();
 /// The setting with the distance between tab stops.
 pub const TAB_SETTING: &str = "tab";
-/// The setting of a buffer or session that turns automatic indentation `on` or `off`.
-pub(crate) const AUTOMATIC: &str = "indent";
+/// Internal: the setting of a buffer or session that turns automatic indentation `on` or `off`.
+#[doc(hidden)]
+pub const AUTOMATIC: &str = "indent";
 /// How many characters at the start of a buffer are examined.
 const SAMPLE_COUNT: u64 = 32_768;
 const WIDTH_DEFAULT: u16 = 4;
@@ -65,8 +66,9 @@ pub fn tab_stop(settings: &BufferSettings<'_>) -> u16 {
         .unwrap_or(WIDTH_DEFAULT)
 }
 
-/// Returns whether Enter indents the new line.
-pub(crate) fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
+/// Internal: returns whether Enter indents the new line.
+#[doc(hidden)]
+pub fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
     let own = buffer.and_then(|buffer| BufferSettings::new(state, buffer).specific(AUTOMATIC));
     match own.or_else(|| state.meta().settings.get(AUTOMATIC).map(String::as_str)) {
         Some(value) => truth(value) == Some(true),
@@ -115,8 +117,9 @@ fn configured(settings: &BufferSettings<'_>) -> Option<Indent> {
         .or(usual)
 }
 
-/// Returns the most common step by which indentation increases from one line to the next.
-pub(super) fn detect(text: &Text) -> Option<Indent> {
+/// Internal: returns the most common step by which indentation increases from one line to the next.
+#[doc(hidden)]
+pub fn detect(text: &Text) -> Option<Indent> {
     let (mut tabbed, mut spaced, mut previous) = (0_u32, 0_u32, 0);
     let mut steps = [0_u32; 9];
     for line in text

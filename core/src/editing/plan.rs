@@ -31,9 +31,10 @@ impl Plan {
         }
     }
 
-    /// Adds runs of lines that the change keeps together.
+    /// Internal: adds runs of lines that the change keeps together.
+    #[doc(hidden)]
     #[must_use]
-    pub(super) fn keeping(mut self, lines: impl IntoIterator<Item = (Range<u64>, u64)>) -> Self {
+    pub fn keeping(mut self, lines: impl IntoIterator<Item = (Range<u64>, u64)>) -> Self {
         self.kept_lines.extend(lines);
         self
     }

@@ -48,15 +48,17 @@ impl Selection {
         Self { goal, ..self }
     }
 
-    /// Returns how many closing marks after the head can be typed over.
+    /// Internal: returns how many closing marks after the head can be typed over.
+    #[doc(hidden)]
     #[must_use]
-    pub(super) const fn closers(self) -> u8 {
+    pub const fn closers(self) -> u8 {
         self.closers
     }
 
-    /// Returns the selection with another number of closing marks that can be typed over.
+    /// Internal: returns the selection with another number of closing marks that can be typed over.
+    #[doc(hidden)]
     #[must_use]
-    pub(super) const fn with_closers(self, closers: u8) -> Self {
+    pub const fn with_closers(self, closers: u8) -> Self {
         Self { closers, ..self }
     }
 

@@ -69,8 +69,9 @@ impl<'a> BufferSettings<'a> {
         name.as_deref()
     }
 
-    /// Sets the language, in place of detection.
-    pub(super) fn assume_language(&mut self, name: &str) {
+    /// Internal: sets the language, in place of detection.
+    #[doc(hidden)]
+    pub fn assume_language(&mut self, name: &str) {
         self.language = Some(EcoString::from(name)).into();
     }
 

@@ -15,7 +15,7 @@ use crate::ids::{AttachmentId, BufferId, WindowId};
 /// The largest fixed text, in bytes.
 pub const TEXT_LEN_MAX: usize = 16 << 20;
 /// Separates the fields of a record. A path can contain any other character.
-pub(crate) const SEPARATOR: &str = "\0";
+pub const SEPARATOR: &str = "\0";
 
 /// What a comparison is about, apart from its texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,7 +17,7 @@ pub fn are_in(buffer: &Buffer) -> bool {
 }
 
 /// Returns whether the lines have been edited since their tool last had nothing to apply.
-pub(crate) fn have_edits(buffer: &Buffer) -> bool {
+pub fn have_edits(buffer: &Buffer) -> bool {
     let mut settled = LABELLED_LINES
         .members(buffer)
         .filter_map(|(_, at)| at.parse().ok());

@@ -67,8 +67,9 @@ pub fn taker(meta: &Meta, window: Option<WindowId>) -> Option<(AttachmentId, Str
     Some((id, port.into()))
 }
 
-/// Returns the `apex win` that runs in a window.
-pub(crate) fn win_in(meta: &Meta, window: WindowId) -> Option<AttachmentId> {
+/// Internal: returns the `apex win` that runs in a window.
+#[doc(hidden)]
+pub fn win_in(meta: &Meta, window: WindowId) -> Option<AttachmentId> {
     let owner = records::WIN_INPUT.at(window).get(meta)?.owner;
     meta.attachments.contains_key(&owner).then_some(owner)
 }

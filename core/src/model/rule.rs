@@ -61,21 +61,24 @@ impl<'a> Rule<'a> {
         })
     }
 
-    /// Returns the regular expression, in the extended dialect.
+    /// Internal: returns the regular expression, in the extended dialect.
+    #[doc(hidden)]
     #[must_use]
-    pub(crate) const fn pattern(self) -> &'a str {
+    pub const fn pattern(self) -> &'a str {
         self.pattern
     }
 
-    /// Returns the action for a match.
+    /// Internal: returns the action for a match.
+    #[doc(hidden)]
     #[must_use]
-    pub(crate) const fn action(self) -> Action {
+    pub const fn action(self) -> Action {
         self.action
     }
 
-    /// Returns the action's text, in which `$0` to `$9` stand for the captures.
+    /// Internal: returns the action's text, in which `$0` to `$9` stand for the captures.
+    #[doc(hidden)]
     #[must_use]
-    pub(crate) const fn template(self) -> &'a str {
+    pub const fn template(self) -> &'a str {
         self.template
     }
 

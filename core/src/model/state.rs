@@ -186,8 +186,9 @@ impl State {
         self.names.ending_in(component)
     }
 
-    /// Returns the buffers whose names are neither empty nor absolute.
-    pub(crate) fn buffers_with_relative_names(&self) -> impl Iterator<Item = (BufferId, &Buffer)> {
+    /// Internal: returns the buffers whose names are neither empty nor absolute.
+    #[doc(hidden)]
+    pub fn buffers_with_relative_names(&self) -> impl Iterator<Item = (BufferId, &Buffer)> {
         self.names
             .relative()
             .filter_map(|id| Some((id, self.buffer(id)?)))

@@ -489,8 +489,9 @@ fn name_of(cwd: &str, command: &str) -> String {
     alloc::format!("{}/-{}", cwd.trim_end_matches('/'), program_of(command))
 }
 
-/// Returns the name of the program that a command runs.
-pub(crate) fn program_of(command: &str) -> &str {
+/// Internal: returns the name of the program that a command runs.
+#[doc(hidden)]
+pub fn program_of(command: &str) -> &str {
     let word = without_arguments(command);
     word.rsplit('/').next().unwrap_or_default()
 }

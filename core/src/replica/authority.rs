@@ -644,8 +644,9 @@ impl Authority {
         (!is_transferring && lease.released.is_none()).then_some(lease.holder)
     }
 
-    /// Returns whether a buffer's file is still being read.
-    pub(crate) fn is_loading(&self, shard: Shard) -> bool {
+    /// Internal: returns whether a buffer's file is still being read.
+    #[doc(hidden)]
+    pub fn is_loading(&self, shard: Shard) -> bool {
         self.leases.is_loading(shard)
     }
 

@@ -140,11 +140,7 @@ pub fn set_buffer(
 }
 
 /// Creates an empty fixed buffer.
-pub(crate) fn new_fixed(
-    node: &mut Node,
-    name: &str,
-    is_private: bool,
-) -> Result<BufferId, NodeError> {
+pub fn new_fixed(node: &mut Node, name: &str, is_private: bool) -> Result<BufferId, NodeError> {
     let id = node.new_buffer(BufferKind::Scratch, name)?;
     if is_private {
         node.make_private(id)?;
@@ -154,7 +150,7 @@ pub(crate) fn new_fixed(
 }
 
 /// Replaces the text of a fixed buffer, which every other edit leaves alone.
-pub(crate) fn set_fixed_text(node: &mut Node, id: BufferId, text: &str) -> Result<(), NodeError> {
+pub fn set_fixed_text(node: &mut Node, id: BufferId, text: &str) -> Result<(), NodeError> {
     let Some(splice) = edit::difference(node.existing(id)?.text(), &text.into()) else {
         return Ok(());
     };
@@ -214,7 +210,7 @@ pub fn restore_private(
 }
 
 /// Returns whether all changes to a buffer after a version are known to be other attachments'.
-pub(crate) fn is_untouched_since(node: &Node, id: BufferId, version: Version) -> bool {
+pub fn is_untouched_since(node: &Node, id: BufferId, version: Version) -> bool {
     let Some((changes, recent)) = node.changes_since(id, version).zip(node.recent.get(&id)) else {
         return false;
     };

@@ -208,8 +208,10 @@ impl Client {
         self.requests.request(node, shards)
     }
 
-    /// Returns whether a connected client has entries in a shard that the daemon may yet reject.
-    pub(crate) fn is_ahead_in(&self, shard: Shard) -> bool {
+    /// Internal: returns whether a connected client has entries in a shard that the daemon may yet
+    /// reject.
+    #[doc(hidden)]
+    pub fn is_ahead_in(&self, shard: Shard) -> bool {
         let is_ahead = |node| has_own(node, shard, self.outbox.acked(node, shard));
         !self.is_disconnected() && self.valid_node().is_none_or(is_ahead)
     }

@@ -30,7 +30,7 @@ use crate::text::Span;
 use crate::text::edit::{self, Composition};
 
 /// Replaces the span of a [`Change::Select`] that the leading UI postpones. It is never sent.
-pub(crate) const SAME_SELECTION: Span = Span::at(u64::MAX - 1);
+pub const SAME_SELECTION: Span = Span::at(u64::MAX - 1);
 
 /// Work outside the logs that a leader does after it has applied a proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,7 +9,8 @@
 //!
 //! Editing, windows, undo and decisions on proposals are separate modules, which call `append`.
 
-pub(crate) mod access;
+#[doc(hidden)]
+pub mod access;
 pub(super) mod bridge;
 pub mod decorations;
 pub(super) mod drafts;
@@ -169,9 +170,10 @@ impl Node {
         }
     }
 
-    /// Returns the features of the daemon that has the session.
+    /// Internal: returns the features of the daemon that has the session.
+    #[doc(hidden)]
     #[must_use]
-    pub(crate) const fn daemon_features(&self) -> Features {
+    pub const fn daemon_features(&self) -> Features {
         self.daemon_features
     }
 

@@ -81,7 +81,7 @@ pub fn set_scratch_text(node: &mut Node, id: BufferId, text: &str) -> Result<(),
 }
 
 /// Rebases one buffer's changes onto its current version, without applying them.
-pub(crate) fn carried_part(
+pub fn carried_part(
     node: &Node,
     part: Rewrite,
 ) -> Result<(BufferId, Vec<Splice>, Option<Dot>), Refusal> {
@@ -99,7 +99,7 @@ pub(crate) fn carried_part(
 }
 
 /// Rebases one buffer's changes together with the selection that they leave.
-pub(crate) fn with_carried_dot(node: &Node, part: Rewrite) -> Result<Rewrite, Refusal> {
+pub fn with_carried_dot(node: &Node, part: Rewrite) -> Result<Rewrite, Refusal> {
     let splices = node.rebase(part.buffer, part.base, part.splices.clone())?;
     let since = node.changes_since(part.buffer, part.base);
     let Some(since) = since.filter(|_| splices.len() == part.splices.len()) else {

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use self::authors::Author;
 pub use self::authors::continues_group;
 pub use self::direction::Direction;
-pub(crate) use self::formats::{mark_as_saved, reformat, set_in_group};
+pub use self::formats::{mark_as_saved, reformat, set_in_group};
 use self::inverses::Inverse;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Shard, ViewId};
@@ -53,7 +53,7 @@ pub struct Diverged {
 
 /// The result of an Undo or Redo.
 #[derive(Debug)]
-pub(crate) enum Stepped {
+pub enum Stepped {
     /// `inverse` is the group of the inverse edit, if the view's buffer needed one.
     Done {
         undone: Undone,
@@ -93,11 +93,7 @@ impl core::fmt::Display for Diverged {
 
 /// Undoes or redoes the next group of a view's buffer, in every buffer in which it is next. Buffers
 /// with other leaders are only listed in the result.
-pub(crate) fn step(
-    node: &mut Node,
-    view: ViewId,
-    direction: Direction,
-) -> Result<Undone, NodeError> {
+pub fn step(node: &mut Node, view: ViewId, direction: Direction) -> Result<Undone, NodeError> {
     Ok(match try_step(node, view, direction)? {
         Stepped::Done { undone, .. } => undone,
         Stepped::OnlyOthers => Undone::default(),
@@ -112,11 +108,7 @@ pub(crate) fn step(
     })
 }
 
-pub(crate) fn try_step(
-    node: &mut Node,
-    view: ViewId,
-    direction: Direction,
-) -> Result<Stepped, NodeError> {
+pub fn try_step(node: &mut Node, view: ViewId, direction: Direction) -> Result<Stepped, NodeError> {
     let asked = node.buffer_of(view)?;
     let author = own_author(node);
     let mut undone = Undone {
@@ -174,7 +166,7 @@ pub(crate) fn try_step(
 
 /// Returns the group that Undo or Redo would step over in a buffer.
 #[must_use]
-pub(crate) fn next_group(node: &Node, id: BufferId, direction: Direction) -> Option<GroupId> {
+pub fn next_group(node: &Node, id: BufferId, direction: Direction) -> Option<GroupId> {
     let buffer = node.state().buffer(id)?;
     let author = own_author(node);
     if author.is_alone_in(buffer) {

@@ -4,7 +4,7 @@ pub mod comparisons;
 pub(super) mod consoles;
 pub(super) mod panels;
 pub(crate) mod repair;
-pub(crate) mod sides;
+pub mod sides;
 pub mod tags;
 
 use alloc::string::{String, ToString};
@@ -331,7 +331,7 @@ pub fn active_column(node: &Node) -> Option<&Column> {
 ///
 /// # Errors
 /// No such window, or as [`Node::append`].
-pub(crate) fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeError> {
+pub fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeError> {
     let old = ViewId::Body(window);
     let body = node.buffer_of(old)?;
     let view = node.view(old)?;
@@ -404,7 +404,7 @@ fn remove_window(node: &mut Node, window: WindowId, keeps_buffer: bool) -> Resul
 }
 
 /// Like [`window_of_buffer`], without the sides of comparisons, unless the text is fixed.
-pub(crate) fn own_window(node: &Node, buffer: BufferId) -> Option<WindowId> {
+pub fn own_window(node: &Node, buffer: BufferId) -> Option<WindowId> {
     let state = node.state();
     let window =
         window_of_buffer(node, buffer).filter(|it| !state.is_side(*it) || state.is_fixed(buffer));
@@ -487,7 +487,7 @@ fn appended(buffer: &Buffer, text: &str) -> Splice {
 }
 
 /// Takes the descriptions of the user's commands whose effects the last snapshot lacked.
-pub(crate) fn take_reverted(node: &mut Node) -> super::trackers::reverted::Changes {
+pub fn take_reverted(node: &mut Node) -> super::trackers::reverted::Changes {
     core::mem::take(&mut node.trackers.reverted)
 }
 
@@ -510,7 +510,7 @@ pub fn set_user_directory(node: &mut Node, directory: &str) -> Result<(), NodeEr
 
 /// Returns the directory part of a window's name, including the final slash.
 #[must_use]
-pub(crate) fn directory_of(node: &Node, view: ViewId) -> Option<String> {
+pub fn directory_of(node: &Node, view: ViewId) -> Option<String> {
     let window = view.window()?;
     let name = match node.state().buffer_of(ViewId::Body(window)) {
         Some(body) if node.trackers.renaming.window() != Some(window) => {

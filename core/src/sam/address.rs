@@ -3,7 +3,8 @@
 //! One engine for looking (B3), for the command `Edit`, for the command line and for tools.
 
 mod error;
-pub(crate) mod reader;
+#[doc(hidden)]
+pub mod reader;
 #[cfg(test)]
 mod tests;
 pub mod user;
@@ -14,8 +15,7 @@ use alloc::vec::Vec;
 use crate::sam::regexp::Dialect;
 use crate::text::{Span, Text};
 pub use error::AddressError;
-pub(crate) use reader::Pattern;
-use reader::Reader;
+use reader::{Pattern, Reader};
 
 /// One part of an address.
 #[derive(Debug)]
@@ -31,13 +31,15 @@ enum Part {
     File(Pattern),
 }
 
-/// Parts that follow each other, each going on from the one before it.
+/// Internal: parts that follow each other, each going on from the one before it.
+#[doc(hidden)]
 #[derive(Debug)]
-pub(crate) struct Chain(Vec<Part>);
+pub struct Chain(Vec<Part>);
 
 impl Chain {
-    /// Returns whether any part names a file.
-    pub(crate) fn names_file(&self) -> bool {
+    /// Internal: returns whether any part names a file.
+    #[doc(hidden)]
+    pub fn names_file(&self) -> bool {
         self.0.iter().any(|part| matches!(part, Part::File(_)))
     }
 
@@ -54,9 +56,10 @@ enum Separator {
     Semicolon,
 }
 
-/// A parsed address.
+/// Internal: a parsed address.
+#[doc(hidden)]
 #[derive(Debug)]
-pub(crate) struct Address {
+pub struct Address {
     /// Chains with what follows each: none is the start of the text.
     lefts: Vec<(Option<Chain>, Separator)>,
     /// None, behind a separator, is the end of the text.
@@ -64,19 +67,22 @@ pub(crate) struct Address {
 }
 
 impl Address {
-    /// Returns whether any part names a file.
-    pub(crate) fn names_file(&self) -> bool {
+    /// Internal: returns whether any part names a file.
+    #[doc(hidden)]
+    pub fn names_file(&self) -> bool {
         let lefts = self.lefts.iter().filter_map(|(chain, _)| chain.as_ref());
         lefts.chain(&self.last).any(Chain::names_file)
     }
 
-    /// Returns whether it names a file and nothing in it.
-    pub(crate) fn is_only_file(&self) -> bool {
+    /// Internal: returns whether it names a file and nothing in it.
+    #[doc(hidden)]
+    pub fn is_only_file(&self) -> bool {
         self.lefts.is_empty() && self.last.as_ref().is_some_and(Chain::is_only_file)
     }
 
-    /// Returns whether its first part names a file.
-    pub(crate) fn begins_with_file(&self) -> bool {
+    /// Internal: returns whether its first part names a file.
+    #[doc(hidden)]
+    pub fn begins_with_file(&self) -> bool {
         let first = self
             .lefts
             .first()
@@ -85,8 +91,9 @@ impl Address {
     }
 }
 
-/// Takes an address of one chain; none if none begins here.
-pub(crate) fn parse_chain(reader: &mut Reader) -> Result<Option<Chain>, AddressError> {
+/// Internal: takes an address of one chain; none if none begins here.
+#[doc(hidden)]
+pub fn parse_chain(reader: &mut Reader) -> Result<Option<Chain>, AddressError> {
     let mut parts: Vec<Part> = Vec::new();
     loop {
         let Some(part) = parse_part(reader)? else {
@@ -141,8 +148,9 @@ fn parse_part(reader: &mut Reader) -> Result<Option<Part>, AddressError> {
     Ok(Some(part))
 }
 
-/// Takes an address; none if none begins here.
-pub(crate) fn parse(reader: &mut Reader) -> Result<Option<Address>, AddressError> {
+/// Internal: takes an address; none if none begins here.
+#[doc(hidden)]
+pub fn parse(reader: &mut Reader) -> Result<Option<Address>, AddressError> {
     let mut lefts = Vec::new();
     loop {
         let chain = parse_chain(reader)?;
@@ -162,15 +170,19 @@ pub(crate) fn parse(reader: &mut Reader) -> Result<Option<Address>, AddressError
     }
 }
 
-/// A place in one of several files.
+/// Internal: a place in one of several files.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
-    pub(crate) file: usize,
-    pub(crate) at: Span,
+pub struct Place {
+    /// The index of the file.
+    pub file: usize,
+    /// The span in its text.
+    pub at: Span,
 }
 
-/// The files that addresses are looked up in.
-pub(crate) trait Files {
+/// Internal: the files that addresses are looked up in.
+#[doc(hidden)]
+pub trait Files {
     /// Returns whether CR and the BOM are ordinary characters.
     fn is_raw(&self) -> bool;
     fn text(&self, file: usize) -> &Text;
@@ -180,8 +192,9 @@ pub(crate) trait Files {
     fn matching(&self, pattern: &mut Pattern) -> Result<usize, AddressError>;
 }
 
-/// Returns what an address stands for, seen from a place.
-pub(crate) fn evaluate(
+/// Internal: returns what an address stands for, seen from a place.
+#[doc(hidden)]
+pub fn evaluate(
     address: &mut Address,
     files: &mut dyn Files,
     mut from: Place,
@@ -230,8 +243,9 @@ enum Sign {
     Minus,
 }
 
-/// Returns what a chain stands for, seen from a place.
-pub(crate) fn evaluate_chain(
+/// Internal: returns what a chain stands for, seen from a place.
+#[doc(hidden)]
+pub fn evaluate_chain(
     chain: &mut Chain,
     files: &mut dyn Files,
     from: Place,
@@ -362,10 +376,11 @@ fn aligned_position(
     }))
 }
 
-/// Returns a line, its newline included, counted from a span or from the start. Line n + 1 of a
-/// text of n lines is the empty string at its end; line 0 forwards is the rest of the line that the
-/// span ends in, backwards what stands before it in the line that it begins in.
-pub(crate) fn line_from(
+/// Internal: returns a line, its newline included, counted from a span or from the start. Line n +
+/// 1 of a text of n lines is the empty string at its end; line 0 forwards is the rest of the line
+/// that the span ends in, backwards what stands before it in the line that it begins in.
+#[doc(hidden)]
+pub fn line_from(
     text: &Text,
     number: u64,
     from: Span,

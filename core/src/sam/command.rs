@@ -23,8 +23,8 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::sam::address::reader::Reader;
-use crate::sam::address::{self, Address, Chain, Pattern};
+use crate::sam::address::reader::{Pattern, Reader};
+use crate::sam::address::{self, Address, Chain};
 use crate::sam::regexp::{Dialect, EscapeWarning};
 use crate::text::lines::LineEnding;
 use crate::text::{Span, Text};

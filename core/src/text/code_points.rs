@@ -2,8 +2,10 @@
 
 use ropey::str_utils::char_to_byte_idx;
 
-/// Returns how many code points a text has. Most texts of edits are one key's or nothing.
-pub(crate) fn count(text: &str) -> u64 {
+/// Internal: returns how many code points a text has. Most texts of edits are one key's or nothing.
+#[doc(hidden)]
+#[inline]
+pub fn count(text: &str) -> u64 {
     match text.len() {
         len @ 0..=1 => len as u64,
         _ => text.chars().count() as u64,

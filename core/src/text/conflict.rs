@@ -1,4 +1,4 @@
-//! An edit that could not be merged, as a block of text in `+Recovered`.
+//! Internal: an edit that could not be merged, as a block of text in `+Recovered`.
 //!
 //! ```text
 //! /src/main.rs:12
@@ -11,7 +11,7 @@
 //!
 //! The location has a line of its own, so that Look finds a name with any number of spaces.
 
-pub(crate) mod block;
+pub mod block;
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -24,15 +24,15 @@ const MARKER_LEN_MIN: usize = 7;
 
 /// Two versions of the same lines. Each lacks its last `\n`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Conflict {
+pub struct Conflict {
     /// The name of the buffer.
-    pub(crate) name: String,
+    pub name: String,
     /// Where `current` starts, from 1.
-    pub(crate) line: u64,
+    pub line: u64,
     /// The lines in the buffer.
-    pub(crate) current: String,
+    pub current: String,
     /// The lines as the user had them.
-    pub(crate) yours: String,
+    pub yours: String,
 }
 
 impl Conflict {

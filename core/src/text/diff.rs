@@ -4,7 +4,7 @@
 //! Lines are compared first, and then the words of the lines that differ. The cost is bounded by
 //! counting work, not time, so the same texts always give the same edit.
 
-pub(crate) mod cautious;
+pub mod cautious;
 mod matcher;
 #[cfg(test)]
 mod tests;

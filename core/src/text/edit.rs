@@ -471,11 +471,10 @@ pub fn carry(splices: Vec<Splice>, later: &[Splice]) -> Result<Vec<Splice>, Over
     carry_with(splices, later, Tie::Move)
 }
 
-/// Carries a proposed edit as [`carry`] does, but keeps a CR that `later` adds next to its LF.
-pub(crate) fn carry_proposed(
-    splices: Vec<Splice>,
-    later: &[Splice],
-) -> Result<Vec<Splice>, Overlap> {
+/// Internal: carries a proposed edit as [`carry`] does, but keeps a CR that `later` adds next to
+/// its LF.
+#[doc(hidden)]
+pub fn carry_proposed(splices: Vec<Splice>, later: &[Splice]) -> Result<Vec<Splice>, Overlap> {
     carry_with(splices, later, Tie::MoveWithinLine)
 }
 

@@ -142,9 +142,10 @@ impl Text {
         self.line_ending_at(q).unwrap_or(fallback).convert(new)
     }
 
-    /// Like [`Self::adapt`], for a program's output that replaces `span`. A program that writes CRs
-    /// means to, and so does one whose only change is to remove them.
-    pub(crate) fn adapt_output(&self, span: Span, output: &str, fallback: LineEnding) -> String {
+    /// Internal: like [`Self::adapt`], for a program's output that replaces `span`. A program that
+    /// writes CRs means to, and so does one whose only change is to remove them.
+    #[doc(hidden)]
+    pub fn adapt_output(&self, span: Span, output: &str, fallback: LineEnding) -> String {
         let is_lf = self.line_ending_at(span.q0).unwrap_or(fallback) == LineEnding::Lf;
         if is_lf || LineEnding::Lf.convert(&self.slice(span)) == output {
             return self.strip_extra_bom(span.q0, output).into();

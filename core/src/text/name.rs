@@ -94,17 +94,22 @@ fn starts_quoted(text: &str) -> bool {
     text.starts_with(['\'', '"']) || text.starts_with("$'")
 }
 
-/// A shell word without its quotes, and the text after it.
-pub(crate) struct Word<'a> {
-    pub(crate) value: String,
-    pub(crate) rest: &'a str,
+/// Internal: a shell word without its quotes, and the text after it.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct Word<'a> {
+    /// The word.
+    pub value: String,
+    /// The text from the character that ended it.
+    pub rest: &'a str,
     /// False if the text ended inside quotes.
     is_closed: bool,
 }
 
 impl<'a> Word<'a> {
-    /// Reads up to the first unquoted character that `is_end` accepts.
-    pub(crate) fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
+    /// Internal: reads up to the first unquoted character that `is_end` accepts.
+    #[doc(hidden)]
+    pub fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
         let mut word = Self {
             value: String::new(),
             rest: text,

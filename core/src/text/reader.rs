@@ -1,4 +1,4 @@
-//! Reads a text at many nearby positions, such as the cursors of one edit.
+//! Internal: reads a text at many nearby positions, such as the cursors of one edit.
 
 use core::cell::Cell;
 use core::iter::once_with;
@@ -12,26 +12,26 @@ use super::{Span, Text, count, index};
 /// Gives the same answers as the methods of [`Text`] with the same names. Each of those descends
 /// the rope, some several times, whereas a reader remembers the last chunk that it was in.
 #[derive(Debug)]
-pub(crate) struct Reader<'a> {
+pub struct Reader<'a> {
     text: &'a Text,
     chunk: Cell<(&'a str, Span)>,
 }
 
 impl<'a> Reader<'a> {
-    pub(crate) const fn new(text: &'a Text) -> Self {
+    pub const fn new(text: &'a Text) -> Self {
         Self {
             text,
             chunk: Cell::new(("", Span::at(0))),
         }
     }
 
-    pub(crate) fn chars_from(&self, q: u64) -> impl Iterator<Item = char> + use<'a> {
+    pub fn chars_from(&self, q: u64) -> impl Iterator<Item = char> + use<'a> {
         let (text, (_, after, chunk)) = (self.text, self.split(q));
         let rest = once_with(move || text.chars_from(chunk.q1));
         after.chars().chain(rest.flatten())
     }
 
-    pub(crate) fn chars_before(&self, q: u64) -> impl Iterator<Item = char> + use<'a> {
+    pub fn chars_before(&self, q: u64) -> impl Iterator<Item = char> + use<'a> {
         let (text, (before, _, chunk)) = (self.text, self.split(q));
         let rest = once_with(move || text.chars_before(chunk.q0));
         before.chars().rev().chain(rest.flatten())
@@ -45,12 +45,12 @@ impl<'a> Reader<'a> {
         self.text.align_span(span)
     }
 
-    pub(crate) fn line_content(&self, q: u64) -> Span {
+    pub fn line_content(&self, q: u64) -> Span {
         self.line_in_chunk(q)
             .map_or_else(|| self.text.line_content(q), |(content, _)| content)
     }
 
-    pub(crate) fn line_ending_at(&self, q: u64) -> Option<LineEnding> {
+    pub fn line_ending_at(&self, q: u64) -> Option<LineEnding> {
         let ending = self.line_in_chunk(q).map(|(_, ending)| ending);
         ending.or_else(|| self.text.line_ending_at(q))
     }

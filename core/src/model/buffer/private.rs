@@ -26,8 +26,9 @@ pub(crate) fn ends_journaling(op: &BufferOp) -> bool {
 }
 
 impl Buffer {
-    /// Returns whether the text is read-only.
-    pub(crate) fn is_fixed(&self) -> bool {
+    /// Internal: returns whether the text is read-only.
+    #[doc(hidden)]
+    pub fn is_fixed(&self) -> bool {
         FIXED.get(self).is_some()
     }
 

@@ -47,8 +47,9 @@ impl State {
         self.comparison_record(window).is_some()
     }
 
-    /// Returns whether a window is a side whose text is fixed or has a window of its own.
-    pub(crate) fn is_spare_side(&self, window: WindowId) -> bool {
+    /// Internal: returns whether a window is a side whose text is fixed or has a window of its own.
+    #[doc(hidden)]
+    pub fn is_spare_side(&self, window: WindowId) -> bool {
         let body = self
             .buffer_of(ViewId::Body(window))
             .filter(|_| self.is_side(window));
@@ -144,9 +145,10 @@ impl State {
             .collect()
     }
 
-    /// Returns the comparison that a new one replaces. Only an update may replace that of another
-    /// UI which is still attached.
-    pub(crate) fn replaced_comparison(
+    /// Internal: returns the comparison that a new one replaces. Only an update may replace that of
+    /// another UI which is still attached.
+    #[doc(hidden)]
+    pub fn replaced_comparison(
         &self,
         new: &Description,
         ui: AttachmentId,

@@ -32,8 +32,9 @@ impl State {
         state
     }
 
-    /// Returns the shards that have yet to arrive.
-    pub(crate) fn placeholders(&self) -> impl Iterator<Item = Shard> {
+    /// Internal: returns the shards that have yet to arrive.
+    #[doc(hidden)]
+    pub fn placeholders(&self) -> impl Iterator<Item = Shard> {
         self.placeholders.iter().copied()
     }
 

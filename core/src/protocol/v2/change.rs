@@ -208,8 +208,9 @@ impl Change {
         )
     }
 
-    /// Returns the comparison that the change asks for, if it does.
-    pub(crate) fn comparing(&self) -> Option<Comparing> {
+    /// Internal: returns the comparison that the change asks for, if it does.
+    #[doc(hidden)]
+    pub fn comparing(&self) -> Option<Comparing> {
         let Self::Annotate { layer, .. } = self else {
             return None;
         };
@@ -250,8 +251,9 @@ impl Change {
         empty_layer(top, Version::default(), format!("{END_PREFIX}{ui}.{name}"))
     }
 
-    /// Returns whether it opens a panel or a comparison that takes the keyboard.
-    pub(crate) fn takes_focus(&self) -> bool {
+    /// Internal: returns whether it opens a panel or a comparison that takes the keyboard.
+    #[doc(hidden)]
+    pub fn takes_focus(&self) -> bool {
         self.docking().is_some_and(|it| it.takes_focus)
             || self.comparing().is_some_and(|it| it.mode == Mode::Focus)
     }

@@ -168,8 +168,10 @@ impl ToolLoad {
 }
 
 impl ErrorMessage {
-    /// Adds how to overwrite a file that changed on disk, unless the daemon has already said so.
-    pub(crate) fn advise_overwrite(&mut self) {
+    /// Internal: adds how to overwrite a file that changed on disk, unless the daemon has already
+    /// said so.
+    #[doc(hidden)]
+    pub fn advise_overwrite(&mut self) {
         if !self.message.contains("Put!") {
             self.message.push_str("; Put! in its window overwrites it");
         }

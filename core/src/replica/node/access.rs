@@ -1,4 +1,4 @@
-//! The rules for who may write a buffer.
+//! Internal: the rules for who may write a buffer.
 
 use alloc::string::ToString;
 
@@ -13,7 +13,7 @@ use crate::replica::private;
 
 /// The reason why a write is not allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Denial {
+pub enum Denial {
     #[error("this text is read-only; edit its file instead")]
     Fixed,
     #[error("{}", panel::READ_ONLY)]

@@ -22,8 +22,9 @@ impl Salt {
 }
 
 impl Node {
-    /// Fails if the daemon would journal a private buffer like any other.
-    pub(crate) const fn require_private_support(&self) -> Result<(), Denial> {
+    /// Internal: fails if the daemon would journal a private buffer like any other.
+    #[doc(hidden)]
+    pub const fn require_private_support(&self) -> Result<(), Denial> {
         if !self.daemon_features.has(Feature::PrivateBuffers) {
             return Err(Denial::Private);
         }

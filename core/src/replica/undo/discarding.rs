@@ -21,7 +21,8 @@ pub struct OwnEdits {
     pub stepped: BTreeSet<GroupId>,
 }
 
-pub(crate) enum Discarded {
+#[derive(Debug)]
+pub enum Discarded {
     Done,
     /// Only the file has the text to return to, because it was saved within or after an undo step.
     NeedsReload,
@@ -57,7 +58,7 @@ pub fn has_others_edits(node: &Node, buffer: &Buffer) -> bool {
     groups.iter().any(|it| !author.owns(it.id()))
 }
 
-pub(crate) fn discard(
+pub fn discard(
     node: &mut Node,
     id: BufferId,
     own: &OwnEdits,

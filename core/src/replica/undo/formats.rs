@@ -17,7 +17,7 @@ use crate::text::edit;
 ///
 /// # Errors
 /// As [`Node::append`].
-pub(crate) fn reformat(node: &mut Node, id: BufferId, change: Reformat) -> Result<(), NodeError> {
+pub fn reformat(node: &mut Node, id: BufferId, change: Reformat) -> Result<(), NodeError> {
     let before = node.existing(id)?;
     let stays_clean = !before.is_modified() && !change.is_conversion();
     let group = node.new_group();
@@ -34,7 +34,7 @@ pub(crate) fn reformat(node: &mut Node, id: BufferId, change: Reformat) -> Resul
 }
 
 /// Records that the buffer's current content is the one in its file, or is blank without one.
-pub(crate) fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
+pub fn mark_as_saved(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let after = node.existing(id)?;
     if let Some(saved) = after.saved().filter(|_| after.is_modified()).cloned() {
         let saved = Saved {
@@ -85,7 +85,7 @@ pub(super) fn restore_format(
 }
 
 /// Sets a setting, so that undoing `group` restores it if it is undoable.
-pub(crate) fn set_in_group(
+pub fn set_in_group(
     node: &mut Node,
     id: BufferId,
     group: GroupId,

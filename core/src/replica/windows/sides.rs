@@ -11,10 +11,7 @@ use crate::replica::trackers::damage::is_changed;
 use crate::replica::windows;
 
 /// Ends the chosen comparisons. Returns whether there were any.
-pub(crate) fn end(
-    node: &mut Node,
-    is_chosen: impl Fn(&Comparison) -> bool,
-) -> Result<bool, NodeError> {
+pub fn end(node: &mut Node, is_chosen: impl Fn(&Comparison) -> bool) -> Result<bool, NodeError> {
     let chosen = node.state().comparisons().filter(is_chosen);
     let sides: Vec<WindowId> = chosen.flat_map(|it| it.windows).collect();
     sides
@@ -27,7 +24,7 @@ pub(crate) fn end(
 /// Closes a window and whatever makes no sense without it. A panel takes its comparison with it, as
 /// does a file's last own window, and a built-in list also closes with its comparison. The caller
 /// must have checked for unsaved text as if those did not exist.
-pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
+pub fn close_with_dependents(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     windows::check_closing(node, window)?;
     if let Some(both) = node.state().console_windows(window) {
         both.iter()

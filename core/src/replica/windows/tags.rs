@@ -107,7 +107,7 @@ pub const fn renaming(node: &Node) -> Option<WindowId> {
 
 /// Gives a buffer the name that the user has typed in its tag. If the buffer has another leader,
 /// the name is queued for the client to propose.
-pub(crate) fn commit_rename(node: &mut Node) -> Result<(), NodeError> {
+pub fn commit_rename(node: &mut Node) -> Result<(), NodeError> {
     let Some(window) = node.trackers.renaming.finish() else {
         return Ok(());
     };

@@ -1,4 +1,4 @@
-//! Reading a command text code point by code point: blanks, numbers, patterns.
+//! Internal: reading a command text code point by code point: blanks, numbers, patterns.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -10,7 +10,7 @@ use crate::sam::regexp::{self, Dialect, EscapeWarning, Regexp, RegexpError};
 
 /// A regular expression as it was written; compiled when it is first used.
 #[derive(Debug)]
-pub(crate) struct Pattern {
+pub struct Pattern {
     source: String,
     dialect: Dialect,
     compiled: Option<Box<Regexp>>,
@@ -25,11 +25,11 @@ impl Pattern {
         }
     }
 
-    pub(crate) fn source(&self) -> &str {
+    pub fn source(&self) -> &str {
         &self.source
     }
 
-    pub(crate) fn regexp(&mut self) -> Result<&mut Regexp, RegexpError> {
+    pub fn regexp(&mut self) -> Result<&mut Regexp, RegexpError> {
         let compiled = match self.compiled.take() {
             Some(compiled) => compiled,
             None => Box::new(Regexp::with_dialect(&self.source, self.dialect)?),
@@ -40,7 +40,7 @@ impl Pattern {
 
 /// What of a command text is still to be read. Its end reads as a newline.
 #[derive(Clone, Debug)]
-pub(crate) struct Reader {
+pub struct Reader {
     chars: Vec<char>,
     at: usize,
     /// The pattern that an empty one repeats.
@@ -55,7 +55,7 @@ pub(crate) struct Reader {
 }
 
 impl Reader {
-    pub(crate) fn new(text: &str, last_pattern: &str, dialect: Dialect) -> Self {
+    pub fn new(text: &str, last_pattern: &str, dialect: Dialect) -> Self {
         Self {
             chars: text.chars().collect(),
             at: 0,
@@ -67,22 +67,22 @@ impl Reader {
         }
     }
 
-    pub(crate) const fn dialect(&self) -> Dialect {
+    pub const fn dialect(&self) -> Dialect {
         self.dialect
     }
 
     /// Returns whether a pattern has explicitly matched a CR since the last call.
-    pub(crate) const fn take_names_cr(&mut self) -> bool {
+    pub const fn take_names_cr(&mut self) -> bool {
         core::mem::replace(&mut self.names_cr, false)
     }
 
     /// Notes an escaped letter outside a pattern that means only the letter.
-    pub(crate) fn note_plain_escape(&mut self, letter: char) {
+    pub fn note_plain_escape(&mut self, letter: char) {
         self.plain_escapes.insert(letter);
     }
 
     /// Returns the pattern for an empty one to repeat, and a warning about needless escapes.
-    pub(crate) fn finish(self) -> (String, Option<EscapeWarning>) {
+    pub fn finish(self) -> (String, Option<EscapeWarning>) {
         (self.last_pattern, EscapeWarning::about(self.plain_escapes))
     }
 
@@ -92,31 +92,31 @@ impl Reader {
     }
 
     /// Returns whether nothing is left.
-    pub(crate) fn is_at_end(&self) -> bool {
+    pub fn is_at_end(&self) -> bool {
         self.at >= self.chars.len()
     }
 
     /// Returns what comes next, without taking it.
-    pub(crate) fn peek(&self) -> Option<char> {
+    pub fn peek(&self) -> Option<char> {
         self.chars.get(self.at).copied()
     }
 
     /// Takes what comes next.
-    pub(crate) fn take(&mut self) -> Option<char> {
+    pub fn take(&mut self) -> Option<char> {
         let c = self.peek()?;
         self.at += 1;
         Some(c)
     }
 
     /// Takes what comes next if it is `c`.
-    pub(crate) fn take_if(&mut self, c: char) -> bool {
+    pub fn take_if(&mut self, c: char) -> bool {
         let is_next = self.peek() == Some(c);
         self.at += usize::from(is_next);
         is_next
     }
 
     /// Skips blanks and tabs; returns what comes then.
-    pub(crate) fn skip_blanks(&mut self) -> Option<char> {
+    pub fn skip_blanks(&mut self) -> Option<char> {
         while matches!(self.peek(), Some(' ' | '\t')) {
             self.at += 1;
         }
@@ -124,7 +124,7 @@ impl Reader {
     }
 
     /// Takes a number without sign; 1 when there is none. Numbers too large stay the largest.
-    pub(crate) fn number(&mut self) -> u64 {
+    pub fn number(&mut self) -> u64 {
         let mut number = None;
         while let Some(digit) = self.peek().and_then(|c| c.to_digit(10)) {
             let so_far: u64 = number.unwrap_or(0);
@@ -136,7 +136,7 @@ impl Reader {
 
     /// Takes a pattern up to its delimiter, behind the one that began it, or up to the line's end.
     /// Returns also whether its delimiter stood there.
-    pub(crate) fn pattern(&mut self, delimiter: char) -> Result<(Pattern, bool), AddressError> {
+    pub fn pattern(&mut self, delimiter: char) -> Result<(Pattern, bool), AddressError> {
         let mut source = String::new();
         let mut is_closed = false;
         while let Some(c) = self.peek() {

@@ -12,7 +12,8 @@ use super::{
     Command, CommandError, File, Memory, Options, Outcome, Print, Request, ShellKind, Source,
     Substitute, Verb,
 };
-use crate::sam::address::{self, Address, AddressError, Chain, Files, Pattern, Place};
+use crate::sam::address::reader::Pattern;
+use crate::sam::address::{self, Address, AddressError, Chain, Files, Place};
 use crate::sam::regexp::Submatches;
 use crate::text::lines::LineEnding;
 use crate::text::name::one_line;

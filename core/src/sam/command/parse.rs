@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use super::{Command, CommandError, Memory, ShellKind, Substitute, SyntaxError, Verb, WhereForm};
 use crate::limits;
-use crate::sam::address::reader::Reader;
-use crate::sam::address::{self, Pattern};
+use crate::sam::address;
+use crate::sam::address::reader::{Pattern, Reader};
 use crate::sam::regexp::{Dialect, EscapeWarning};
 use crate::text::name::{split_quoted, unquote};
 

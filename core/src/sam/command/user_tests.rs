@@ -65,10 +65,13 @@ fn only_plain_escapes_and_lazy_repeats_cause_a_warning() {
             .1
     };
     let script = r"/\q/ s/[\b]\q/\r/";
-    assert_eq!(
-        warning(script, Dialect::Extended),
-        EscapeWarning::about(['b', 'q', 'r'].into())
-    );
+    let mut reader = Reader::new("", "", Dialect::Extended);
+    for letter in ['b', 'q', 'r'] {
+        reader.note_plain_escape(letter);
+    }
+    let (_, expected) = reader.finish();
+    assert!(expected.is_some());
+    assert_eq!(warning(script, Dialect::Extended), expected);
     assert_eq!(warning(script, Dialect::Sam), None);
     let lazy = warning("x/<.*?>/d", Dialect::Extended).unwrap();
     assert!(alloc::format!("{lazy}").contains("not lazy"));

@@ -10,12 +10,13 @@ use crate::text::edit::Splice;
 use crate::text::{Span, Text, count, diff, name};
 
 /// A conflict and its place in `+Recovered`.
-pub(crate) struct Block {
-    pub(crate) conflict: Conflict,
+#[derive(Debug)]
+pub struct Block {
+    pub conflict: Conflict,
     /// Whether the user has deleted every line of `yours`, which differs from one empty line.
     is_deletion: bool,
     /// From the location to the line after the last marker.
-    pub(crate) at: Span,
+    pub at: Span,
     /// The start of the heading directly above it, or else its own start.
     heading: u64,
     /// The line number in the location.
@@ -23,7 +24,8 @@ pub(crate) struct Block {
 }
 
 /// Why a conflict has no place in its file.
-pub(crate) enum Mismatch {
+#[derive(Debug)]
+pub enum Mismatch {
     Changed,
     Ambiguous,
 }
@@ -48,7 +50,7 @@ impl Marker {
 
 impl Block {
     /// Returns the intact blocks of a text, in order.
-    pub(crate) fn find_all(text: &Text) -> Vec<Self> {
+    pub fn find_all(text: &Text) -> Vec<Self> {
         let whole = text.to_string();
         let markers: Vec<_> = whole.lines().zip(0..).filter_map(Marker::parse).collect();
         let mut blocks: Vec<Self> = Vec::new();
@@ -91,12 +93,12 @@ impl Block {
         })
     }
 
-    pub(crate) const fn contains(&self, q: u64) -> bool {
+    pub const fn contains(&self, q: u64) -> bool {
         self.heading <= q && q < self.at.q1
     }
 
     /// Finds `current` as whole lines of a file: at its line, or else in exactly one place.
-    pub(crate) fn locate(&self, file: &Text) -> Result<Span, Mismatch> {
+    pub fn locate(&self, file: &Text) -> Result<Span, Mismatch> {
         let Conflict { line, current, .. } = &self.conflict;
         let span_from = |q0| Span::new(q0, q0 + count(current));
         let stated = span_from(file.line_start(line.saturating_sub(1)));
@@ -122,7 +124,7 @@ impl Block {
     }
 
     /// Returns the edit that puts `yours` at the place from [`Self::locate`].
-    pub(crate) fn replacement(&self, file: &Text, mut at: Span) -> Vec<Splice> {
+    pub fn replacement(&self, file: &Text, mut at: Span) -> Vec<Splice> {
         if self.is_deletion {
             at.q1 = file.len().min(at.q1 + 1);
         }
@@ -133,7 +135,7 @@ impl Block {
 
     /// Returns the edit that removes this block, and its heading unless another block shares that.
     /// It also corrects the line numbers that the replacement shifts.
-    pub(crate) fn removal(&self, others: &[Self]) -> Vec<Splice> {
+    pub fn removal(&self, others: &[Self]) -> Vec<Splice> {
         let own = &self.conflict;
         let removed = own.current.split('\n').count() as u64;
         let added = own.yours.split('\n').count() as u64 - u64::from(self.is_deletion);

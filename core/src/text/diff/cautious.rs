@@ -22,7 +22,7 @@ const RECOGNIZED_COUNT_MIN: u64 = 3;
 const CONTEXT_COUNT: u64 = 4096;
 
 /// Returns an edit that turns `old` into `new`.
-pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
+pub fn splices(old: &Text, new: &Text) -> Vec<Splice> {
     let mut found = certain_hunks(old, new);
     // One line of several may resemble its neighbour, so a part of a word proves nothing.
     for index in 0..found.len() {

@@ -66,7 +66,7 @@ impl Attribution {
         }
     }
 
-    pub(crate) fn of(message: &ServerMessage) -> Option<Self> {
+    pub fn of(message: &ServerMessage) -> Option<Self> {
         match message {
             ServerMessage::Reply {
                 request: ATTRIBUTION,
@@ -78,7 +78,7 @@ impl Attribution {
 }
 
 /// Returns whether a change may move the focus or the focused cursor.
-pub(crate) fn needs_right(change: &Change) -> bool {
+pub fn needs_right(change: &Change) -> bool {
     moves_focus(change) || matches!(change, Change::Select { .. })
 }
 

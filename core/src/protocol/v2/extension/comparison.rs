@@ -62,7 +62,7 @@ pub enum Pairing {
 }
 
 /// Returns the path that a comparison of two paths is about.
-pub(crate) fn subject<'a>(before: &'a str, after: &'a str) -> &'a str {
+pub fn subject<'a>(before: &'a str, after: &'a str) -> &'a str {
     if after == NO_FILE { before } else { after }
 }
 

@@ -38,8 +38,9 @@ pub struct Reversal {
 pub struct ChangeId(pub GroupId);
 
 impl ChangeId {
-    /// Parses the form that users see.
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    /// Internal: parses the form that users see.
+    #[doc(hidden)]
+    pub fn parse(text: &str) -> Option<Self> {
         let (author, counter) = text.split_once('.')?;
         let (author, counter): (u64, u64) = (author.parse().ok()?, counter.parse().ok()?);
         (author <= limits::ATTACHMENT_MAX && counter >> limits::COUNTER_BITS == 0)

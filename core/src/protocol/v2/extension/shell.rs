@@ -57,13 +57,10 @@ pub struct Origin {
 }
 
 impl Origin {
-    /// Returns the origin with these parts.
+    /// Internal: returns the origin with these parts.
+    #[doc(hidden)]
     #[must_use]
-    pub(crate) const fn new(
-        directories: Vec<Vec<String>>,
-        reach: Reach,
-        convention: Convention,
-    ) -> Self {
+    pub const fn new(directories: Vec<Vec<String>>, reach: Reach, convention: Convention) -> Self {
         Self {
             directories,
             reach,
