@@ -4,11 +4,11 @@
 //! They are published apart from `[commands]`, because a released UI drops a command's whole
 //! declaration if it has an unknown key.
 
-use apex_core::editing::roles;
-use apex_core::model::meta::Meta;
-use apex_core::model::records::{KNOWN_ACTIONS, TOOL_ACTIONS, TOOL_TITLES};
-use apex_core::model::released_tools;
-use apex_core::model::reserved::is_reserved;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::{KNOWN_ACTIONS, TOOL_ACTIONS, TOOL_TITLES};
+use apex_replica::model::released_tools;
+use apex_replica::model::reserved::is_reserved;
+use apex_replica::settings::roles;
 use toml::{Table, Value};
 
 const ROW_COUNT_MAX: usize = 128;

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use apex_core::editing::roles;
-use apex_core::exec::absence::{is_capitalized, will_offer};
-use apex_core::model::meta::Meta;
-use apex_core::model::records::TOOL_COMMANDS;
-use apex_core::model::released_tools::{self, ReleasedTool};
-use apex_core::model::tool::ToolRole;
+use apex_commands::exec::absence::{is_capitalized, will_offer};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::TOOL_COMMANDS;
+use apex_replica::model::released_tools::{self, ReleasedTool};
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::roles;
 use toml::{Table, Value};
 
 use crate::actions::{self, Row};
@@ -209,8 +209,8 @@ pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)>
         // A tool must not make the UI run a built-in command or a program.
         let is_own = move |name: &str| {
             // If the tool never registers such a name, the command is refused.
-            let is_safe_early = is_capitalized(name) && apex_core::exec::find(name).is_none();
-            let is_offered = meta.offers(tool, name) && !apex_core::exec::is_reserved(name);
+            let is_safe_early = is_capitalized(name) && apex_commands::exec::find(name).is_none();
+            let is_offered = meta.offers(tool, name) && !apex_commands::exec::is_reserved(name);
             is_offered || is_safe_early && will_offer(meta, tool, name)
         };
         decode(record)
@@ -228,7 +228,7 @@ pub fn on(meta: &Meta, tool: &str, occasion: &str) -> Option<String> {
     let mut rows = table.into_iter();
     let (name, _) =
         rows.find(|(_, row)| row.get("on").and_then(Value::as_str) == Some(occasion))?;
-    (meta.offers(tool, &name) && !apex_core::exec::is_reserved(&name)).then_some(name)
+    (meta.offers(tool, &name) && !apex_commands::exec::is_reserved(&name)).then_some(name)
 }
 
 /// Returns the tool that had a command in 0.5.0.
@@ -252,11 +252,11 @@ pub fn bundled_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::AttachmentId;
-    use apex_core::model::entry::AttachmentKind;
-    use apex_core::model::meta::Attachment;
-    use apex_core::model::records::{COMMAND, TOOL_STANDING, TOOL_WORDS};
-    use apex_core::model::tool::{Launch, Standing};
+    use apex_replica::ids::AttachmentId;
+    use apex_replica::model::entry::AttachmentKind;
+    use apex_replica::model::meta::Attachment;
+    use apex_replica::model::records::{COMMAND, TOOL_STANDING, TOOL_WORDS};
+    use apex_replica::model::tool::{Launch, Standing};
 
     use super::*;
 

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use apex_core::editing::claims;
-use apex_core::editing::roles::{self, Rank, Site};
-use apex_core::exec;
-use apex_core::ids::ViewId;
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::v2::ErrorCode;
+use apex_commands::exec;
+use apex_replica::ids::ViewId;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::settings::claims;
+use apex_replica::settings::roles::{self, Rank, Site};
 
 use crate::commands;
 

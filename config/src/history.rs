@@ -1,6 +1,6 @@
 //! Internal: the settings of file history.
 
-use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
 
 pub const SWITCH: &str = "history";
 pub const DAYS: &str = "history.days";

@@ -3,7 +3,7 @@
 //! Each line is kept as a setting whose key and value are still TOML, because a server's settings
 //! have types, and keys with dots.
 
-use apex_core::model::released_tools;
+use apex_replica::model::released_tools;
 use toml::Value;
 
 /// The tool that reads the tables and may run their commands, besides those with the role `code`.

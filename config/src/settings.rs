@@ -1,13 +1,13 @@
 //! The table of session settings. The palette, `apex set --help`, the template of `settings.toml`
 //! and the manual follow from it.
 
-use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::language::{self, Languages, Property};
-use apex_core::model::records::{self, Owner, Scope};
-use apex_core::model::released_tools;
-pub use apex_core::model::switch::truth;
-use apex_core::model::tool::ToolRole;
-use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_replica::model::records::{self, Owner, Scope};
+use apex_replica::model::released_tools;
+pub use apex_replica::model::switch::truth;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_replica::settings::indent::{self, Indent};
+use apex_replica::settings::language::{self, Languages, Property};
 
 use crate::spelling::nearest;
 use crate::{history, servers};

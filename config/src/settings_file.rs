@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::language::{self, Property};
-use apex_core::replica::private::PATTERNS_SETTING;
+use apex_replica::replica::private::PATTERNS_SETTING;
+use apex_replica::settings::language::{self, Property};
 use toml::Value;
 
 use crate::servers;

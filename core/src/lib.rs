@@ -1,55 +1,33 @@
-//! The replicated model of apex: pure, deterministic, without clock, I/O, threads or randomness.
+//! The core of apex: pure, deterministic, without clock, I/O, threads or randomness.
 //!
-//! Read in this order; a module imports only modules above it.
+//! This crate gives the public paths. The code is in three crates: `replica/` is the replicated
+//! model, `editing/` has the edits as functions of text, and `commands/` is the command engine.
 #![no_std]
 
-extern crate alloc;
-#[cfg(test)]
-extern crate std;
-
-#[cfg(test)]
-mod dice;
-
-pub mod limits;
-
+pub use apex_commands::exec;
+pub use apex_replica::{bytes, canary, ids, journal, limits, log, model, protocol, replica, text};
 #[doc(hidden)]
-pub mod timeouts;
+pub use apex_replica::{small_map, sort, timeouts};
 
-#[doc(hidden)]
-pub mod sort;
+/// Editing as pure functions from a text and its selections to a plan.
+pub mod editing {
+    pub use apex_editing::*;
+    pub use apex_replica::plan::Plan;
+    pub use apex_replica::selection::{Selection, Selections};
+    #[doc(hidden)]
+    pub use apex_replica::settings::roles;
+    pub use apex_replica::settings::{BufferSettings, claims, indent, language};
+    pub use apex_replica::word;
+}
 
-#[doc(hidden)]
-pub mod small_map;
-
-pub mod canary;
-
-pub mod ids;
-
-pub mod bytes;
-
-pub mod text;
-
-pub mod sam;
-
-pub mod model;
-
-pub mod editing;
-
-pub mod protocol;
-
-pub mod log;
-
-pub mod journal;
-
-pub mod replica;
-
-pub mod exec;
+/// The sam editor's language: regular expressions, addresses and the commands of `Edit`.
+pub mod sam {
+    pub use apex_commands::sam as command;
+    pub use apex_replica::sam::{address, regexp};
+}
 
 #[cfg(not(apex_without_compat))]
 mod compat;
 #[cfg(not(apex_without_compat))]
 #[doc(hidden)]
 pub use self::compat::*;
-
-#[cfg(test)]
-mod golden_tests;

@@ -90,7 +90,7 @@ const LESSONS: [(u8, &str, &str, &str); 25] = [
     (
         15,
         "long texts are cut without a word",
-        "core/src/replica/tests/bounds.rs",
+        "core/replica/src/replica/tests/bounds.rs",
         "a_pasted_text_of_any_length_arrives_and_is_one_step_of_undo",
     ),
     (

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use apex_core::ids::Millis;
+use apex_replica::ids::Millis;
 use tokio::time::Instant;
 
 /// A clock that never goes back, in milliseconds since it was made.

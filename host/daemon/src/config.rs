@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use apex_config::settings_file::{self, SettingsFile};
-use apex_core::limits;
+use apex_replica::limits;
 use apex_sys::xdg::{self, Base};
 
 /// How long a new connection may take to introduce itself, in milliseconds.

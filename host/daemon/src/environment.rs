@@ -10,10 +10,10 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Weak};
 
-use apex_core::ids::{ConnectionId, SessionId};
-use apex_core::protocol::v2::extension::shell::Login;
-use apex_core::protocol::v2::{Hello, Takeover};
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{ConnectionId, SessionId};
+use apex_replica::protocol::v2::extension::shell::Login;
+use apex_replica::protocol::v2::{Hello, Takeover};
+use apex_replica::small_map::SmallMap;
 use tokio::process::Command;
 
 use self::agent::AgentLink;

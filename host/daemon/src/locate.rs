@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
-use apex_core::exec::path::join;
-use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
-use apex_core::sort::Sort;
+use apex_commands::exec::path::join;
+use apex_replica::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
+use apex_replica::sort::Sort;
 
 use crate::project::{self, walk};
 use crate::storage::files::paths::expand_home;

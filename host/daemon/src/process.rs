@@ -7,11 +7,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 
-use apex_core::exec::absence::is_capitalized;
-use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::protocol::v2::Run;
-use apex_core::protocol::v2::extension::shell::USER_SHELL;
-use apex_core::text::{Decoder, Span, Text, encode};
+use apex_commands::exec::absence::is_capitalized;
+use apex_replica::limits::YIELD_LEN_MAX;
+use apex_replica::protocol::v2::Run;
+use apex_replica::protocol::v2::extension::shell::USER_SHELL;
+use apex_replica::text::{Decoder, Span, Text, encode};
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::unix::pipe;

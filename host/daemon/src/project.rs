@@ -18,8 +18,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_core::model::records::{self, PathDigest};
-use apex_core::text::charset::Charset;
+use apex_replica::model::records::{self, PathDigest};
+use apex_replica::text::charset::Charset;
 pub use apex_sys::project::{is_marked, is_repository, is_vcs_metadata, resolve, root};
 
 use crate::storage::files::name_of;

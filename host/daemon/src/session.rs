@@ -26,22 +26,22 @@ mod waiters;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
-use apex_core::ids::{ConnectionId, Millis, Secret};
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::records::PathDigest;
-use apex_core::model::role::Role;
-use apex_core::protocol::event::Topic;
-use apex_core::protocol::request::{
+use apex_replica::ids::{ConnectionId, Millis, Secret};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::records::PathDigest;
+use apex_replica::model::role::Role;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::{
     FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
-use apex_core::protocol::v2::extension::timeline::TimelineRequest;
-use apex_core::protocol::v2::extension::versions::VersionRequest;
-use apex_core::protocol::v2::extension::{self, ClientFrame};
-use apex_core::protocol::v2::{
+use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::v2::extension::{self, ClientFrame};
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
 };
-use apex_core::replica::authority::{Authority, Output};
+use apex_replica::replica::authority::{Authority, Output};
 use apex_sys::allocator;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};

@@ -31,9 +31,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{io, thread};
 
-use apex_core::model::term::{Frame, Term, mode};
-use apex_core::protocol::v2::Run;
-use apex_core::protocol::v2::extension::terminal::Activity;
+use apex_replica::model::term::{Frame, Term, mode};
+use apex_replica::protocol::v2::Run;
+use apex_replica::protocol::v2::extension::terminal::Activity;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};

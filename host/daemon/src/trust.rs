@@ -13,9 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-use apex_core::model::access::Access;
-use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::text::name::one_line;
+use apex_replica::model::access::Access;
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::text::name::one_line;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 

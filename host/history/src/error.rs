@@ -2,9 +2,9 @@
 
 use std::io;
 
-use apex_core::protocol::v2::ErrorMessage;
-use apex_core::protocol::v2::extension::timeline::Remark;
-use apex_core::text::name::one_line;
+use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::text::name::one_line;
 
 /// The most conflicts that a refusal names.
 const CONFLICT_COUNT_MAX: usize = 20;

@@ -8,9 +8,9 @@ use std::io;
 use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::limits;
-use apex_core::text::wildcard::matches_file;
-use apex_core::text::{Decoder, encode};
+use apex_replica::limits;
+use apex_replica::text::wildcard::matches_file;
+use apex_replica::text::{Decoder, encode};
 use apex_sys::case;
 
 /// The longest chain of symbolic links that is followed, as in Linux.

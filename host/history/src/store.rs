@@ -27,7 +27,7 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, Place};
+use apex_replica::ids::{AttachmentId, Place};
 use apex_sys::private;
 use rusqlite::Connection;
 

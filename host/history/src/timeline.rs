@@ -17,13 +17,13 @@ mod withholding;
 
 use std::path::PathBuf;
 
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::timeline::{
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::timeline::{
     self, Operation, OperationKind, Period, Plan, SnapshotSummary, TimelineRequest,
 };
-use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
 
 use self::capture::Copies;
 pub use self::file_action::FileAction;

@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use apex_core::timeouts::{self, Timeouts};
 use apex_host::channels::tool_host::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::config::{ConfigError, Paths};
 use apex_host::logging::Logger;
@@ -19,6 +18,7 @@ use apex_host::terminal;
 use apex_host::tools::ToolHost;
 use apex_host::tools::packages::{share, test_grant};
 use apex_host::tools::runtime::{ask, check, dry_run, filter, precompile, reaper};
+use apex_replica::timeouts::{self, Timeouts};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;

@@ -9,7 +9,7 @@ use super::{Source, code, hold, root, without_tests};
 
 /// The table for compatibility, and the installers of tools, their grants and language packages.
 const EXEMPT: [&str; 6] = [
-    "core/src/model/released_tools.rs",
+    "core/replica/src/model/released_tools.rs",
     "host/tools/src/packages/bundled.rs",
     "ui/cli/src/tool/bundled.rs",
     "ui/cli/src/language/",

@@ -11,15 +11,15 @@ use std::time::Duration;
 use apex_client::link::Link;
 use apex_client::link::route::Route;
 use apex_client::path::{name_of, path_of};
-use apex_core::exec::path::expand_home;
-use apex_core::ids::RequestId;
-use apex_core::model::registry::RegistryOp;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{
+use apex_commands::exec::path::expand_home;
+use apex_replica::ids::RequestId;
+use apex_replica::model::registry::RegistryOp;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{
     Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
 };
-use apex_core::timeouts::Deadline;
+use apex_replica::timeouts::Deadline;
 use tokio::time::timeout;
 
 use crate::error::CliError;
@@ -220,7 +220,9 @@ impl Asker {
     /// Fails if the daemon would journal a private buffer like any other.
     pub(super) fn require_private_support(&self) -> Result<(), CliError> {
         if !self.link.features().has(Feature::PrivateBuffers) {
-            return Err(CliError::Answer(apex_core::replica::private::unsupported()));
+            return Err(CliError::Answer(
+                apex_replica::replica::private::unsupported(),
+            ));
         }
         Ok(())
     }
@@ -526,7 +528,7 @@ mod tests {
     use super::*;
     use apex_client::link::runtime::{RuntimeDir, Surroundings};
     use apex_client::link::start::Launch;
-    use apex_core::ids::{BufferId, SERVER, Version};
+    use apex_replica::ids::{BufferId, SERVER, Version};
 
     fn buffer(id: u64, name: &str) -> BufferInfo {
         BufferInfo {

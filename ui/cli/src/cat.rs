@@ -1,6 +1,6 @@
 //! `apex cat`: the bytes of a buffer, as they would be written to its file.
 
-use apex_core::protocol::v2::Query;
+use apex_replica::protocol::v2::Query;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -6,14 +6,14 @@ use std::io::{self, IsTerminal as _};
 use std::os::unix::fs::FileTypeExt as _;
 
 use apex_client::path::{name_of, path_of};
-use apex_core::exec::path::join;
-use apex_core::ids::WindowId;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::extension::comparison::{
+use apex_commands::exec::path::join;
+use apex_replica::ids::WindowId;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::extension::comparison::{
     ComparisonRequest, Pairing, command_for, name_for,
 };
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_sys::private::Draft;
 
 use crate::ask::{Asker, Context, Missing};

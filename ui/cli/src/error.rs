@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use apex_client::link::LinkError;
 use apex_client::link::runtime::RuntimeDirError;
 use apex_client::tui::UiError;
-use apex_core::model::proposal::Refusal;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::model::proposal::Refusal;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 /// Exit codes, as the help text tells them.
 pub const EXIT_CODES: &str = "\

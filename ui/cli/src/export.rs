@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_core::protocol::v2::Query;
+use apex_replica::protocol::v2::Query;
 use apex_sys::private::Draft;
 
 use crate::ask::{Asker, Context, Missing};

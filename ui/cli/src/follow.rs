@@ -7,27 +7,27 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
-use apex_core::bytes::Bytes;
-use apex_core::exec::path::directory_of;
-use apex_core::ids::{
+use apex_commands::exec::path::directory_of;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{
     AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version, WindowId,
 };
-use apex_core::limits;
-use apex_core::log::{Record, SharedRecord};
-use apex_core::model::buffer::errors_name;
-use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
-use apex_core::model::proposal::{Change, Landed, Outcome, Refusal};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::wording::is_file_error;
-use apex_core::protocol::v2::{
+use apex_replica::limits;
+use apex_replica::log::{Record, SharedRecord};
+use apex_replica::model::buffer::errors_name;
+use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op};
+use apex_replica::model::proposal::{Change, Landed, Outcome, Refusal};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::wording::is_file_error;
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
 };
-use apex_core::replica::client::{Client, ClientEvent};
-use apex_core::replica::node::Node;
-use apex_core::replica::private::is_private_name;
-use apex_core::timeouts::Deadline;
+use apex_replica::replica::client::{Client, ClientEvent};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::private::is_private_name;
+use apex_replica::timeouts::Deadline;
 use tokio::time::Instant;
 
 use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};

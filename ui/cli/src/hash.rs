@@ -1,7 +1,7 @@
 //! `apex hash`: where each log stands and what state it makes, as one party computed it.
 
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::{Answer, Query, ShardHash};
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::{Answer, Query, ShardHash};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -114,8 +114,8 @@ fn hex(bytes: &[u8; 32]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{BufferId, Seq, Shard};
-    use apex_core::model::entry::ChainHash;
+    use apex_replica::ids::{BufferId, Seq, Shard};
+    use apex_replica::model::entry::ChainHash;
 
     fn hashes() -> Hashes {
         let shard = |shard, seq| ShardHash {

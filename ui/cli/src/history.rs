@@ -6,15 +6,15 @@ use std::borrow::Cow;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
-use apex_core::ids::WindowId;
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::timeline::{Remark, Since, SnapshotSummary};
-use apex_core::protocol::v2::extension::versions::{
+use apex_replica::ids::WindowId;
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::extension::timeline::{Remark, Since, SnapshotSummary};
+use apex_replica::protocol::v2::extension::versions::{
     Contents, FileVersion, HistoryMark, VersionRequest,
 };
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::protocol::v2::{Answer, ErrorCode};
-use apex_core::text::name;
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::{Answer, ErrorCode};
+use apex_replica::text::name;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! `apex import`: a session out of a file that `apex export` wrote.
 
-use apex_core::protocol::v2::{Answer, ClientMessage};
+use apex_replica::protocol::v2::{Answer, ClientMessage};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -1,10 +1,10 @@
 //! Joining a session as a command: a short-lived attachment that asks for entries of the metalog
 //! and leaves.
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::entry::{AttachmentKind, MetaOp};
-use apex_core::model::role::Role;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover};
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::entry::{AttachmentKind, MetaOp};
+use apex_replica::model::role::Role;
+use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, Takeover};
 
 use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::error::CliError;

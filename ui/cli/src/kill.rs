@@ -2,7 +2,7 @@
 
 use apex_client::client::spool::Orphan;
 use apex_client::keep::spool_dir;
-use apex_core::protocol::v2::ClientMessage;
+use apex_replica::protocol::v2::ClientMessage;
 
 use crate::ask::{Asker, Context};
 use crate::daemon::start_for_terminals;

@@ -11,8 +11,8 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use apex_client::path::name_of;
-use apex_core::editing::language;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, ToolOrder};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, ToolOrder};
+use apex_replica::settings::language;
 use serde::{Deserialize, Serialize};
 
 use self::build::Workshop;

@@ -8,8 +8,8 @@ use std::io::{self, IsTerminal as _};
 
 use apex_client::path::path_of;
 use apex_client::tui::UiError;
-use apex_core::protocol::v2::Takeover;
-use apex_core::sam::address::user::is_address;
+use apex_replica::protocol::v2::Takeover;
+use apex_replica::sam::address::user::is_address;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

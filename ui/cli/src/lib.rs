@@ -12,8 +12,8 @@ use apex_client::link::route::Route;
 use apex_client::link::start::Launch;
 use apex_client::link::{Link, LinkError};
 use apex_config::settings;
-use apex_core::protocol::v2::Takeover;
-use apex_core::timeouts::{self, Timeouts};
+use apex_replica::protocol::v2::Takeover;
+use apex_replica::timeouts::{self, Timeouts};
 use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
 use crate::screen::FileOptions;

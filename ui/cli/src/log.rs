@@ -1,12 +1,12 @@
 //! `apex log`: the entries of a shard, as lines; with `--follow` also those to come.
 
 use apex_client::link::LinkError;
-use apex_core::bytes::Bytes;
-use apex_core::ids::{Seq, Shard};
-use apex_core::model::entry::{Entry, MetaOp, Op};
-use apex_core::protocol::v2::{Answer, ClientMessage, Query};
-use apex_core::protocol::wire::decode_entry;
-use apex_core::replica::client::{Client, ClientEvent};
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{Seq, Shard};
+use apex_replica::model::entry::{Entry, MetaOp, Op};
+use apex_replica::protocol::v2::{Answer, ClientMessage, Query};
+use apex_replica::protocol::wire::decode_entry;
+use apex_replica::replica::client::{Client, ClientEvent};
 use serde::Serialize;
 
 use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
@@ -230,8 +230,8 @@ fn clip(mut text: String) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{AttachmentId, Epoch, ProposalId};
-    use apex_core::model::entry::{BufferOp, Origin};
+    use apex_replica::ids::{AttachmentId, Epoch, ProposalId};
+    use apex_replica::model::entry::{BufferOp, Origin};
 
     fn entry(op: BufferOp) -> Entry {
         Entry {

@@ -1,7 +1,7 @@
 //! Finds the buffer that a command-line argument names, through any path to its file.
 
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{Answer, BufferInfo};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{Answer, BufferInfo};
 
 use crate::ask::{Asker, Context, find_buffer};
 use crate::error::CliError;

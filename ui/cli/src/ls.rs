@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use apex_core::ids::SERVER;
-use apex_core::model::registry::RegistryOp;
-use apex_core::protocol::v2::{BufferInfo, SessionInfo};
+use apex_replica::ids::SERVER;
+use apex_replica::model::registry::RegistryOp;
+use apex_replica::protocol::v2::{BufferInfo, SessionInfo};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -243,8 +243,8 @@ fn count(number: u64, noun: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{AttachmentId, BufferId, SessionId, Version};
-    use apex_core::model::entry::AttachmentKind;
+    use apex_replica::ids::{AttachmentId, BufferId, SessionId, Version};
+    use apex_replica::model::entry::AttachmentKind;
 
     fn sessions() -> Vec<SessionInfo> {
         let id = SessionId("00000000-0000-0000-0000-000000000007".parse().unwrap());

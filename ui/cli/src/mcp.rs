@@ -15,7 +15,7 @@ mod session;
 mod tools;
 mod versions;
 
-use apex_core::protocol::v2::extension::agent::Root;
+use apex_replica::protocol::v2::extension::agent::Root;
 use rmcp::model::{
     CallToolRequestParams, CallToolResponse, CallToolResult, Implementation, ListToolsResult,
     PaginatedRequestParams, ServerCapabilities, ServerConfig, Tool,

@@ -1,6 +1,6 @@
 //! `apex new`: makes a session, which the daemon lays out, on the working directory.
 
-use apex_core::protocol::v2::ClientMessage;
+use apex_replica::protocol::v2::ClientMessage;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -1,7 +1,7 @@
 //! `apex notify`: tells the user of a session something.
 
-use apex_core::ids::NoticeId;
-use apex_core::model::entry::MetaOp;
+use apex_replica::ids::NoticeId;
+use apex_replica::model::entry::MetaOp;
 
 use crate::ask::Context;
 use crate::error::CliError;

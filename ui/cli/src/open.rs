@@ -2,9 +2,9 @@
 
 use std::ffi::OsString;
 
-use apex_core::ids::BufferId;
-use apex_core::model::proposal::Change;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::BufferId;
+use apex_replica::model::proposal::Change;
+use apex_replica::text::{Span, Text};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::io::{self, BufWriter, IsTerminal as _, Stdout, Write};
 
-use apex_core::text::{encode, escaped_byte};
+use apex_replica::text::{encode, escaped_byte};
 use serde::Serialize;
 
 use crate::error::CliError;

@@ -8,7 +8,7 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 use apex_client::path::{name_of, path_of};
-use apex_core::sam::address;
+use apex_replica::sam::address;
 use clap::builder::{OsStringValueParser, TypedValueParser};
 
 use crate::error::CliError;

@@ -2,9 +2,9 @@
 
 use apex_client::link::LinkError;
 use apex_config::settings;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -7,11 +7,11 @@ use std::os::unix::net::UnixStream;
 
 use apex_client::link::start::{Launch, connect_or_start};
 use apex_client::link::{LinkError, connect_bare, login, require_read_only};
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::Features;
-use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::extension::{ClientFrame, Request};
-use apex_core::protocol::wire::{PreambleReader, encode_client_frame};
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::extension::{ClientFrame, Request};
+use apex_replica::protocol::wire::{PreambleReader, encode_client_frame};
 use apex_ui_model::handshake::Handshake;
 use rustix::fs::{Mode, RawMode};
 use rustix::process::umask;
@@ -159,8 +159,8 @@ fn pass(mut from: impl Read, mut to: impl Write) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::protocol::features::BUILD_SUFFIX;
-    use apex_core::protocol::wire::{Preamble, encode_features};
+    use apex_replica::protocol::features::BUILD_SUFFIX;
+    use apex_replica::protocol::wire::{Preamble, encode_features};
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! `apex rename`: gives a session another name.
 
-use apex_core::protocol::v2::ClientMessage;
+use apex_replica::protocol::v2::ClientMessage;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -5,11 +5,11 @@ use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{SERVER, Seq, Shard};
-use apex_core::journal::{Exported, Source, salvage};
-use apex_core::replica::client::hashes_of;
-use apex_core::replica::node::Node;
-use apex_core::replica::replay::replay;
+use apex_replica::ids::{SERVER, Seq, Shard};
+use apex_replica::journal::{Exported, Source, salvage};
+use apex_replica::replica::client::hashes_of;
+use apex_replica::replica::node::Node;
+use apex_replica::replica::replay::replay;
 
 use crate::error::CliError;
 use crate::hash::Hashes;
@@ -57,7 +57,7 @@ pub(super) fn run(arguments: &Arguments, output: &mut Output) -> Result<(), CliE
         return hashes.print(arguments.json, output);
     };
     if let Some(buffer) = node.state().buffer(buffer) {
-        let charset = apex_core::model::format::charset_of(buffer);
+        let charset = apex_replica::model::format::charset_of(buffer);
         if charset.setting().is_some()
             && let Ok(bytes) = charset.encode(buffer.text())
         {
@@ -144,7 +144,7 @@ impl Source for There {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::BufferId;
+    use apex_replica::ids::BufferId;
 
     #[test]
     fn an_entry_is_named_as_the_log_prints_it() {

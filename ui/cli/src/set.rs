@@ -2,7 +2,7 @@
 
 use apex_client::client::themes;
 use apex_config::settings;
-use apex_core::model::entry::MetaOp;
+use apex_replica::model::entry::MetaOp;
 
 use crate::ask::Context;
 use crate::error::CliError;

@@ -1,7 +1,7 @@
 //! `apex status`: how the daemon, its sessions and its tools do.
 
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::v2::{
     Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo,
 };
 use serde::Serialize;
@@ -218,8 +218,8 @@ pub(super) const fn kind_name(kind: AttachmentKind) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{AttachmentId, SessionId};
-    use apex_core::protocol::v2::QueueFigures;
+    use apex_replica::ids::{AttachmentId, SessionId};
+    use apex_replica::protocol::v2::QueueFigures;
 
     fn figures() -> Figures {
         let attachment = |id, kind, name: &str, queue| AttachmentFigures {

@@ -7,16 +7,16 @@ use std::io::Read as _;
 use std::os::unix::ffi::OsStringExt as _;
 
 use apex_client::path::name_of;
-use apex_core::ids::{SERVER, Shard, TermId, ViewId, WindowId};
-use apex_core::limits;
-use apex_core::model::proposal::Change;
-use apex_core::model::term::{SIZE_MAX, Term, mode};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::terminal::Input;
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
-use apex_core::replica::windows;
-use apex_core::text::Span;
-use apex_core::text::name::quote;
+use apex_replica::ids::{SERVER, Shard, TermId, ViewId, WindowId};
+use apex_replica::limits;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::term::{SIZE_MAX, Term, mode};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::terminal::Input;
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_replica::replica::windows;
+use apex_replica::text::Span;
+use apex_replica::text::name::quote;
 use apex_ui_model::input::key::{Code, Key};
 use serde_json::{Value, json};
 

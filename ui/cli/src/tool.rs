@@ -15,7 +15,7 @@ use std::ffi::{OsStr, OsString};
 
 use std::path::{Path, PathBuf};
 
-use apex_core::protocol::v2::{Answer, ClientMessage, Query, ToolOrder};
+use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolOrder};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -1,6 +1,6 @@
 //! `apex tools`: the tools, what happened to each, and what will happen next.
 
-use apex_core::protocol::v2::{Answer, Query, ToolInfo};
+use apex_replica::protocol::v2::{Answer, Query, ToolInfo};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};
@@ -122,7 +122,7 @@ fn text(tools: &[ToolInfo]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use apex_core::ids::{AttachmentId, SessionId};
+    use apex_replica::ids::{AttachmentId, SessionId};
 
     fn tool() -> ToolInfo {
         let session = SessionId("00000000-0000-0000-0000-000000000007".parse().unwrap());

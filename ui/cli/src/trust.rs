@@ -1,9 +1,9 @@
 //! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
 
-use apex_core::model::access::{Access, AccessKind};
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::trust::Action;
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::trust::Action;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use apex_client::keep::state_dir;
-use apex_core::model::records::Setting;
-use apex_core::protocol::v2::ClientMessage;
+use apex_replica::model::records::Setting;
+use apex_replica::protocol::v2::ClientMessage;
 use apex_ui_model::input::Input;
 
 use crate::ask::{Asker, Context, Missing};

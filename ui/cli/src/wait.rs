@@ -5,14 +5,14 @@ mod temporary;
 
 use std::io::{self, IsTerminal as _};
 
-use apex_core::ids::{BufferId, SERVER};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{AttachmentKind, SaveCause};
-use apex_core::model::records::AWAITED;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::replica::node::Node;
-use apex_core::replica::windows;
-use apex_core::text::name::list;
+use apex_replica::ids::{BufferId, SERVER};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{AttachmentKind, SaveCause};
+use apex_replica::model::records::AWAITED;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::windows;
+use apex_replica::text::name::list;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

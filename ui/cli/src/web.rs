@@ -12,8 +12,8 @@ use std::io;
 use apex_client::client::keys;
 use apex_client::config;
 use apex_client::path::name_of;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_gateway_control::{Answer, Directory, Request};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::ask::Context;
 use crate::error::CliError;

@@ -13,8 +13,8 @@ pub mod themes;
 use std::io;
 use std::time::Duration;
 
-use apex_core::ids::Millis;
-use apex_core::protocol::v2::Hello;
+use apex_replica::ids::Millis;
+use apex_replica::protocol::v2::Hello;
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::Progress;
 use apex_ui_model::shutdown::{Cleanup, Shutdown};

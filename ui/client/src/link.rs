@@ -14,12 +14,12 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::{Feature, Features, HEARTBEAT};
-use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
-use apex_core::protocol::wire::{self, Frames, Preamble, WireError};
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::{Feature, Features, HEARTBEAT};
+use apex_replica::protocol::v2::extension::{self, ClientFrame, Request};
+use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_replica::protocol::wire::{self, Frames, Preamble, WireError};
+use apex_replica::timeouts::Deadline;
 use apex_ui_model::handshake::Handshake;
 use tokio::io::Interest;
 use tokio::net::UnixStream;
@@ -445,7 +445,7 @@ mod tests {
     use super::runtime::Surroundings;
     use super::scratch::Scratch;
     use super::*;
-    use apex_core::protocol::v2::Query;
+    use apex_replica::protocol::v2::Query;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixListener;
 

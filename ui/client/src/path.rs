@@ -5,7 +5,7 @@ use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::PathBuf;
 
-use apex_core::text::{Decoder, encode};
+use apex_replica::text::{Decoder, encode};
 
 /// Returns the name for a path or an argument. Valid UTF-8 is kept as it is, so that a script can
 /// pass back a name that it read from `--json` output.

@@ -66,13 +66,13 @@ mod waits;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::exec;
-use apex_core::ids::{Millis, RequestId};
-use apex_core::model::buffer::Buffer;
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
-use apex_core::replica::client::{Client, ClientEvent};
+use apex_commands::exec;
+use apex_replica::ids::{Millis, RequestId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_replica::replica::client::{Client, ClientEvent};
 
 pub use self::actions::default_keymap;
 use self::bindings::Bindings;

@@ -1,7 +1,7 @@
 //! When to reconnect to the daemon, and whether to start one.
 
-use apex_core::ids::Millis;
-use apex_core::protocol::v2::ServerMessage;
+use apex_replica::ids::Millis;
+use apex_replica::protocol::v2::ServerMessage;
 
 /// The delay before the first attempt. Each failure doubles it.
 const DELAY_MIN_MS: u64 = 50;

@@ -1,7 +1,7 @@
 //! The start of a connection: the daemon's preamble and features, and the client's answer.
 
-use apex_core::protocol::features::Features;
-use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
 
 /// Reads the daemon's first bytes. The client sends nothing meanwhile, because a remote shell's
 /// start-up files could read it.

@@ -4,8 +4,8 @@
 //! upload, the daemon repeats its answer to the first ping. Silence is counted in beats, which
 //! leaves out the time in which the UI was suspended or busy.
 
-use apex_core::ids::Millis;
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::Millis;
+use apex_replica::timeouts::Deadline;
 
 /// The time between two beats. `ui/web/page/connection.ts` has a copy.
 pub const INTERVAL_MS: u64 = 2000;

@@ -3,7 +3,7 @@
 //! Pure functions from weights and a size to rectangles. Nothing here knows texts (see [`wrap`]),
 //! the session or the terminal.
 
-use apex_core::ids::{ColumnId, ViewId, WindowId};
+use apex_replica::ids::{ColumnId, ViewId, WindowId};
 
 pub(crate) mod differences;
 pub(crate) mod docks;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use apex_core::editing::markdown::Prose;
+use apex_editing::markdown::Prose;
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag, TagEnd};
 
 const OPTIONS: Options = Options::ENABLE_TABLES

@@ -3,10 +3,10 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::Millis;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::Millis;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
+use apex_replica::timeouts::Deadline;
 
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;

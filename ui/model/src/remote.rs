@@ -3,7 +3,7 @@
 use std::num::NonZeroU16;
 use std::str::FromStr;
 
-use apex_core::bytes::Bytes;
+use apex_replica::bytes::Bytes;
 
 /// The subcommands that `--ssh` refuses, because they concern the machine that they run on.
 const LOCAL_COMMANDS: [&str; 7] = [

@@ -1,7 +1,7 @@
 //! The last steps of a UI, and its final message.
 
-use apex_core::ids::Millis;
-use apex_core::model::buffer::Buffer;
+use apex_replica::ids::Millis;
+use apex_replica::model::buffer::Buffer;
 
 /// What a front end must do before it exits: flush the connection, save the sole copies and close
 /// the spool. It then shows [`Self::message`].

@@ -10,16 +10,16 @@ mod typed;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
-use apex_core::model::entry::{BufferOp, Entry, Op};
-use apex_core::protocol::v2::Query;
-use apex_core::protocol::wire::{WireError, decode_entry, encode_entry};
-use apex_core::replica::client::Client;
-use apex_core::replica::draft::stored::{Stored, Writer};
-use apex_core::replica::node::Node;
-use apex_core::text::Text;
-use apex_core::text::edit::difference;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
+use apex_replica::model::entry::{BufferOp, Entry, Op};
+use apex_replica::protocol::v2::Query;
+use apex_replica::protocol::wire::{WireError, decode_entry, encode_entry};
+use apex_replica::replica::client::Client;
+use apex_replica::replica::draft::stored::{Stored, Writer};
+use apex_replica::replica::node::Node;
+use apex_replica::text::Text;
+use apex_replica::text::edit::difference;
 
 pub use self::frame::Frame;
 use self::typed::Typed;

@@ -4,8 +4,8 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::WindowId;
-use apex_core::model::state::State;
+use apex_replica::ids::WindowId;
+use apex_replica::model::state::State;
 
 use crate::layout::{ColumnSpec, FULL_WEIGHT, Screen, Size, WindowSpec, arrange};
 

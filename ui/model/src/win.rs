@@ -3,10 +3,10 @@
 //! `apex win` publishes its input mode in a session setting. The UI sends keys in an extension
 //! request, which the daemon relays without logging it.
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{Seq, WindowId};
-use apex_core::model::meta::Meta;
-use apex_core::model::records::WIN_INPUT;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{Seq, WindowId};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::WIN_INPUT;
 use serde::{Deserialize, Serialize};
 
 /// Where typing in a `win` window goes.

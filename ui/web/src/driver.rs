@@ -2,13 +2,13 @@
 
 use std::collections::VecDeque;
 
-use apex_core::exec::Job;
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::{Feature, HEARTBEAT};
-use apex_core::protocol::v2::extension::feed::Delivery;
-use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::protocol::wire::WireError;
+use apex_commands::exec::Job;
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::{Feature, HEARTBEAT};
+use apex_replica::protocol::v2::extension::feed::Delivery;
+use apex_replica::protocol::v2::extension::{self, ClientFrame, Request};
+use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::protocol::wire::WireError;
 use apex_ui_model::handshake::Handshake;
 use apex_ui_model::heartbeat::Heartbeat;
 use apex_ui_model::input::Buttons;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::model::term::attribute;
+use apex_replica::model::term::attribute;
 use apex_ui_model::browser::parts::{Area, Controls};
 use apex_ui_model::theme::rgb::Rgb;
 use apex_ui_model::theme::scheme::{Scheme, to_rgb};

@@ -1,7 +1,7 @@
 //! The functions that `ui/web/page/module.ts` provides.
 #![expect(unsafe_code, reason = "declaring an import is unsafe")]
 
-use apex_core::ids::Millis;
+use apex_replica::ids::Millis;
 
 // SAFETY: the page implements these signatures, and writes to no memory in them.
 #[link(wasm_import_module = "page")]

@@ -1,9 +1,9 @@
 //! The protocol's state of the connection. The page owns the socket.
 
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::ClientFrame;
-use apex_core::protocol::wire::{self, Frames, WireError};
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::v2::extension::ClientFrame;
+use apex_replica::protocol::wire::{self, Frames, WireError};
 use apex_ui_model::handshake::Handshake;
 
 #[derive(Debug, Default)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 use apex_ui_model::browser::parts::Area;
 use apex_ui_model::{Embed, Media};
 use serde::Serialize;

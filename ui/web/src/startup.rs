@@ -6,12 +6,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::ids::RequestId;
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{
+use apex_replica::ids::RequestId;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, Hello, Query, ServerMessage, SessionInfo, SessionName, Takeover,
 };
-use apex_core::protocol::wire::WireError;
+use apex_replica::protocol::wire::WireError;
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::{Progress, Stage};
 use apex_ui_model::spool::Recording;
@@ -155,6 +155,6 @@ fn offer(path: &str, spool: &Recording) -> Option<Output> {
     let entries: Vec<_> = spool.typed().into_iter().map(entry).collect();
     (!entries.is_empty()).then(|| Output::ForeignSpool {
         path: path.into(),
-        bytes: apex_core::text::encode(&entries.concat()),
+        bytes: apex_replica::text::encode(&entries.concat()),
     })
 }

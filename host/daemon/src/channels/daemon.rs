@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::SessionId;
-use apex_core::protocol::request::DaemonRequest;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
+use apex_replica::ids::SessionId;
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::reply::{Reply, Response};

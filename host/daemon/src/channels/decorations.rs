@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::decoration::{Layer, LayerId, Viewport};
-use apex_core::replica::node::Node;
-use apex_core::text::Span;
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::decoration::{Layer, LayerId, Viewport};
+use apex_replica::replica::node::Node;
+use apex_replica::text::Span;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 
 use crate::mailbox::Mailbox;

@@ -1,10 +1,10 @@
 //! Internal: the way back to a client: its connection, and the handle that answers one of its
 //! requests.
 
-use apex_core::ids::{AttachmentId, ConnectionId, RequestId, SERVER};
-use apex_core::protocol::event::Event;
-use apex_core::protocol::v2::adapter::{self, NO_REPLY};
-use apex_core::protocol::v2::{Answer, ErrorMessage, ServerMessage};
+use apex_replica::ids::{AttachmentId, ConnectionId, RequestId, SERVER};
+use apex_replica::protocol::event::Event;
+use apex_replica::protocol::v2::adapter::{self, NO_REPLY};
+use apex_replica::protocol::v2::{Answer, ErrorMessage, ServerMessage};
 
 use crate::channels::send_queue::SendQueue;
 use crate::mailbox::Mailbox;

@@ -11,10 +11,10 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use apex_core::limits;
-use apex_core::model::state::snapshot::Snapshot;
-use apex_core::protocol::v2::{Answer, QueueFigures, ServerMessage};
-use apex_core::protocol::wire;
+use apex_replica::limits;
+use apex_replica::model::state::snapshot::Snapshot;
+use apex_replica::protocol::v2::{Answer, QueueFigures, ServerMessage};
+use apex_replica::protocol::wire;
 use tokio::sync::Notify;
 
 use crate::config::OUTLET_LEN_MAX;
@@ -372,9 +372,9 @@ mod tests {
     use std::task::{Context, Waker};
 
     use super::*;
-    use apex_core::ids::{BufferId, Epoch, ProposalId, RequestId, SERVER, Shard};
-    use apex_core::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
-    use apex_core::model::state::State;
+    use apex_replica::ids::{BufferId, Epoch, ProposalId, RequestId, SERVER, Shard};
+    use apex_replica::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op};
+    use apex_replica::model::state::State;
 
     fn run<F: Future>(future: F) -> F::Output {
         tokio::runtime::Builder::new_current_thread()

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::SyncSender;
 
-use apex_core::ids::{ConnectionId, Millis, SessionId};
-use apex_core::model::state::State;
-use apex_core::protocol::features::Features;
-use apex_core::protocol::request::Request;
-use apex_core::protocol::v2::{
+use apex_replica::ids::{ConnectionId, Millis, SessionId};
+use apex_replica::model::state::State;
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, SessionFigures, SessionInfo,
 };
-use apex_core::replica::viewer::ViewerRequest;
+use apex_replica::replica::viewer::ViewerRequest;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::reply::{Peer, Reply};

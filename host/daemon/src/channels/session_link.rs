@@ -3,8 +3,8 @@
 //! Each hosted tool has a connection of its own, sends `Hello`, and then behaves like a client on a
 //! socket. Its replies arrive in the tool host's queue.
 
-use apex_core::ids::{ConnectionId, SessionId};
-use apex_core::protocol::v2::ClientMessage;
+use apex_replica::ids::{ConnectionId, SessionId};
+use apex_replica::protocol::v2::ClientMessage;
 use tokio::sync::mpsc::UnboundedReceiver;
 use uuid::Uuid;
 

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{BufferId, Seq, Shard};
-use apex_core::log::{Record, SharedRecord};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferOp, Op};
-use apex_core::model::state::State;
+use apex_replica::ids::{BufferId, Seq, Shard};
+use apex_replica::log::{Record, SharedRecord};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferOp, Op};
+use apex_replica::model::state::State;
 
 use crate::lock::lock;
 

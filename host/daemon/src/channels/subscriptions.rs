@@ -1,7 +1,7 @@
 //! The table of clients that have asked for events.
 
-use apex_core::ids::ConnectionId;
-use apex_core::protocol::event::Topic;
+use apex_replica::ids::ConnectionId;
+use apex_replica::protocol::event::Topic;
 
 use super::reply::Reply;
 

@@ -4,18 +4,18 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId};
-use apex_core::limits::APPEND_LEN_MAX;
-use apex_core::model::decoration::{Layer, LayerId};
-use apex_core::model::entry::Exec;
-use apex_core::model::state::State;
-use apex_core::protocol::event::Event;
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::extension::call::{Origin, Step};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::{ServerMessage, adapter};
-use apex_core::small_map::SmallMap;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{AttachmentId, BufferId, ExecId, RequestId};
+use apex_replica::limits::APPEND_LEN_MAX;
+use apex_replica::model::decoration::{Layer, LayerId};
+use apex_replica::model::entry::Exec;
+use apex_replica::model::state::State;
+use apex_replica::protocol::event::Event;
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::extension::call::{Origin, Step};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::{ServerMessage, adapter};
+use apex_replica::small_map::SmallMap;
 use tokio::sync::Notify;
 
 use crate::channels::decorations::{Exchange, Update};
@@ -431,11 +431,11 @@ impl Drop for Port {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{Version, ViewId};
-    use apex_core::model::decoration::{Item, Kind};
-    use apex_core::protocol::v2::extension::overlay::{Event, Update};
-    use apex_core::protocol::wire::Frames;
-    use apex_core::text::Span;
+    use apex_replica::ids::{Version, ViewId};
+    use apex_replica::model::decoration::{Item, Kind};
+    use apex_replica::protocol::v2::extension::overlay::{Event, Update};
+    use apex_replica::protocol::wire::Frames;
+    use apex_replica::text::Span;
 
     use super::*;
 
@@ -489,7 +489,7 @@ mod tests {
     #[tokio::test]
     async fn a_viewer_gets_only_public_decorations_and_reaches_no_tool() {
         let (channel, queue) = (Channel::default(), SendQueue::new());
-        let viewer = AttachmentId::of_viewer(apex_core::ids::ConnectionId::new(1));
+        let viewer = AttachmentId::of_viewer(apex_replica::ids::ConnectionId::new(1));
         let port = channel.connect(TOOL);
         let layer = |buffer| LayerId {
             buffer: BufferId::new(buffer),

@@ -11,11 +11,11 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use apex_core::ids::{ConnectionId, SessionId};
-use apex_core::log::SharedRecord;
-use apex_core::model::meta::Grant;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{
+use apex_replica::ids::{ConnectionId, SessionId};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::meta::Grant;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{
     Answer, ErrorMessage, Mark, ServerMessage, ToolInfo, ToolLoad, ToolOrder,
 };
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};

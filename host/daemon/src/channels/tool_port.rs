@@ -6,11 +6,11 @@
 use std::sync::mpsc::sync_channel;
 use std::time::Duration;
 
-use apex_core::ids::{ConnectionId, RequestId};
-use apex_core::model::state::State;
-use apex_core::protocol::request::Request;
-use apex_core::protocol::v2::adapter::NO_REPLY;
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::{ConnectionId, RequestId};
+use apex_replica::model::state::State;
+use apex_replica::protocol::request::Request;
+use apex_replica::protocol::v2::adapter::NO_REPLY;
+use apex_replica::timeouts::Deadline;
 
 use super::reply::{Peer, Reply};
 use super::session::{Input, SessionHandle};

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::BufferId;
+use apex_replica::ids::BufferId;
 
 use crate::lock::lock;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{RequestId, SessionId};
-use apex_core::protocol::request::DaemonRequest;
-use apex_core::protocol::v2::{ErrorMessage, Query, SessionName, ToolOrder, extension};
+use apex_replica::ids::{RequestId, SessionId};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::v2::{ErrorMessage, Query, SessionName, ToolOrder, extension};
 use tokio::sync::{mpsc, oneshot};
 
 use super::seam::{self, Asker, ConnectionIds, SessionInput};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use apex_core::journal::Checkpoint;
-pub use apex_core::journal::Found;
 use apex_history::service::History;
+use apex_replica::journal::Checkpoint;
+pub use apex_replica::journal::Found;
 use tokio::sync::oneshot;
 
 use self::directory::{Directory, DirectoryError, Held};
@@ -24,7 +24,7 @@ pub mod directory {
 /// # Errors
 /// It cannot be read, or is damaged.
 pub fn read(dir: &Path) -> Result<Found, KeepError> {
-    apex_core::journal::recover(&Directory::at(dir))
+    apex_replica::journal::recover(&Directory::at(dir))
 }
 
 #[doc(hidden)]
@@ -66,8 +66,8 @@ impl Keeper {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{Incarnation, SessionId};
-    use apex_core::replica::authority::{Authority, Genesis};
+    use apex_replica::ids::{Incarnation, SessionId};
+    use apex_replica::replica::authority::{Authority, Genesis};
 
     use super::*;
     use crate::storage::disk::testing::TempDir;
@@ -79,7 +79,7 @@ mod tests {
             session: SessionId(id),
             incarnation: Incarnation(id),
             label: "old".into(),
-            limits: apex_core::model::entry::ApplyLimits::default(),
+            limits: apex_replica::model::entry::ApplyLimits::default(),
         });
         let checkpoint = authority.begin_journal();
         let upto = checkpoint.upto;

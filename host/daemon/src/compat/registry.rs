@@ -1,8 +1,8 @@
 //! The released `registry` module: the list of sessions, with its own list of followers.
 
-use apex_core::ids::{RequestId, SessionId};
-use apex_core::model::registry::{Registry, RegistryError, RegistryOp};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::ids::{RequestId, SessionId};
+use apex_replica::model::registry::{Registry, RegistryError, RegistryOp};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use super::seam::Asker;
 

@@ -1,10 +1,10 @@
 //! Turns a request back into its released message, for a session that the caller implements.
 
-use apex_core::ids::SERVER;
-use apex_core::protocol::request::{
+use apex_replica::ids::SERVER;
+use apex_replica::protocol::request::{
     FileRequest, Inspection, ProcessRequest, Request, Save, TerminalRequest,
 };
-use apex_core::protocol::v2::{ClientMessage, Query, extension};
+use apex_replica::protocol::v2::{ClientMessage, Query, extension};
 
 use crate::channels::reply::Reply;
 

@@ -3,14 +3,14 @@
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::PathBuf;
 
-use apex_core::ids::{
+use apex_replica::ids::{
     BufferId, ConnectionId, Millis, ProcessId, RequestId, SessionId, TermId, Version,
 };
-use apex_core::protocol::v2::extension::ClientFrame;
-use apex_core::protocol::v2::{
+use apex_replica::protocol::v2::extension::ClientFrame;
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Query, ServerMessage, SessionFigures, SessionInfo, adapter,
 };
-use apex_core::text::edit::Splice;
+use apex_replica::text::edit::Splice;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::requests;

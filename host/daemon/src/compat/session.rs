@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use apex_core::ids::{Incarnation, SessionId};
-use apex_core::replica::authority::{Authority, RecoverError};
+use apex_replica::ids::{Incarnation, SessionId};
+use apex_replica::replica::authority::{Authority, RecoverError};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
@@ -76,7 +76,7 @@ pub fn start(config: SessionConfig) -> Started {
 /// The journal does not hold a session.
 pub fn start_kept(
     config: SessionConfig,
-    found: apex_core::journal::Found,
+    found: apex_replica::journal::Found,
 ) -> Result<(String, Started), RecoverError> {
     let incarnation = Incarnation(uuid::Uuid::new_v4());
     let authority = Authority::recover(found.kept.clone(), incarnation, config.clock.now())?;

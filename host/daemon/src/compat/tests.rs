@@ -1,10 +1,10 @@
 //! A program that assembles its own daemon from the released parts still works.
 
-use apex_core::ids::RequestId;
-use apex_core::protocol::v2::{
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Query, ServerMessage, SessionName,
 };
-use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader};
+use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::sync::{mpsc, oneshot};
@@ -73,7 +73,7 @@ async fn a_connection_reaches_the_callers_daemon_and_session() {
         panic!("the connection did not look for the session");
     };
     let (inputs, mut queue) = mpsc::channel(1);
-    let session = apex_core::ids::SessionId(uuid::Uuid::nil());
+    let session = apex_replica::ids::SessionId(uuid::Uuid::nil());
     reply.send(Ok(SessionDoor { session, inputs })).unwrap();
     let Some(SessionInput::Query {
         asker,

@@ -8,7 +8,7 @@ use std::os::unix::fs::{FileTypeExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use apex_core::ids::SessionId;
+use apex_replica::ids::SessionId;
 
 use crate::config::SOCKET_PATH_LEN_MAX;
 

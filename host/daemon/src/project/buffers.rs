@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use apex_core::model::state::State;
-use apex_core::text::Text;
+use apex_replica::model::state::State;
+use apex_replica::text::Text;
 
 use crate::storage::files::{name_of, paths};
 

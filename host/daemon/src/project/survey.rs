@@ -6,11 +6,11 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use apex_core::sort::Sort;
 use apex_history::apply::host::Survey;
 use apex_history::model::paths::Paths;
 use apex_history::model::stamp::{MODE_MASK, Stamp};
 use apex_history::model::tree::{DEPTH_MAX, Entry, Gap, Kind, Source, Tree};
+use apex_replica::sort::Sort;
 use apex_sys::project::VCS_MARKERS;
 use rayon::prelude::*;
 

@@ -2,9 +2,9 @@
 
 use std::process::Stdio;
 
-use apex_core::protocol::v2::extension::catalogue::{CatalogueRequest, Listing};
-use apex_core::protocol::v2::extension::{UPGRADE_COMMAND, payload};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::extension::catalogue::{CatalogueRequest, Listing};
+use apex_replica::protocol::v2::extension::{UPGRADE_COMMAND, payload};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use tokio::process::Command;
 
 use crate::channels::tool_host::ToolHandle;

@@ -5,16 +5,16 @@
 use std::io::Write as _;
 use std::time::Duration;
 
-use apex_core::ids::{ConnectionId, RequestId};
-use apex_core::protocol::event::Topic;
-use apex_core::protocol::features::{self, Features};
-use apex_core::protocol::request::{Request, TerminalRequest};
-use apex_core::protocol::v2::extension::ClientFrame;
-use apex_core::protocol::v2::{
+use apex_replica::ids::{ConnectionId, RequestId};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::features::{self, Features};
+use apex_replica::protocol::request::{Request, TerminalRequest};
+use apex_replica::protocol::v2::extension::ClientFrame;
+use apex_replica::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, adapter, extension,
 };
-use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
-use apex_core::timeouts::Deadline;
+use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_replica::timeouts::Deadline;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};

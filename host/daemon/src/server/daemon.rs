@@ -7,11 +7,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use apex_core::ids::{Millis, SessionId};
-use apex_core::protocol::request::DaemonRequest;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension};
-use apex_core::replica::authority::Authority;
-use apex_core::sort::Sort;
+use apex_replica::ids::{Millis, SessionId};
+use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::v2::{
+    Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension,
+};
+use apex_replica::replica::authority::Authority;
+use apex_replica::sort::Sort;
 use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep_until, timeout};

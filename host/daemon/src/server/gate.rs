@@ -2,8 +2,8 @@
 
 use std::io;
 
-use apex_core::ids::Millis;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::ids::Millis;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use rustix::process::{Resource, getrlimit};
 
 use crate::clock::Clock;

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use apex_core::ids::{Incarnation, Millis, SessionId};
-use apex_core::journal::{ExportError, Exported, salvage};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::replica::authority::Authority;
+use apex_replica::ids::{Incarnation, Millis, SessionId};
+use apex_replica::journal::{ExportError, Exported, salvage};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::replica::authority::Authority;
 
 use crate::storage::journal::directory::Directory;
 

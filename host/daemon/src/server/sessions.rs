@@ -1,13 +1,13 @@
 //! The daemon's table of running sessions, and the clients that subscribe to it.
 
-use apex_core::ids::{Millis, SessionId};
-use apex_core::limits;
-use apex_core::model::registry::{Registry, RegistryOp};
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
-use apex_core::small_map::SmallMap;
-use apex_core::sort::Sort;
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::{Millis, SessionId};
+use apex_replica::limits;
+use apex_replica::model::registry::{Registry, RegistryOp};
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
+use apex_replica::small_map::SmallMap;
+use apex_replica::sort::Sort;
+use apex_replica::timeouts::Deadline;
 use tokio::time::timeout_at;
 
 use crate::channels::reply::{Peer, Reply};

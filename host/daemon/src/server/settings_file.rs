@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use apex_config::{settings, settings_file};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_sys::private;
 use tokio::sync::oneshot;
 

@@ -3,13 +3,13 @@
 //! This has no handle to the daemon, and gives its session only what [`admit`] allows. Each frame
 //! costs time in which the socket is not read, so a viewer that floods delays only itself.
 
-use apex_core::ids::{AttachmentId, ConnectionId, Millis, RequestId};
-use apex_core::protocol::v2::adapter::NO_REPLY;
-use apex_core::protocol::v2::extension::ClientFrame;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage};
-use apex_core::protocol::wire::Frames;
-use apex_core::replica::viewer::{ViewerRequest, admit};
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::{AttachmentId, ConnectionId, Millis, RequestId};
+use apex_replica::protocol::v2::adapter::NO_REPLY;
+use apex_replica::protocol::v2::extension::ClientFrame;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage};
+use apex_replica::protocol::wire::Frames;
+use apex_replica::replica::viewer::{ViewerRequest, admit};
+use apex_replica::timeouts::Deadline;
 use tokio::io::AsyncReadExt as _;
 use tokio::net::unix::OwnedReadHalf;
 use tokio::sync::Notify;

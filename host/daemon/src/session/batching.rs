@@ -9,9 +9,9 @@
 //! 4. So is an empty proposal. It separates a UI's grants from the next UI's request; a UI that got
 //!    both in one message would release the leases before it could use them.
 
-use apex_core::ids::ConnectionId;
-use apex_core::protocol::v2::{AckMark, ClientMessage, ServerMessage};
-use apex_core::replica::authority::Output;
+use apex_replica::ids::ConnectionId;
+use apex_replica::protocol::v2::{AckMark, ClientMessage, ServerMessage};
+use apex_replica::replica::authority::Output;
 
 /// Returns whether a message's effects may be delivered together with those of the next.
 pub(super) const fn is_batched(message: &ClientMessage) -> bool {
@@ -107,11 +107,11 @@ fn join(marks: &mut Vec<AckMark>, mark: AckMark) {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::bytes::Bytes;
-    use apex_core::ids::{Epoch, ProposalId, SERVER, Seq, Shard};
-    use apex_core::log::{Record, SharedRecord};
-    use apex_core::model::entry::{ChainHash, Entry, MetaOp, Op};
-    use apex_core::model::proposal::{Atomicity, Proposal};
+    use apex_replica::bytes::Bytes;
+    use apex_replica::ids::{Epoch, ProposalId, SERVER, Seq, Shard};
+    use apex_replica::log::{Record, SharedRecord};
+    use apex_replica::model::entry::{ChainHash, Entry, MetaOp, Op};
+    use apex_replica::model::proposal::{Atomicity, Proposal};
 
     use super::*;
 

@@ -1,9 +1,9 @@
 //! Finds the UI for which an `apex` command acts, from the environment of the program that ran it.
 
-use apex_core::ids::{AttachmentId, ConnectionId, RequestId, ViewId, WindowId};
-use apex_core::model::records::WIN_INPUT;
-use apex_core::protocol::v2::extension::cause::Cause;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{AttachmentId, ConnectionId, RequestId, ViewId, WindowId};
+use apex_replica::model::records::WIN_INPUT;
+use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::small_map::SmallMap;
 
 use super::context::Context;
 use super::services::terminals::Terminals;

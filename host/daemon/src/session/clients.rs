@@ -3,21 +3,21 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{ConnectionId, Millis, RequestId, Shard};
-use apex_core::limits;
-use apex_core::log::SharedRecord;
-use apex_core::model::state::State;
-use apex_core::model::state::snapshot::Snapshot;
-use apex_core::protocol::v2::extension::feed::FeedRequest;
-use apex_core::protocol::v2::{
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{ConnectionId, Millis, RequestId, Shard};
+use apex_replica::limits;
+use apex_replica::log::SharedRecord;
+use apex_replica::model::state::State;
+use apex_replica::model::state::snapshot::Snapshot;
+use apex_replica::protocol::v2::extension::feed::FeedRequest;
+use apex_replica::protocol::v2::{
     AttachmentFigures, ErrorCode, ErrorMessage, ServerMessage, SessionInfo, Welcome,
 };
-use apex_core::protocol::wire;
-use apex_core::replica::authority::{Authority, Output};
-use apex_core::replica::feed::Feed;
-use apex_core::small_map::SmallMap;
-use apex_core::timeouts::Deadline;
+use apex_replica::protocol::wire;
+use apex_replica::replica::authority::{Authority, Output};
+use apex_replica::replica::feed::Feed;
+use apex_replica::small_map::SmallMap;
+use apex_replica::timeouts::Deadline;
 
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::send_queue::SendQueue;

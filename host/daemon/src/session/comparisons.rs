@@ -1,11 +1,11 @@
 //! Opens and closes comparisons for any service, in the UI that caused the request.
 
-use apex_core::ids::{AttachmentId, BufferId, SERVER, Shard, ViewId};
-use apex_core::model::comparison::Mode;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::ErrorCode;
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
-use apex_core::replica::windows::comparisons;
+use apex_replica::ids::{AttachmentId, BufferId, SERVER, Shard, ViewId};
+use apex_replica::model::comparison::Mode;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::replica::windows::comparisons;
 
 use super::context::{Context, Then};
 use crate::channels::reply::Reply;

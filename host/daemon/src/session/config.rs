@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::journal::Kept;
+use apex_replica::journal::Kept;
 
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::tool_host::ToolHandle;

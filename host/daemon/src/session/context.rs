@@ -3,18 +3,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{BufferId, ConnectionId, Millis, ProposalId, SERVER};
-use apex_core::model::buffer::errors_name;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::{Change, Outcome};
-use apex_core::model::role::Role;
-use apex_core::model::state::State;
-use apex_core::protocol::event::Event;
-use apex_core::protocol::v2::extension::cause::Cause;
-use apex_core::protocol::v2::wording::Warning;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
-use apex_core::replica::authority::{Asker, Authority, Output};
-use apex_core::replica::private;
+use apex_replica::ids::{BufferId, ConnectionId, Millis, ProposalId, SERVER};
+use apex_replica::model::buffer::errors_name;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal::{Change, Outcome};
+use apex_replica::model::role::Role;
+use apex_replica::model::state::State;
+use apex_replica::protocol::event::Event;
+use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_replica::replica::authority::{Asker, Authority, Output};
+use apex_replica::replica::private;
 use tokio::sync::oneshot;
 
 use super::clients::Clients;
@@ -258,10 +258,10 @@ impl Context {
 /// Lets tests drive a service without a session or a socket.
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{Incarnation, RequestId, Secret, SessionId};
-    use apex_core::model::entry::{ApplyLimits, AttachmentKind};
-    use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-    use apex_core::replica::authority::Genesis;
+    use apex_replica::ids::{Incarnation, RequestId, Secret, SessionId};
+    use apex_replica::model::entry::{ApplyLimits, AttachmentKind};
+    use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+    use apex_replica::replica::authority::Genesis;
     use uuid::Uuid;
 
     use super::*;

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_core::replica::node::marks::Divergence;
+use apex_replica::replica::node::marks::Divergence;
 
 use crate::clock;
 use crate::config::DIVERGED_FILE_COUNT_MAX;
@@ -39,9 +39,9 @@ fn write(dir: &Path, divergence: &Divergence) -> io::Result<PathBuf> {
 mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
-    use apex_core::ids::{BufferId, SERVER, Seq, Shard};
-    use apex_core::model::entry::ChainHash;
-    use apex_core::protocol::v2::ShardHash;
+    use apex_replica::ids::{BufferId, SERVER, Seq, Shard};
+    use apex_replica::model::entry::ChainHash;
+    use apex_replica::protocol::v2::ShardHash;
 
     use super::*;
     use crate::storage::disk::testing::TempDir;

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use apex_core::protocol::request::{ProcessRequest, Request, TerminalRequest};
+use apex_replica::protocol::request::{ProcessRequest, Request, TerminalRequest};
 
 use crate::channels::reply::Reply;
 use crate::terminal::is_interactive_shell;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use apex_core::model::records::PLUMBING_RULE;
-use apex_core::model::rule::{Action, Rule};
-use apex_core::protocol::v2::wording::Warning;
+use apex_replica::model::records::PLUMBING_RULE;
+use apex_replica::model::rule::{Action, Rule};
+use apex_replica::protocol::v2::wording::Warning;
 use serde::Deserialize;
 use toml::Spanned;
 

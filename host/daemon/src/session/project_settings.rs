@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
-use apex_core::ids::{BufferId, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{BufferOp, MetaOp, Op};
-use apex_core::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
-use apex_core::model::state::Bookmark;
-use apex_core::protocol::v2::wording::Warning;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{BufferId, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{BufferOp, MetaOp, Op};
+use apex_replica::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
+use apex_replica::model::state::Bookmark;
+use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::small_map::SmallMap;
 use tokio::task::JoinHandle;
 
 use super::context::Context;

@@ -4,9 +4,9 @@ use std::fs::{Permissions, set_permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::model::state::State;
-use apex_core::sort::Sort;
-use apex_core::text::Text;
+use apex_replica::model::state::State;
+use apex_replica::sort::Sort;
+use apex_replica::text::Text;
 
 use crate::clock;
 use crate::storage::disk;

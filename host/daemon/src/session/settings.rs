@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use apex_config::settings_file::SettingsFile;
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{MetaOp, Op};
-use apex_core::model::records::{FROM_FILE, Setting};
-use apex_core::protocol::v2::wording::Warning;
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{MetaOp, Op};
+use apex_replica::model::records::{FROM_FILE, Setting};
+use apex_replica::protocol::v2::wording::Warning;
 
 use super::context::Context;
 use crate::project;

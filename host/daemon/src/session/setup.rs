@@ -1,10 +1,10 @@
 //! The first state of a new session.
 
-use apex_core::ids::{Incarnation, SessionId};
-use apex_core::model::entry::ApplyLimits;
-use apex_core::model::records::HOME_DIRECTORY;
-use apex_core::replica::authority::{Authority, Genesis};
-use apex_core::replica::windows;
+use apex_replica::ids::{Incarnation, SessionId};
+use apex_replica::model::entry::ApplyLimits;
+use apex_replica::model::records::HOME_DIRECTORY;
+use apex_replica::replica::authority::{Authority, Genesis};
+use apex_replica::replica::windows;
 use uuid::Uuid;
 
 use super::config::Config;

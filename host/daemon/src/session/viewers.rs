@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, ConnectionId};
-use apex_core::log::SharedRecord;
-use apex_core::protocol::v2::extension::presence::PresenceRequest;
-use apex_core::protocol::v2::{ErrorMessage, ServerMessage};
-use apex_core::protocol::wire;
-use apex_core::replica::viewer::{Redactor, ViewerRequest};
+use apex_replica::ids::{AttachmentId, ConnectionId};
+use apex_replica::log::SharedRecord;
+use apex_replica::protocol::v2::extension::presence::PresenceRequest;
+use apex_replica::protocol::v2::{ErrorMessage, ServerMessage};
+use apex_replica::protocol::wire;
+use apex_replica::replica::viewer::{Redactor, ViewerRequest};
 
 use super::clients::frames;
 use super::context::Context;

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::records::{AWAITED, Setting, UNSAVED_AFTER_WAIT, UNSAVED_BEFORE_WAIT};
-use apex_core::model::state::State;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::records::{AWAITED, Setting, UNSAVED_AFTER_WAIT, UNSAVED_BEFORE_WAIT};
+use apex_replica::model::state::State;
 
 use super::context::Context;
 

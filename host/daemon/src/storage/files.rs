@@ -10,9 +10,9 @@ pub mod paths;
 use std::fs::FileType;
 use std::path::{Path, PathBuf};
 
-use apex_core::limits;
-use apex_core::text::{Decoder, Text};
 pub use apex_history::names::{NameError, absolute, name_of, path_of};
+use apex_replica::limits;
+use apex_replica::text::{Decoder, Text};
 
 use crate::config::HASH_ALWAYS_LEN_MAX;
 use crate::storage::disk::hashed::Hashed;
@@ -71,7 +71,7 @@ fn listing(path: &Path) -> Result<String, DiskError> {
         if entry.file_type().is_ok_and(is_directory) {
             name.push('/');
         }
-        names.push(format!("{}\n", apex_core::text::name::one_line(&name)));
+        names.push(format!("{}\n", apex_replica::text::name::one_line(&name)));
     }
     names.sort_unstable();
     Ok(names.concat())
@@ -149,7 +149,7 @@ impl Reader {
     pub fn read_all(self) -> Result<(Text, Loaded), DiskError> {
         let mut text = Text::new();
         let loaded = self.read(|piece| {
-            let end = apex_core::text::Span::at(text.len());
+            let end = apex_replica::text::Span::at(text.len());
             text.replace(end, &piece);
             true
         })?;
@@ -231,7 +231,7 @@ mod tests {
     use std::fs::{self, File};
     use std::os::unix::ffi::OsStringExt as _;
 
-    use apex_core::text::encode;
+    use apex_replica::text::encode;
 
     use super::*;
     use crate::storage::disk::testing::{TempDir, assert_fails};

@@ -12,8 +12,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use apex_core::journal::{Item, JournalError};
-use apex_core::log::SharedRecord;
+use apex_replica::journal::{Item, JournalError};
+use apex_replica::log::SharedRecord;
 use apex_sys::private;
 use tokio::sync::oneshot;
 

@@ -14,11 +14,11 @@ use std::fs;
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::Saved;
-use apex_core::model::state::State;
-use apex_core::sort::Gather;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::Saved;
+use apex_replica::model::state::State;
+use apex_replica::sort::Gather;
 use apex_sys::private;
 use serde::{Deserialize, Serialize};
 
@@ -145,8 +145,8 @@ fn log_failure(path: &Path, result: io::Result<()>) {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::Version;
-    use apex_core::model::entry::SaveCause;
+    use apex_replica::ids::Version;
+    use apex_replica::model::entry::SaveCause;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_core::model::term::mode;
+use apex_replica::model::term::mode;
 use tokio::time::Instant;
 
 /// How long a change of the foreground job must last. Otherwise a title would flicker with each

@@ -7,7 +7,7 @@
 
 use std::mem;
 
-use apex_core::model::term::is_shell;
+use apex_replica::model::term::is_shell;
 use tokio::time::Instant;
 
 use super::keys::Keys;

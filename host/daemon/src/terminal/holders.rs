@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{fs, io};
 
-use apex_core::ids::{SessionId, TermId};
+use apex_replica::ids::{SessionId, TermId};
 use apex_sys::process::Process;
 use apex_sys::socket::with_short_path;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_core::model::term::is_shell;
-use apex_core::sort::Gather;
+use apex_replica::model::term::is_shell;
+use apex_replica::sort::Gather;
 use apex_sys::process::{Process, Status};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use tokio::time::{Instant, sleep};

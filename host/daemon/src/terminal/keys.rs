@@ -6,8 +6,8 @@ use std::os::fd::OwnedFd;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use apex_core::protocol::v2::extension::terminal::{Input, Position};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::extension::terminal::{Input, Position};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use rustix::io::Errno;
 use rustix::process::Pid;
 use rustix::termios::{LocalModes, tcgetattr, tcgetpgrp};

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex};
 
-use apex_core::model::meta::Meta;
-use apex_core::model::records;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records;
 use vte::ansi::{NamedColor, Rgb};
 
 use crate::lock::lock;

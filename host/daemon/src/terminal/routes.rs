@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{ConnectionId, TermId};
+use apex_replica::ids::{ConnectionId, TermId};
 
 use super::keys::Keys;
 use crate::lock::lock;

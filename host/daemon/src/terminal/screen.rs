@@ -28,9 +28,9 @@ use alacritty_terminal::grid::{Dimensions, Grid};
 use alacritty_terminal::index::Line;
 use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Config, MIN_COLUMNS, Term, TermMode};
-use apex_core::limits;
-use apex_core::model::entry::TermLine;
-use apex_core::model::term::{Frame, mode};
+use apex_replica::limits;
+use apex_replica::model::entry::TermLine;
+use apex_replica::model::term::{Frame, mode};
 use tokio::time::Instant;
 use vte::ansi::{CursorShape, Processor};
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
 use std::path::Path;
 
-use apex_core::model::access::{Access, AccessKind};
-use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::text::name::one_line;
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::text::name::one_line;
 use serde::{Deserialize, Serialize};
 
 use super::file::{self, TrustError, TrustStatus, normalize};

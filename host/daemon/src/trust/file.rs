@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{AttachmentId, BufferId, Version};
-use apex_core::text::Text;
-use apex_core::text::charset::Charset;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{AttachmentId, BufferId, Version};
+use apex_replica::text::Text;
+use apex_replica::text::charset::Charset;
+use apex_replica::text::edit::Splice;
 
 use crate::error::Result;
 use crate::model::ids::SnapshotId;

@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use apex_core::text::diff;
+use apex_replica::text::diff;
 
 use super::host::{BufferUpdate, Host, NewBase, OBJECT_LEN_MAX, OpenBuffer};
 use crate::error::{HistoryError, Result};

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use apex_core::ids::BufferId;
-use apex_core::protocol::v2::extension::timeline::Remark;
+use apex_replica::ids::BufferId;
+use apex_replica::protocol::v2::extension::timeline::Remark;
 
 use super::host::Host;
 use super::rename;

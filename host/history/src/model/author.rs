@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::role::Role;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::role::Role;
 use serde::{Deserialize, Serialize};
 
 /// It is stored as it is displayed. Any text parses to an author that displays as that text.

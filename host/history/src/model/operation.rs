@@ -1,6 +1,6 @@
 //! The rows of the timeline.
 
-use apex_core::protocol::v2::extension::timeline::{OperationKind, Remark};
+use apex_replica::protocol::v2::extension::timeline::{OperationKind, Remark};
 use serde::{Deserialize, Serialize};
 
 use super::author::Author;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::protocol::v2::extension::timeline::Remark;
+use apex_replica::protocol::v2::extension::timeline::Remark;
 
 use super::differences::{self, Difference};
 use super::moves::Move;

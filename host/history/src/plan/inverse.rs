@@ -3,7 +3,7 @@
 //! The history has the author of every text in between. Repeating only the user's steps on the
 //! first text gives what the file would be without the others.
 
-use apex_core::text::diff::three_way::{Resolution, chunks};
+use apex_replica::text::diff::three_way::{Resolution, chunks};
 use encoding_rs::mem::{decode_latin1, encode_latin1_lossy};
 
 use super::archive::{Archive, FileBytes, Revision};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::protocol::v2::extension::timeline::Remark;
+use apex_replica::protocol::v2::extension::timeline::Remark;
 
 use super::archive::Archive;
 use super::differences::{self, Difference};

@@ -3,15 +3,15 @@
 use std::collections::VecDeque;
 use std::path::PathBuf;
 
-use apex_core::ids::Version;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
-use apex_core::model::format::charset_of;
-use apex_core::model::records::{BLANK_CONTENT, UNDOES};
-use apex_core::protocol::v2::extension::versions::UNDONE;
-use apex_core::text::Text;
-use apex_core::text::charset::Charset;
-use apex_core::text::lines::BOM;
+use apex_replica::ids::Version;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
+use apex_replica::model::format::charset_of;
+use apex_replica::model::records::{BLANK_CONTENT, UNDOES};
+use apex_replica::protocol::v2::extension::versions::UNDONE;
+use apex_replica::text::Text;
+use apex_replica::text::charset::Charset;
+use apex_replica::text::lines::BOM;
 
 use crate::clock::now_ms;
 use crate::model::author::Author;

@@ -6,12 +6,12 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread::{self, Thread};
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, BufferId, Place};
-use apex_core::journal::{Item, Kept};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::ids::{AttachmentId, BufferId, Place};
+use apex_replica::journal::{Item, Kept};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
 
 use super::keeper::Keeper;
 use super::{recorder, requests};

@@ -6,12 +6,12 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, BufferId, Place};
-use apex_core::journal::Kept;
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::format::charset_of;
-use apex_core::model::state::State;
+use apex_replica::ids::{AttachmentId, BufferId, Place};
+use apex_replica::journal::Kept;
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::format::charset_of;
+use apex_replica::model::state::State;
 use apex_sys::file::read_bounded;
 
 use super::follower::{EDITED, Follower, PAUSE_MS};

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use apex_config::settings::{KEYS, VIM_KEYS};
-use apex_core::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard, ViewId};
-use apex_core::journal::Item;
-use apex_core::log::{Record, SharedRecord};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, MetaOp, Op};
-use apex_core::model::records::{PRIVATE, VIM_MEMORY};
-use apex_core::model::state::{Bookmark, State};
+use apex_replica::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard, ViewId};
+use apex_replica::journal::Item;
+use apex_replica::log::{Record, SharedRecord};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, MetaOp, Op};
+use apex_replica::model::records::{PRIVATE, VIM_MEMORY};
+use apex_replica::model::state::{Bookmark, State};
 
 use super::follower::{Arrival, Follower};
 use crate::model::author::Author;

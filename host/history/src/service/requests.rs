@@ -3,10 +3,10 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::versions::{
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::versions::{
     Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, VersionRequest,
 };
 use apex_sys::project;

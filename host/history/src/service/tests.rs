@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use apex_core::ids::{Epoch, GroupId, SERVER, Seq};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
-use apex_core::model::state::State;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{Epoch, GroupId, SERVER, Seq};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
+use apex_replica::model::state::State;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::follower::{Arrival, Follower, PAUSE_MS};
 use super::{History, Timeline};

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc;
 
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::versions::{Contents, FileChange, VersionRequest};
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::versions::{Contents, FileChange, VersionRequest};
 
 use super::follower::EDITED;
 use super::handle::{History, WAIT_MAX};

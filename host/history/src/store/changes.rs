@@ -1,6 +1,6 @@
 //! The change of a file since a mark or a time.
 
-use apex_core::protocol::v2::extension::versions::FileChange;
+use apex_replica::protocol::v2::extension::versions::FileChange;
 use rusqlite::params;
 
 use super::database::{Database, FileRow, VersionRow};

@@ -4,8 +4,8 @@
 
 use std::ops::Range;
 
-use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
-use apex_core::text::diff;
+use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_replica::text::diff;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 

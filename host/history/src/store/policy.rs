@@ -5,11 +5,11 @@ use std::path::Path;
 
 use apex_config::history::{self, DAYS, EXCLUDE, FILE_SIZE, SIZE, SWITCH};
 use apex_config::settings::{SETTINGS, truth};
-use apex_core::model::records::{PathDigest, TEMPORARY_FILE};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
-use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
-use apex_core::text::wildcard;
+use apex_replica::model::records::{PathDigest, TEMPORARY_FILE};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_replica::text::wildcard;
 use apex_sys::project;
 
 use super::exclusions::Exclusions;

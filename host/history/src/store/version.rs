@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::text::Text;
-use apex_core::text::charset::Charset;
+use apex_replica::text::Text;
+use apex_replica::text::charset::Charset;
 
 use crate::clock::now_ms;
 use crate::model::author::Author;

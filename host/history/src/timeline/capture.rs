@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::{io, mem};
 
-use apex_core::sort::Sort;
+use apex_replica::sort::Sort;
 use apex_sys::project;
 
 use super::withholding::{Candidate, Withholding};

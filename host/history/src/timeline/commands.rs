@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use apex_core::protocol::v2::extension::timeline::OperationKind;
+use apex_replica::protocol::v2::extension::timeline::OperationKind;
 
 use super::period;
 use super::project::Project;

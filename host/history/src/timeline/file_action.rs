@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan};
+use apex_replica::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::project::Project;
 use crate::error::Result;

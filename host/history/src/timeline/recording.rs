@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::protocol::v2::extension::timeline::{OperationKind, Plan};
+use apex_replica::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::capture::{Capture, Copies};
 use super::project::Project;

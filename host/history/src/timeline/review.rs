@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Period};
-use apex_core::protocol::v2::extension::versions::Contents;
+use apex_replica::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Period};
+use apex_replica::protocol::v2::extension::versions::Contents;
 
 use super::capture::Copies;
 use super::period;

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use apex_core::protocol::v2::extension::timeline::{
+use apex_replica::protocol::v2::extension::timeline::{
     OnConflict, Operation, OperationKind, Remark, Reversal, TakenBack, UnclearChanges,
 };
-use apex_core::text::name;
+use apex_replica::text::name;
 
 use super::project::Project;
 use super::recording::{Begun, one_line};

@@ -1,7 +1,7 @@
 //! The released items of `tools::events`.
 
-use apex_core::ids::{AttachmentId, NoticeId, RuleId};
-use apex_core::model::entry::MetaOp;
+use apex_replica::ids::{AttachmentId, NoticeId, RuleId};
+use apex_replica::model::entry::MetaOp;
 
 pub use crate::runtime::events::ToolEvent as Told;
 use crate::runtime::replica::Batch;
@@ -34,11 +34,11 @@ impl Batch {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{Epoch, SERVER, Seq, Shard};
-    use apex_core::log::{Record, SharedRecord};
-    use apex_core::model::buffer::Effect;
-    use apex_core::model::entry::{ChainHash, Entry, Op};
-    use apex_core::model::state::State;
+    use apex_replica::ids::{Epoch, SERVER, Seq, Shard};
+    use apex_replica::log::{Record, SharedRecord};
+    use apex_replica::model::buffer::Effect;
+    use apex_replica::model::entry::{ChainHash, Entry, Op};
+    use apex_replica::model::state::State;
 
     use super::*;
 
@@ -52,7 +52,7 @@ mod tests {
         };
         let record = SharedRecord::new(Record {
             shard: Shard::Meta,
-            bytes: apex_core::protocol::wire::encode_entry(&entry),
+            bytes: apex_replica::protocol::wire::encode_entry(&entry),
             entry,
             chain: ChainHash::default(),
         });

@@ -1,7 +1,7 @@
 //! The released items of `tools::follow`.
 
-/// Forwards to [`apex_core::text::wildcard::matches`].
+/// Forwards to [`apex_replica::text::wildcard::matches`].
 #[must_use]
 pub fn glob(pattern: &str, name: &str) -> bool {
-    apex_core::text::wildcard::matches(pattern, name)
+    apex_replica::text::wildcard::matches(pattern, name)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_config::keys::{KeyName, SHORTCUTS, SPECIAL};
-use apex_core::model::records;
+use apex_replica::model::records;
 use serde::Deserialize;
 
 const KEY_COUNT_MAX: usize = 64;

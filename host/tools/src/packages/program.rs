@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::exec::absence::is_capitalized;
-use apex_core::exec::is_reserved;
-use apex_core::model::tool::ToolRole;
+use apex_commands::exec::absence::is_capitalized;
+use apex_commands::exec::is_reserved;
+use apex_replica::model::tool::ToolRole;
 use serde::{Deserialize, Serialize};
 
 use super::roles::Provision;

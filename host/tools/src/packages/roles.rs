@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Component, Path};
 
-use apex_core::model::tool::{Coverage, ToolRole};
+use apex_replica::model::tool::{Coverage, ToolRole};
 use apex_sys::project::is_vcs_metadata;
 use serde::Deserialize;
 

@@ -14,9 +14,9 @@ use std::fs::Permissions;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::protocol::v2::extension::catalogue::ListedTool;
 use apex_daemon::config::Paths;
 use apex_oci::{Source, Transfer};
+use apex_replica::protocol::v2::extension::catalogue::ListedTool;
 use apex_sys::file::read_bounded;
 
 use self::catalogue::{Catalogues, Offer, check_name};

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use apex_core::text::name::quote;
+use apex_replica::text::name::quote;
 
 use super::watch::is_tool;
 use crate::limits;

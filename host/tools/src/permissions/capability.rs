@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use apex_core::protocol::v2::wording::OPTIONAL_MARK;
-use apex_core::text::wildcard;
+use apex_replica::protocol::v2::wording::OPTIONAL_MARK;
+use apex_replica::text::wildcard;
 use apex_wasi::network::{self, Endpoint};
 
 use super::programs::{self, Program};

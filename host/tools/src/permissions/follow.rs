@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::Shard;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::text::wildcard;
+use apex_replica::ids::Shard;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::text::wildcard;
 
 use crate::limits;
 
@@ -83,7 +83,7 @@ pub use crate::compat::follow::*;
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::BufferId;
+    use apex_replica::ids::BufferId;
 
     use super::*;
 

@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::BufferId;
-use apex_core::model::access::AccessKind;
-use apex_core::model::reserved::is_reserved;
 use apex_daemon::lock::lock;
+use apex_replica::ids::BufferId;
+use apex_replica::model::access::AccessKind;
+use apex_replica::model::reserved::is_reserved;
 use apex_wasi::network::{self, Endpoint, Endpoints};
 use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
 

@@ -3,8 +3,8 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
-use apex_core::text::wildcard;
 use apex_daemon::storage::files::{name_of, path_of};
+use apex_replica::text::wildcard;
 use apex_sys::project;
 
 /// What a scope must be.

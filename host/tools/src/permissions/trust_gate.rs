@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::model::access::Access;
-use apex_core::text::name::quote;
 use apex_daemon::project;
 use apex_daemon::trust::{TrustStatus, TrustStore};
+use apex_replica::model::access::Access;
+use apex_replica::text::name::quote;
 use tokio::sync::watch;
 
 use super::prompt::plain;

@@ -26,10 +26,10 @@ use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::model::entry::Exec;
-use apex_core::protocol::v2::ToolInfo;
-use apex_core::timeouts::Deadline;
 use apex_daemon::channels::tool_channel::Port;
+use apex_replica::model::entry::Exec;
+use apex_replica::protocol::v2::ToolInfo;
+use apex_replica::timeouts::Deadline;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use self::commands::errors_window;

@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use apex_core::ids::{ConnectionId, SERVER};
-use apex_core::model::state::State;
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::channels::tool_port::ToolPort;
+use apex_replica::ids::{ConnectionId, SERVER};
+use apex_replica::model::state::State;
 
 use super::bindings::exports::service_provider::ServiceCall;
 use super::engine::Meter;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{AttachmentId, RequestId};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 use apex_daemon::channels::tool_channel::Channel;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{AttachmentId, RequestId};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 use apex_sys::askpass::{self, QUESTION_LEN_MAX, is_echoed};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixListener;

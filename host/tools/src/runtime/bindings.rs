@@ -5,9 +5,9 @@ pub mod resources;
 
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, SERVER, Seq, Shard};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{AttachmentId, SERVER, Seq, Shard};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use wasmtime::component::{ComponentType, Lower};
 
 mod generated {
@@ -146,7 +146,7 @@ impl From<wit::types::Splice> for Splice {
 
 /// Returns the directory of a buffer's name as tools see it: without a final slash, or `/`.
 pub(super) fn directory(name: &str) -> &str {
-    match apex_core::exec::path::directory_of(name).trim_end_matches('/') {
+    match apex_commands::exec::path::directory_of(name).trim_end_matches('/') {
         "" => "/",
         directory => directory,
     }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{AttachmentId, ViewId, WindowId};
-use apex_core::model::comparison::Comparison;
-use apex_core::model::entry::Exec;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::call::{Origin, SelectionList};
-use apex_core::text::Span;
+use apex_replica::ids::{AttachmentId, ViewId, WindowId};
+use apex_replica::model::comparison::Comparison;
+use apex_replica::model::entry::Exec;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::call::{Origin, SelectionList};
+use apex_replica::text::Span;
 
 use super::bindings::wit::comparisons::Place;
 use super::bindings::{Code, Result, check_limit};

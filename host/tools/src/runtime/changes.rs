@@ -1,16 +1,16 @@
 //! Converts a tool's proposals to the model's changes, and their outcomes back.
 
-use apex_core::ids::{BufferId, Version, ViewId, WindowId};
-use apex_core::limits::{ANNOTATION_COUNT_MAX, CHANGE_COUNT_MAX, NAME_LEN_MAX};
-use apex_core::model::buffer::{Buffer, errors_name};
-use apex_core::model::entry::{Annotation, Body, BufferKind};
-use apex_core::model::proposal::{Change, Outcome, Refusal};
-use apex_core::model::state::State;
-use apex_core::sam::address;
-use apex_core::text::Span;
-use apex_core::text::diff;
-use apex_core::text::edit::{self, EditError, Splice};
 use apex_daemon::storage::files::path_of;
+use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
+use apex_replica::limits::{ANNOTATION_COUNT_MAX, CHANGE_COUNT_MAX, NAME_LEN_MAX};
+use apex_replica::model::buffer::{Buffer, errors_name};
+use apex_replica::model::entry::{Annotation, Body, BufferKind};
+use apex_replica::model::proposal::{Change, Outcome, Refusal};
+use apex_replica::model::state::State;
+use apex_replica::sam::address;
+use apex_replica::text::Span;
+use apex_replica::text::diff;
+use apex_replica::text::edit::{self, EditError, Splice};
 
 use super::bindings::exports::outcomes::Landed;
 use super::bindings::wit::proposals::JumpOptions;
@@ -42,7 +42,7 @@ pub(super) fn convert(
             .expect("a change always encodes");
         // A leader has a lower limit for what it appends, and layers are appended whole.
         let most = match change {
-            Change::Annotate { .. } => apex_core::limits::PROPOSAL_LEN_MAX,
+            Change::Annotate { .. } => apex_replica::limits::PROPOSAL_LEN_MAX,
             _ => limits::PROPOSAL_LEN_MAX,
         };
         if len > most {
@@ -315,7 +315,7 @@ pub(super) fn check_name(what: &str, name: &str) -> Result {
 /// `kinds` is the proposal's result of [`kinds`].
 pub(super) fn decided(outcome: Outcome, kinds: &[&str]) -> Result<Vec<Landed>> {
     let applied = outcome.map_err(|why| refusal(&why))?;
-    let convert = |(index, change): (usize, apex_core::model::proposal::Landed)| {
+    let convert = |(index, change): (usize, apex_replica::model::proposal::Landed)| {
         if let Some(mut error) = change.refusal.as_ref().map(refusal) {
             let kind = kinds.get(index).unwrap_or(&"an action");
             error.message = format!("{kind}: {}; the edits stand", error.message);

@@ -4,16 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId};
-use apex_core::model::console::{self, STATUS_SEGMENT};
-use apex_core::model::decoration::Layer;
-use apex_core::model::proposal::{self, Change, Outcome};
-use apex_core::model::records::{
+use apex_replica::ids::{AttachmentId, BufferId, ProposalId};
+use apex_replica::model::console::{self, STATUS_SEGMENT};
+use apex_replica::model::decoration::Layer;
+use apex_replica::model::proposal::{self, Change, Outcome};
+use apex_replica::model::records::{
     CONSOLE_CLOSED, CONSOLE_DELIVERED, CONSOLE_TRANSCRIPT, Setting, TAG_SEGMENT,
 };
-use apex_core::model::state::State;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::model::state::State;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::bindings::wit::panels::Segment;
 use super::transcript::Transcript;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::decoration::{Layer, LayerId, is_literal};
-use apex_core::model::state::State;
 use apex_daemon::channels::decorations::{
     Change, Exchange, LAYER_LEN_MAX, TOOL_LEN_MAX, Update, Viewports,
 };
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::decoration::{Layer, LayerId, is_literal};
+use apex_replica::model::state::State;
 use tokio::sync::{Semaphore, watch};
 
 use super::bindings::{Code, Result};
@@ -129,9 +129,9 @@ impl Drop for Decorator {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{BufferId, Version};
-    use apex_core::model::decoration::{Item, Kind};
-    use apex_core::text::Span;
+    use apex_replica::ids::{BufferId, Version};
+    use apex_replica::model::decoration::{Item, Kind};
+    use apex_replica::text::Span;
 
     use super::*;
     use crate::runtime::testing::Script;

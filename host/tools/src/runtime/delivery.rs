@@ -113,7 +113,7 @@ fn split(batch: Vec<BatchItem>, is_received: impl Fn(&SideEvent) -> bool) -> Vec
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::Shard;
+    use apex_replica::ids::Shard;
 
     use super::*;
     use crate::runtime::bindings::Event;

@@ -11,28 +11,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{
-    AttachmentId, BufferId, ConnectionId, Incarnation, RequestId, Secret, SessionId, ViewId,
-};
-use apex_core::journal::{Exported, Item, read_from};
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::Viewport;
-use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
-use apex_core::model::proposal::{Change, Landed};
-use apex_core::model::records::{ANSWERS_OFFERS, TOOL_STARTED};
-use apex_core::model::state::State;
-use apex_core::model::tool::Launch;
-use apex_core::protocol::features::Features;
-use apex_core::protocol::request::{FileRequest, Request};
-use apex_core::protocol::v2::adapter::NO_REPLY;
-use apex_core::protocol::v2::extension::call::Origin;
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::{
-    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, Welcome,
-};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 use apex_daemon::channels::decorations;
 use apex_daemon::channels::reply::{Delivery, Reply};
 use apex_daemon::channels::send_queue::SendQueue;
@@ -42,6 +20,28 @@ use apex_daemon::channels::tool_channel::Channel;
 use apex_daemon::channels::tool_host::RESTART_WAIT_MS;
 use apex_daemon::mailbox::Mailbox;
 use apex_daemon::storage::journal::directory::Directory;
+use apex_replica::ids::{
+    AttachmentId, BufferId, ConnectionId, Incarnation, RequestId, Secret, SessionId, ViewId,
+};
+use apex_replica::journal::{Exported, Item, read_from};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::Viewport;
+use apex_replica::model::entry::{AttachmentKind, MetaOp, Op};
+use apex_replica::model::proposal::{Change, Landed};
+use apex_replica::model::records::{ANSWERS_OFFERS, TOOL_STARTED};
+use apex_replica::model::state::State;
+use apex_replica::model::tool::Launch;
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::v2::adapter::NO_REPLY;
+use apex_replica::protocol::v2::extension::call::Origin;
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, Welcome,
+};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
@@ -435,7 +435,7 @@ fn describe_op(op: &MetaOp) -> String {
         MetaOp::Notify { level, text, .. } => format!("notify {level} {text:?}"),
         MetaOp::RuleAdd { pattern, port, .. } => format!("rule {pattern} {port}"),
         MetaOp::Claim { ms, .. } => {
-            format!("claim {}", *ms != apex_core::model::plumb::DECLINED_MS)
+            format!("claim {}", *ms != apex_replica::model::plumb::DECLINED_MS)
         }
         other => format!("{other:?}"),
     }

@@ -5,12 +5,12 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use apex_core::ids::{ProposalId, TermId};
-use apex_core::model::access::Access;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::Setting;
-use apex_core::protocol::v2::extension::call::Step;
+use apex_replica::ids::{ProposalId, TermId};
+use apex_replica::model::access::Access;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::Setting;
+use apex_replica::protocol::v2::extension::call::Step;
 
 use super::consoles;
 use crate::permissions::follow::Patterns;

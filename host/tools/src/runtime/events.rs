@@ -3,22 +3,22 @@
 use std::sync::Arc;
 
 use apex_config::{servers, settings};
-use apex_core::bytes::Bytes;
-use apex_core::editing::language::{self, Property};
-use apex_core::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
-use apex_core::log::{Record, SharedRecord};
-use apex_core::model::buffer::{Buffer, Effect};
-use apex_core::model::entry::{
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{AttachmentId, BufferId, GroupId, Seq, Shard, TermId, ViewId, WindowId};
+use apex_replica::log::{Record, SharedRecord};
+use apex_replica::model::buffer::{Buffer, Effect};
+use apex_replica::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
-use apex_core::model::preset;
-use apex_core::model::records::{
+use apex_replica::model::preset;
+use apex_replica::model::records::{
     self, ANSWERS_OFFERS, PROJECT_MARKERS, PROJECT_SETTING, TOOL_LANGUAGES, TOOL_ROLE,
 };
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::language::{self, Property};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::bindings::{Entry, Event, wit::types as wit};
 use super::side_event::{BatchItem, SideEvent};

@@ -13,15 +13,15 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_core::ids::{BufferId, Shard, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::{Bookmark, State};
 use apex_daemon::storage::disk::Digest;
 use apex_daemon::storage::disk::hashed::Hashed;
 use apex_daemon::storage::files::known::KnownFiles;
 use apex_daemon::storage::files::{self, Known};
 use apex_daemon::tasks;
+use apex_replica::ids::{BufferId, Shard, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::{Bookmark, State};
 use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::time::{Instant, sleep_until};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::AttachmentId;
+use apex_replica::ids::AttachmentId;
 
 #[derive(Debug, Default)]
 pub(super) struct Input {

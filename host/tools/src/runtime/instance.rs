@@ -7,8 +7,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use apex_core::model::access::{Access, AccessKind};
-use apex_core::timeouts::Deadline;
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::timeouts::Deadline;
 use apex_wasi::data::Data;
 use wasmtime::{Store, UpdateDeadline};
 

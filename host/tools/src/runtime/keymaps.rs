@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use apex_config::keys::{KeyName, RESERVED, TOOL_ACTIONS};
 use apex_config::spelling::nearest;
-use apex_core::ids::AttachmentId;
-use apex_core::model::keymap::{Binding, Keymap, Scope, VimMode};
-use apex_core::model::records::{Setting, TOOL_KEYMAP};
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::keymap::{Binding, Keymap, Scope, VimMode};
+use apex_replica::model::records::{Setting, TOOL_KEYMAP};
 
 use super::bindings::{Code, Result, check_limit};
 use crate::log::visible;

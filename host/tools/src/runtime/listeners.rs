@@ -1,6 +1,6 @@
 //! The interfaces of `events.wit` that a component exports.
 
-use apex_core::model::access::AccessKind;
+use apex_replica::model::access::AccessKind;
 use apex_wasi::data::Data;
 use wasmtime::Store;
 use wasmtime::component::{Instance, InstancePre};

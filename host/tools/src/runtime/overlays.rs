@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::ids::{AttachmentId, RequestId};
-use apex_core::model::entry::Exec;
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{
+use apex_daemon::channels::tool_channel::Channel;
+use apex_replica::ids::{AttachmentId, RequestId};
+use apex_replica::model::entry::Exec;
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::extension::overlay::{
     Choice, CompletionRequest, Event, Item, Obstacle, Picker, ToolQuestion, Update,
 };
-use apex_daemon::channels::tool_channel::Channel;
 
 use super::bindings::{Code, Result};
 

@@ -15,15 +15,15 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::Layer;
-use apex_core::model::entry::Exec;
-use apex_core::model::panel::{Dock, Docking};
-use apex_core::model::proposal::Change;
-use apex_core::model::records::Codec as _;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::call::SelectionList;
+use apex_replica::ids::{BufferId, ProposalId, Version, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::Layer;
+use apex_replica::model::entry::Exec;
+use apex_replica::model::panel::{Dock, Docking};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::Codec as _;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::call::SelectionList;
 
 pub(super) use self::rows::{Rows, STYLE_LEN_MAX};
 pub(super) use self::table::plain;

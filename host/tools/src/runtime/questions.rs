@@ -1,8 +1,8 @@
 //! An instance's open questions.
 
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::extension::channel::{ToUi, ToolQuestion};
 use apex_daemon::channels::tool_channel::Channel;
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::extension::channel::{ToUi, ToolQuestion};
 
 use super::bindings::{Result, check_limit};
 use super::side_event::{BatchItem, SideEvent};

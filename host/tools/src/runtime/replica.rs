@@ -11,13 +11,13 @@ use std::borrow::Borrow;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{Seq, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::ChainHash;
-use apex_core::model::state::{ApplyError, State};
-use apex_core::protocol::v2::{Mark, ShardHash};
 use apex_daemon::channels::shared_buffers::Offers;
 use apex_daemon::lock::lock;
+use apex_replica::ids::{Seq, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::ChainHash;
+use apex_replica::model::state::{ApplyError, State};
+use apex_replica::protocol::v2::{Mark, ShardHash};
 use tokio::sync::Notify;
 
 use super::events::ToolEvent;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use apex_core::ids::BufferId;
+use apex_replica::ids::BufferId;
 use apex_sys::watch::{Depth, Watch, Watcher};
 
 use super::bindings::{Code, Result};

@@ -5,19 +5,19 @@ use std::mem::discriminant;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use apex_core::exec::ToolAccess;
-use apex_core::ids::{RequestId, TermId, Version};
-use apex_core::model::decoration::{Diagnostic, Severity};
-use apex_core::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
-use apex_core::protocol::v2::extension::exec::Packet;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::timeline::{
-    ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
-};
-use apex_core::protocol::v2::extension::versions::{Contents, FileVersion};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_commands::exec::ToolAccess;
 use apex_daemon::channels::reply;
 use apex_daemon::channels::tool_port::ToolPort;
+use apex_replica::ids::{RequestId, TermId, Version};
+use apex_replica::model::decoration::{Diagnostic, Severity};
+use apex_replica::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
+use apex_replica::protocol::v2::extension::exec::Packet;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::timeline::{
+    ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
+};
+use apex_replica::protocol::v2::extension::versions::{Contents, FileVersion};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, Semaphore, mpsc, oneshot};

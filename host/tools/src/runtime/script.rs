@@ -6,7 +6,7 @@ use std::path::Path;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use apex_core::timeouts::Deadline;
+use apex_replica::timeouts::Deadline;
 use apex_wasi::data::Data;
 use wasmtime::component::{Instance, InstancePre};
 use wasmtime::{Store, StoreLimits, StoreLimitsBuilder};

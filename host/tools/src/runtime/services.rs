@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, Weak};
 
-use apex_core::ids::{BufferId, Shard};
-use apex_core::model::state::State;
 use apex_daemon::lock::lock;
+use apex_replica::ids::{BufferId, Shard};
+use apex_replica::model::state::State;
 use tokio::sync::{Notify, oneshot};
 
 use super::bindings::exports::service_provider::ServiceCall;
@@ -145,7 +145,7 @@ impl Call {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::text::Span;
+    use apex_replica::text::Span;
 
     use super::*;
     use crate::runtime::testing::Script;

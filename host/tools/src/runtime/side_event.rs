@@ -5,9 +5,9 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
-use apex_core::model::access::Access;
-use apex_core::protocol::v2::extension::overlay::HoverRequest;
+use apex_replica::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
+use apex_replica::model::access::Access;
+use apex_replica::protocol::v2::extension::overlay::HoverRequest;
 use serde_json::{Value, json};
 
 use super::bindings::exports::trust_events::TrustScope;

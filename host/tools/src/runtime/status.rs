@@ -3,8 +3,8 @@
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use apex_core::ids::AttachmentId;
 use apex_daemon::lock::lock;
+use apex_replica::ids::AttachmentId;
 
 /// In rising order of importance, for a tool that runs in several sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::{Mutex, OnceLock};
 
-use apex_core::ids::TermId;
 use apex_daemon::lock::lock;
+use apex_replica::ids::TermId;
 use rustix::process::{Pid, Signal};
 use tokio::io::{AsyncWrite, AsyncWriteExt as _};
 use tokio::sync::{Notify, mpsc, watch};

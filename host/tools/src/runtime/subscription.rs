@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, BufferId, Shard};
-use apex_core::model::state::State;
+use apex_replica::ids::{AttachmentId, BufferId, Shard};
+use apex_replica::model::state::State;
 
 use super::bindings::{Entry, Event};
 use super::events::ToolEvent;
@@ -134,7 +134,7 @@ fn reset(shards: Vec<&Shard>, state: &State) -> Option<BatchItem> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::text::Span;
+    use apex_replica::text::Span;
 
     use super::*;
     use crate::permissions::testing::granted;

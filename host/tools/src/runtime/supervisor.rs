@@ -19,17 +19,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::ConnectionId;
-use apex_core::model::meta::Meta;
-use apex_core::model::records::TOOLS_UNLISTED;
-use apex_core::protocol::v2::{ServerMessage, ToolInfo};
-use apex_core::timeouts::Deadline;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_host::{
     Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
 };
 use apex_daemon::tasks;
 use apex_daemon::trust::TrustStore;
+use apex_replica::ids::ConnectionId;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::TOOLS_UNLISTED;
+use apex_replica::protocol::v2::{ServerMessage, ToolInfo};
+use apex_replica::timeouts::Deadline;
 use apex_sys::allocator;
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot, watch};

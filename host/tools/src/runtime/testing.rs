@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, Epoch, GroupId, SERVER, Seq, Shard, Version, ViewId, WindowId};
-use apex_core::log::{Record, SharedRecord};
-use apex_core::model::entry::{
+use apex_replica::ids::{BufferId, Epoch, GroupId, SERVER, Seq, Shard, Version, ViewId, WindowId};
+use apex_replica::log::{Record, SharedRecord};
+use apex_replica::model::entry::{
     Body, BufferKind, BufferOp, ChainHash, Entry, LayoutOp, MetaOp, Op, SaveCause, Saved, WindowOp,
 };
-use apex_core::model::state::State;
-use apex_core::protocol::v2::Mark;
-use apex_core::protocol::wire;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::Mark;
+use apex_replica::protocol::wire;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::events::ToolEvent;
 

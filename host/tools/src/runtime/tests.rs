@@ -6,14 +6,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::{
-    AttachmentId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
-};
-use apex_core::model::entry::SaveCause;
-use apex_core::model::proposal::{Change, Landed, Proposal};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolInfo, ToolOrder, Welcome};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 use apex_daemon::channels::reply::Response;
 use apex_daemon::channels::session::Input;
 use apex_daemon::channels::session_link::SessionLink;
@@ -21,6 +13,14 @@ use apex_daemon::channels::tool_host::{
     RESTART_WAIT_MS, SessionOpened, SessionRecords, SessionSnapshot, ToolConfig, ToolHandle,
     ToolHostMessage,
 };
+use apex_replica::ids::{
+    AttachmentId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
+};
+use apex_replica::model::entry::SaveCause;
+use apex_replica::model::proposal::{Change, Landed, Proposal};
+use apex_replica::protocol::v2::{ClientMessage, ServerMessage, ToolInfo, ToolOrder, Welcome};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::testing::{Script, UNKNOWN_IMPORT};
@@ -43,7 +43,7 @@ struct Bench {
     /// Proposals that came and were not taken.
     proposals: Vec<(ConnectionId, Proposal)>,
     detached: Vec<ConnectionId>,
-    hash_marks: Vec<Vec<apex_core::protocol::v2::ShardHash>>,
+    hash_marks: Vec<Vec<apex_replica::protocol::v2::ShardHash>>,
 }
 
 impl Drop for Bench {

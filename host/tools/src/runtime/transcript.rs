@@ -5,12 +5,12 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::model::proposal::Change;
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::model::proposal::Change;
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::{Span, Text};
 
 /// The most code points in a transcript. They fit into one proposal.
 const CHAR_COUNT_MAX: u64 = 500_000;

@@ -1,9 +1,9 @@
 //! The warning that stopping the daemon drops unsaved private text.
 
-use apex_core::ids::SessionId;
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::Request;
+use apex_replica::ids::SessionId;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
 
 use crate::ask::Asker;
 use crate::error::CliError;

@@ -1,7 +1,7 @@
 //! Checks that the daemon responds and is the one that belongs to this installation.
 
 use apex_client::link::start::Launch;
-use apex_core::protocol::v2::{Answer, Query, ToolInfo};
+use apex_replica::protocol::v2::{Answer, Query, ToolInfo};
 use apex_sys::process::Process;
 
 use super::report::Finding;

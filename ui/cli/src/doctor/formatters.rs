@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_client::config;
-use apex_core::model::released_tools::tables;
+use apex_replica::model::released_tools::tables;
 use serde::Deserialize;
 
 use super::programs::Programs;
@@ -49,7 +49,7 @@ fn formatters() -> BTreeMap<String, Formatter> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::editing::language::{Languages, Property};
+    use apex_replica::settings::language::{Languages, Property};
 
     use super::*;
 

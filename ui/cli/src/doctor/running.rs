@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_client::config;
-use apex_core::model::released_tools::tables;
+use apex_replica::model::released_tools::tables;
 use serde::Deserialize;
 use tokio::process::Command;
 
@@ -101,7 +101,7 @@ async fn examine(name: &str, row: Row, programs: &Programs) -> Finding {
         Err(_) if row.module.is_some() => Finding::warning(
             format!("{name} is not installed for {shown}"),
             row.install
-                .replacen("python3", &apex_core::text::name::quote(&shown), 1),
+                .replacen("python3", &apex_replica::text::name::quote(&shown), 1),
         ),
         Err(problem) => Finding::warning(format!("{name} {problem}"), row.install),
     }

@@ -9,7 +9,7 @@ use std::{env, fs};
 
 use apex_client::config;
 use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
-use apex_core::model::released_tools::tables;
+use apex_replica::model::released_tools::tables;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::process::Command;
@@ -213,7 +213,7 @@ fn capabilities() -> Option<Value> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use apex_core::editing::language::{Languages, Property};
+    use apex_replica::settings::language::{Languages, Property};
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use apex_client::client::desktop::Desktop;
-use apex_core::timeouts::Deadline;
+use apex_replica::timeouts::Deadline;
 use apex_ui_model::theme::Depth;
 use tokio::process::Command;
 

@@ -2,8 +2,8 @@
 
 use std::env;
 
-use apex_core::exec::ON_SAVE_TOOLS;
-use apex_core::protocol::v2::ToolInfo;
+use apex_commands::exec::ON_SAVE_TOOLS;
+use apex_replica::protocol::v2::ToolInfo;
 
 use super::report::Finding;
 use crate::sources;
@@ -38,7 +38,7 @@ fn check_tool(tool: &ToolInfo) -> Finding {
         name, path, state, ..
     } = tool;
     let (note, _) = tool.split_note();
-    let argument = apex_core::text::name::quote(name);
+    let argument = apex_replica::text::name::quote(name);
     match state.as_str() {
         "waiting" if ON_SAVE_TOOLS.contains(&name.as_str()) => Finding::ok(format!(
             "{name}: off; `apex tool grant {name}` runs it on save"

@@ -4,15 +4,15 @@ use std::io;
 use std::path::Path;
 
 use apex_client::path::name_of;
-use apex_core::ids::WindowId;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::ErrorCode;
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::extension::timeline::{
+use apex_replica::ids::WindowId;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::extension::timeline::{
     OnConflict, Operation, Period, Remark, Reversal, SnapshotSummary, TakenBack, Timeline,
     TimelineRequest, UnclearChanges,
 };
-use apex_core::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::{Request, payload};
 use serde::de::DeserializeOwned;
 
 use super::{History, Project, WHAT};

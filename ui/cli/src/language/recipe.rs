@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::editing::language::Languages;
+use apex_replica::settings::language::Languages;
 use apex_sys::file::read_bounded;
 use serde::Deserialize;
 
@@ -244,7 +244,7 @@ fn read_text(path: &Path) -> Result<String, String> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::editing::language;
+    use apex_replica::settings::language;
 
     use super::*;
 

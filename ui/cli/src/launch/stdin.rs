@@ -4,13 +4,13 @@ use std::fs::File;
 use std::io::{self, Read as _};
 
 use apex_client::path::name_of;
-use apex_core::editing::language::{Languages, detect_in};
-use apex_core::exec::escapes::Stripper;
-use apex_core::exec::path::join;
-use apex_core::limits::PIECE_LEN_MAX;
-use apex_core::model::proposal::Change;
-use apex_core::replica::windows;
-use apex_core::text::Decoder;
+use apex_commands::exec::escapes::Stripper;
+use apex_commands::exec::path::join;
+use apex_replica::limits::PIECE_LEN_MAX;
+use apex_replica::model::proposal::Change;
+use apex_replica::replica::windows;
+use apex_replica::settings::language::{Languages, detect_in};
+use apex_replica::text::Decoder;
 use apex_ui_model::{STDIN_WINDOW, fresh_window};
 
 use crate::ask::{Asker, Context, Missing};

@@ -3,8 +3,8 @@
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::sync::Arc;
 
-use apex_core::model::proposal::Refusal;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::model::proposal::Refusal;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use rmcp::model::{JsonObject, Tool, ToolAnnotations};
 use rmcp::schemars::{self, JsonSchema};
 use serde::{Deserialize, Serialize};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::decoration::Diagnostic;
-use apex_core::protocol::v2::extension::agent::Content;
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::replica::windows;
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::decoration::Diagnostic;
+use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::replica::windows;
 use serde_json::{Value, json};
 
 use super::calls::{Diagnostics, Failure, warn};

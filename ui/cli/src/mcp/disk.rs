@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::protocol::v2::ErrorCode;
-use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
-use apex_core::protocol::v2::extension::payload;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
+use apex_replica::protocol::v2::extension::payload;
 use serde_json::{Value, json};
 
 use super::calls::{Failure, warn};

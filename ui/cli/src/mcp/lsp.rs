@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::editing::claims;
-use apex_core::editing::roles::{self, Site};
-use apex_core::ids::{BufferId, Version, ViewId, WindowId};
-use apex_core::model::released_tools::LANGUAGE_CLIENT;
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_core::replica::windows;
+use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
+use apex_replica::model::released_tools::LANGUAGE_CLIENT;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::replica::windows;
+use apex_replica::settings::claims;
+use apex_replica::settings::roles::{self, Site};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

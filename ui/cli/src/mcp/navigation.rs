@@ -7,9 +7,9 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::{NonZeroU32, NonZeroUsize};
 
-use apex_core::editing::word::{is_word, word_at};
-use apex_core::protocol::v2::extension::agent::Content;
-use apex_core::text::{Span, Text};
+use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::text::{Span, Text};
+use apex_replica::word::{is_word, word_at};
 use serde_json::{Value, json};
 
 use super::calls::{Failure, Locate, Symbols, warn};

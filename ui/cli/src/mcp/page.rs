@@ -2,7 +2,7 @@
 
 use std::num::{NonZeroU32, NonZeroUsize};
 
-use apex_core::text::{Span, Text};
+use apex_replica::text::{Span, Text};
 use serde_json::{Value, json};
 
 use super::calls::{Failure, Read};

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::BufferId;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::extension::agent::Content;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::BufferId;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::extension::agent::Content;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use serde_json::{Value, json};
 
 use super::calls::{FILE_COUNT_MAX, Failure, Rename};

@@ -1,8 +1,8 @@
 //! Turns an agent's text replacements into splices.
 
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::lines::LineEnding;
-use apex_core::text::{Span, Text};
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::lines::LineEnding;
+use apex_replica::text::{Span, Text};
 
 use super::calls::{Failure, FileEdit, Replacement};
 use super::page;

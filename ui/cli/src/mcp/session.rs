@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
-use apex_core::model::role::Role;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::replica::windows;
-use apex_core::text::Text;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
+use apex_replica::model::role::Role;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::replica::windows;
+use apex_replica::text::Text;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 

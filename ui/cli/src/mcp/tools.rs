@@ -1,11 +1,13 @@
 //! Runs an agent's calls.
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::limits;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::extension::agent::{self, AgentRequest, Content, File, Match, OnDisk};
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::limits;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::extension::agent::{
+    self, AgentRequest, Content, File, Match, OnDisk,
+};
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 use serde_json::{Value, json};
 
 use super::calls::{

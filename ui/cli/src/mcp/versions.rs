@@ -6,9 +6,9 @@
 use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hasher as _};
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 
 const SNAPSHOT_COUNT_MAX: usize = 256;
 

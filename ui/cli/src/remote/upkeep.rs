@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 use std::path::Path;
 
 use apex_client::link::LinkError;
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::Figures;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::v2::Figures;
 use apex_sys::process::Process;
 use rustix::process::Pid;
 

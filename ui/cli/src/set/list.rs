@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use apex_client::link::LinkError;
 use apex_config::settings;
-use apex_core::model::records::{self, Scope};
+use apex_replica::model::records::{self, Scope};
 use serde::Serialize;
 
 use super::file;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::sam::regexp::{Dialect, Regexp};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::sam::regexp::{Dialect, Regexp};
 use tokio::time::{sleep, timeout};
 
 use super::{describe, find, join, range};

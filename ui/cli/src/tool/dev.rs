@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, SystemTime};
 
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ToolOrder};
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ToolOrder};
 use tokio::process::Command;
 
 use crate::ask::{Asker, Context, Missing};

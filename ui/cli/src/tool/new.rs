@@ -12,7 +12,7 @@ use super::checksums;
 use super::wit;
 use crate::error::CliError;
 use crate::sources;
-use apex_core::exec::is_reserved;
+use apex_commands::exec::is_reserved;
 
 /// Longest name of a tool, in bytes.
 const NAME_LEN_MAX: usize = 64;

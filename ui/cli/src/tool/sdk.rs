@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io, process};
 
-use apex_core::text::name::one_line;
+use apex_replica::text::name::one_line;
 
 use super::checksums::{self, Checksums};
 use super::new::Language;

@@ -3,7 +3,7 @@
 use std::io::IsTerminal as _;
 use std::time::Duration;
 
-use apex_core::protocol::v2::{Answer, Query, ToolLoad};
+use apex_replica::protocol::v2::{Answer, Query, ToolLoad};
 use serde::Serialize;
 
 use crate::ask::{Asker, Context, Missing};

@@ -1,15 +1,15 @@
 //! Brings a file that is already open up to date, before any UI shows it for `--wait`.
 
-use apex_core::ids::BufferId;
-use apex_core::limits::PIECE_LEN_MAX;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{UNSAVED_AFTER_WAIT, UNSAVED_BEFORE_WAIT};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, ClientMessage, Query};
-use apex_core::text::Span;
-use apex_core::text::edit::{self, Splice};
+use apex_replica::ids::BufferId;
+use apex_replica::limits::PIECE_LEN_MAX;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{UNSAVED_AFTER_WAIT, UNSAVED_BEFORE_WAIT};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{Answer, ClientMessage, Query};
+use apex_replica::text::Span;
+use apex_replica::text::edit::{self, Splice};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;

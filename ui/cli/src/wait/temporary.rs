@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use apex_core::model::records::{PathDigest, TEMPORARY_FILE};
+use apex_replica::model::records::{PathDigest, TEMPORARY_FILE};
 use apex_sys::project;
 
 use crate::ask::{Asker, Context, Missing};

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use apex_client::path::name_of;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::timeline::{Plan, SnapshotSummary, TimelineRequest};
-use apex_core::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::timeline::{Plan, SnapshotSummary, TimelineRequest};
+use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_sys::project;
 
 use crate::ask::{Asker, Context, Missing};

@@ -3,7 +3,7 @@
 use std::io::{self, Read as _, Write as _};
 use std::thread;
 
-use apex_core::text::encode;
+use apex_replica::text::encode;
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::termios::{InputModes, LocalModes};
 use tokio::sync::mpsc;

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use apex_core::exec::sets_variables;
-use apex_core::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
-use apex_core::model::entry::{Exec, MetaOp, Op};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_commands::exec::sets_variables;
+use apex_replica::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
+use apex_replica::model::entry::{Exec, MetaOp, Op};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::error::CliError;
 use crate::follow::Following;

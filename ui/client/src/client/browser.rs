@@ -48,7 +48,7 @@ fn command_line(opener: &str, url: &str) -> Vec<String> {
     if Path::new(opener).is_file() {
         return vec![opener.into(), url.into()];
     }
-    let mut words: Vec<String> = apex_core::text::name::split(opener)
+    let mut words: Vec<String> = apex_replica::text::name::split(opener)
         .map(|word| word.replace("%s", url))
         .collect();
     if !words.is_empty() && !opener.contains("%s") {

@@ -4,7 +4,7 @@ use std::cell::{Ref, RefCell};
 use std::io;
 use std::rc::Rc;
 
-use apex_core::model::state::State;
+use apex_replica::model::state::State;
 use apex_ui_model::layout::Size;
 use apex_ui_model::view::grid::Grid;
 use apex_ui_model::{Effect, Event, Model};

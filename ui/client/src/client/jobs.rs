@@ -1,6 +1,6 @@
 //! Runs the command engine's jobs off the input loop.
 
-use apex_core::exec::{Job, JobResult};
+use apex_commands::exec::{Job, JobResult};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 /// The same as the main thread's, since Edit commands nest.

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::model::buffer::Buffer;
+use apex_replica::model::buffer::Buffer;
 use apex_sys::errors::in_directory;
 use apex_sys::private;
 

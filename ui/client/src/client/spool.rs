@@ -10,7 +10,7 @@ use std::io::{self, Read as _, Seek as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{BufferId, Seq, SessionId};
+use apex_replica::ids::{BufferId, Seq, SessionId};
 use apex_sys::errors::in_directory;
 use apex_sys::private;
 use apex_ui_model::spool::{Change, Recording};
@@ -216,9 +216,9 @@ impl Orphan {
 mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
-    use apex_core::ids::Epoch;
-    use apex_core::model::entry::{BufferOp, Entry, Op};
-    use apex_core::protocol::wire::encode_entry;
+    use apex_replica::ids::Epoch;
+    use apex_replica::model::entry::{BufferOp, Entry, Op};
+    use apex_replica::protocol::wire::encode_entry;
     use apex_ui_model::spool::Frame;
 
     use super::*;
@@ -232,7 +232,7 @@ mod tests {
             seq: Seq::new(seq),
             entry: encode_entry(&Entry {
                 seq: Seq::new(1),
-                attachment: apex_core::ids::SERVER,
+                attachment: apex_replica::ids::SERVER,
                 epoch: Epoch::default(),
                 origin: None,
                 op: Op::Buffer(BufferOp::Load { text: "x".into() }),

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use apex_core::exec::{Job, JobResult};
-use apex_core::ids::{Millis, RequestId};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, Hello, ServerMessage};
-use apex_core::replica::client::Client;
+use apex_commands::exec::{Job, JobResult};
+use apex_replica::ids::{Millis, RequestId};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, Hello, ServerMessage};
+use apex_replica::replica::client::Client;
 use apex_ui_model as model;
 use apex_ui_model::compat::Exit;
 use apex_ui_model::layout::Size;
@@ -337,11 +337,11 @@ impl App {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{ConnectionId, Incarnation, Secret, SessionId};
-    use apex_core::model::entry::ApplyLimits;
-    use apex_core::protocol::v2::{SessionName, Takeover};
-    use apex_core::replica::authority::{Authority, Genesis, Output};
-    use apex_core::replica::client::ui_hello;
+    use apex_replica::ids::{ConnectionId, Incarnation, Secret, SessionId};
+    use apex_replica::model::entry::ApplyLimits;
+    use apex_replica::protocol::v2::{SessionName, Takeover};
+    use apex_replica::replica::authority::{Authority, Genesis, Output};
+    use apex_replica::replica::client::ui_hello;
     use uuid::Uuid;
 
     use super::super::input::Action;

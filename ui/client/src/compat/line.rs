@@ -1,6 +1,6 @@
 //! A connection that reconnects by itself.
 
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage};
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage};
 use apex_ui_model::backoff::Backoff;
 use apex_ui_model::remote::LoginEvent;
 
@@ -74,8 +74,8 @@ impl Line {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::protocol::v2::{ErrorCode, ServerMessage};
-    use apex_core::protocol::wire::{self, Preamble};
+    use apex_replica::protocol::v2::{ErrorCode, ServerMessage};
+    use apex_replica::protocol::wire::{self, Preamble};
     use tokio::io::AsyncWriteExt;
     use tokio::net::UnixListener;
 

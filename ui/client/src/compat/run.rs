@@ -1,6 +1,6 @@
 //! The released entry point of the terminal UI.
 
-use apex_core::protocol::v2::Hello;
+use apex_replica::protocol::v2::Hello;
 
 use super::app::Opening;
 use super::line::Line;

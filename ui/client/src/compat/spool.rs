@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use apex_core::replica::client::Client;
+use apex_replica::replica::client::Client;
 pub use apex_ui_model::spool::HeldTexts;
 use apex_ui_model::spool::Recorder;
 

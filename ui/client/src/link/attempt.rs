@@ -6,7 +6,7 @@ use std::io;
 use std::pin::{Pin, pin};
 use std::time::Duration;
 
-use apex_core::bytes::Bytes;
+use apex_replica::bytes::Bytes;
 use apex_sys::askpass::{Askpass, QUESTION_LEN_MAX, is_echoed};
 use apex_ui_model::backoff::Retry;
 use apex_ui_model::remote::{LoginEvent, is_denial};

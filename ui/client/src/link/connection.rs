@@ -3,11 +3,11 @@
 
 use std::fmt;
 
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
 use apex_ui_model::backoff::Retry;
 use apex_ui_model::remote::{LoginEffect, LoginEvent, PortPair};
 

@@ -9,7 +9,7 @@ use std::process::Stdio;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::timeouts::Deadline;
+use apex_replica::timeouts::Deadline;
 use tokio::process::Command;
 use tokio::sync::Notify;
 use tokio::time::timeout;

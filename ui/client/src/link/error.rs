@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::{fmt, io};
 
-use apex_core::protocol::v2::ErrorMessage;
-use apex_core::protocol::wire::{Preamble, WireError};
-use apex_core::timeouts::Deadline;
+use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::wire::{Preamble, WireError};
+use apex_replica::timeouts::Deadline;
 
 use super::destination::Destination;
 use super::runtime::RuntimeDirError;

@@ -9,7 +9,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::timeouts::Deadline;
+use apex_replica::timeouts::Deadline;
 use apex_ui_model::remote::PortPair;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinHandle;

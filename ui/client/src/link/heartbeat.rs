@@ -3,7 +3,7 @@
 use std::io;
 use std::time::Duration;
 
-use apex_core::ids::Millis;
+use apex_replica::ids::Millis;
 use apex_ui_model::heartbeat::{self, INTERVAL_MS};
 use tokio::time::{Instant, sleep_until};
 

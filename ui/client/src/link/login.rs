@@ -1,7 +1,7 @@
 //! Internal: describes this process's environment to a daemon on the same machine.
 
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::shell::{Login, ShellRequest};
 use apex_sys::process::{Descendants, Process};
 
 use crate::path::name_of;

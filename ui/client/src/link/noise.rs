@@ -1,6 +1,6 @@
 //! Finds the lines that are meant for apex in whatever a server's login scripts print.
 
-use apex_core::protocol::wire::{MAGIC, NOISE_LEN_MAX};
+use apex_replica::protocol::wire::{MAGIC, NOISE_LEN_MAX};
 use memchr::memmem;
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 

@@ -18,8 +18,8 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use apex_core::protocol::wire::WireError;
-use apex_core::timeouts::Deadline;
+use apex_replica::protocol::wire::WireError;
+use apex_replica::timeouts::Deadline;
 use apex_sys::askpass::Askpass;
 use apex_ui_model::remote::{PortPair, Server, is_denial};
 use tokio::net::UnixStream;

@@ -1,7 +1,7 @@
 //! The ways to a daemon: over the socket of this machine, or over ssh.
 
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::Feature;
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::Feature;
 
 use super::remote::Remote;
 use super::runtime::RuntimeDir;

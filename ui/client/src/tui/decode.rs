@@ -398,7 +398,7 @@ fn mouse(report: &str, is_release: bool) -> Option<Event> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::term::mode;
+    use apex_replica::model::term::mode;
 
     use super::*;
     use crate::tui::convert;

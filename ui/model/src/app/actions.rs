@@ -4,23 +4,23 @@
 //! To add an action, add a row. It names one of:
 //!
 //! - an [`Edit`], which acts at the selections, can wait in the queue of pending input, and can be
-//!   repeated. For a function of `apex_core::editing`, use `change` or `select`. Tools may run
+//!   repeated. For a function of `apex_editing`, use `change` or `select`. Tools may run
 //!   these and `text`, but not an `edit`, which can use the clipboard;
 //! - a command line;
 //! - a function of the UI, which runs at once. With `ask`, it returns an intent for another part.
 
 mod row;
 
+use apex_commands::exec::Invocation;
 use apex_config::actions::Place::{self, ContextMenu, Help, Launcher, Palette, TabMenu, Toolbar};
-use apex_core::editing::conversion::{self, reindent};
-use apex_core::editing::indent::Indent;
-use apex_core::editing::motion::{Target, go};
-use apex_core::editing::typing::{self, Extent};
-use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
-use apex_core::exec::Invocation;
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::Span;
+use apex_editing::conversion::{self, reindent};
+use apex_editing::motion::{Target, go};
+use apex_editing::typing::{self, Extent};
+use apex_editing::{case, comment, cursors, lines, pairs, reflow};
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::settings::indent::Indent;
+use apex_replica::text::Span;
 
 use self::row::{Row, ask, call, change, command, edit, extend, motion, select, submenu, text};
 use super::connection;

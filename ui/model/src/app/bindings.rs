@@ -5,14 +5,14 @@ mod stranded;
 pub(crate) mod tool_keymaps;
 pub(super) mod window_keys;
 
+use apex_commands::exec::Kind;
 use apex_config::presets::{ROLE_KEYS, STANDARD_KEYS};
-use apex_core::editing::{BufferSettings, roles};
-use apex_core::exec::Kind;
-use apex_core::ids::{Millis, ViewId};
-use apex_core::model::entry::MetaOp;
-use apex_core::model::state::State;
-use apex_core::model::{preset, records};
-use apex_core::sort::Sort;
+use apex_replica::ids::{Millis, ViewId};
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::state::State;
+use apex_replica::model::{preset, records};
+use apex_replica::settings::{BufferSettings, roles};
+use apex_replica::sort::Sort;
 
 use self::tool_keymaps::{Offer, ToolKeymaps};
 use self::window_keys::WindowKeys;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::{ViewId, WindowId};
+use apex_replica::ids::{ViewId, WindowId};
 
 use super::bindings::Bindings;
 use super::browser::menu::{self, Opener, Subject};

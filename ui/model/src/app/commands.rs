@@ -8,9 +8,9 @@ pub(super) mod key_help;
 pub(super) mod obstacles;
 pub(super) mod running;
 
-use apex_core::exec::{Effect, Engine, Env, Kind};
-use apex_core::ids::WindowId;
-use apex_core::model::entry::BufferKind;
+use apex_commands::exec::{Effect, Engine, Env, Kind};
+use apex_replica::ids::WindowId;
+use apex_replica::model::entry::BufferKind;
 
 use super::events;
 use super::windows::scroll::{Reveal, reveal};

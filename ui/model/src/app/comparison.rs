@@ -5,7 +5,7 @@ pub(super) mod colours;
 pub(super) mod labels;
 pub(super) mod link;
 
-use apex_core::ids::ViewId;
+use apex_replica::ids::ViewId;
 
 use self::colours::Colours;
 use self::link::Link;

@@ -1,9 +1,9 @@
 //! The state of the connection. While it is down, the user keeps editing what this UI leads.
 
-use apex_core::ids::Shard;
-use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
-use apex_core::replica::client::Client;
-use apex_core::replica::viewer::READ_ONLY;
+use apex_replica::ids::Shard;
+use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use apex_replica::replica::client::Client;
+use apex_replica::replica::viewer::READ_ONLY;
 
 use super::workspace::session::Session;
 use crate::app::events::Effect;

@@ -1,6 +1,6 @@
 //! Dispatches keys, clicks and edits on the kind of their window.
 
-use apex_core::ids::ViewId;
+use apex_replica::ids::ViewId;
 
 use super::dragging::Drag;
 use super::editor::folding;

@@ -1,9 +1,9 @@
 //! Drags a tab to another place, and the rows of a panel onto another row.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::panel;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::panel;
+use apex_replica::text::Span;
 
 use super::failure::{Result, miss};
 use super::intent::Intent;

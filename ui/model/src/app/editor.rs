@@ -1,4 +1,4 @@
-//! Carries out edits: plans them with `apex_core::editing`, and groups them into undo steps.
+//! Carries out edits: plans them with `apex_editing`, and groups them into undo steps.
 //!
 //! Every change ends in [`Workspace::apply`], which drafts it if another attachment leads.
 
@@ -14,16 +14,18 @@ mod paging;
 pub(super) mod rewrites;
 pub(super) mod splices;
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::motion::to_matching_bracket;
-use apex_core::editing::typing::{self, Extent};
-use apex_core::editing::vi::operator::{self, Put, Side};
-use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
-use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::replica::undo;
-use apex_core::text::{Span, Text};
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::motion::to_matching_bracket;
+use apex_editing::typing::{self, Extent};
+use apex_editing::vi::operator::{self, Put, Side};
+use apex_editing::{Context, PlanError, lines};
+use apex_replica::ids::{GroupId, Version, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::replica::undo;
+use apex_replica::selection::Selections;
+use apex_replica::text::{Span, Text};
 
 use self::clipboard::Clipboard;
 use self::history::{History, Step};

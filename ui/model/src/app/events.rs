@@ -4,12 +4,12 @@ use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::exec::{Job, JobResult};
-use apex_core::ids::{Millis, RequestId, SessionId, WindowId};
-use apex_core::protocol::features::Features;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
-use apex_core::replica::draft::stored::Stored;
+use apex_commands::exec::{Job, JobResult};
+use apex_replica::ids::{Millis, RequestId, SessionId, WindowId};
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_replica::replica::draft::stored::Stored;
 
 use crate::backoff::Retry;
 use crate::browser::{BrowserEffect, BrowserEvent};

@@ -1,8 +1,8 @@
 //! The ways in which an action, a command or a step of a macro can fail.
 
-use apex_core::editing::PlanError;
-use apex_core::ids::BufferId;
-use apex_core::replica::node::NodeError;
+use apex_editing::PlanError;
+use apex_replica::ids::BufferId;
+use apex_replica::replica::node::NodeError;
 
 use super::target::Target;
 use crate::progress::Cancelled;

@@ -1,9 +1,9 @@
 //! Requests that one part returns and the dispatcher passes to another.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::text::Span;
 
 use super::workspace::kind::WindowKind;
 use crate::app::failure::Result;

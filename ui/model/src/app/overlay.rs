@@ -17,7 +17,7 @@ pub(super) mod start;
 
 use std::fmt::Debug;
 
-use apex_core::ids::Millis;
+use apex_replica::ids::Millis;
 
 use self::canvas::Canvas;
 use super::editor::Editor;

@@ -1,8 +1,8 @@
 //! The interface through which the router tells all of its parts what has happened.
 
-use apex_core::ids::{Millis, RequestId};
-use apex_core::model::entry::MetaOp;
-use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::ids::{Millis, RequestId};
+use apex_replica::model::entry::MetaOp;
+use apex_replica::protocol::v2::{Answer, ErrorMessage};
 
 use super::intent::Intent;
 use super::workspace::Workspace;

@@ -2,14 +2,14 @@
 
 pub(crate) mod follow;
 
-use apex_core::editing::Selections;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::protocol::v2::extension::call::SelectionList;
-use apex_core::protocol::v2::extension::presence::{
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::protocol::v2::extension::call::SelectionList;
+use apex_replica::protocol::v2::extension::presence::{
     Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::small_map::SmallMap;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::selection::Selections;
+use apex_replica::small_map::SmallMap;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::workspace::geometry::catalog::last_component;

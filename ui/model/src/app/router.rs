@@ -12,10 +12,10 @@ mod steps;
 
 use std::collections::BTreeMap;
 
-use apex_core::exec::{Engine, Invocation, Kind, is_confirmed_by_repeating, kind_of};
-use apex_core::ids::ViewId;
-use apex_core::sort::Gather;
-use apex_core::text::name::last_word;
+use apex_commands::exec::{Engine, Invocation, Kind, is_confirmed_by_repeating, kind_of};
+use apex_replica::ids::ViewId;
+use apex_replica::sort::Gather;
+use apex_replica::text::name::last_word;
 
 use super::bindings::{Bindings, Keyboard, Press};
 use super::browser::presses;

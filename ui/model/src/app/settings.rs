@@ -2,10 +2,10 @@
 
 use apex_config::settings;
 use apex_config::settings_file::PROJECT_PATH;
-use apex_core::model::preset;
-use apex_core::model::records::Setting;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::{self, Request};
+use apex_replica::model::preset;
+use apex_replica::model::records::Setting;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::{self, Request};
 
 use super::intent::Intent;
 use crate::app::events::{Effect, Opening};

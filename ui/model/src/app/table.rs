@@ -13,9 +13,9 @@ mod row;
 use std::cell::OnceCell;
 
 use apex_config::actions::{self, Place};
-use apex_core::editing::roles::{self, Site};
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::roles::{self, Site};
 
 pub(crate) use self::arguments::{Answers, ArgumentPrompt, Purpose, setting_key};
 pub(crate) use self::conditions::section;

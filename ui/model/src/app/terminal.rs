@@ -9,10 +9,10 @@ pub(super) mod project;
 pub(super) mod views;
 pub(super) mod win;
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{TermId, ViewId};
-use apex_core::model::term::{Term, mode};
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{TermId, ViewId};
+use apex_replica::model::term::{Term, mode};
+use apex_replica::text::Span;
 
 use self::echo::Echo;
 use super::failure::{Result, fail, miss};

@@ -71,27 +71,27 @@ mod windows;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::exec::{Engine, Invocation, Kind};
-use apex_core::ids::{
+use apex_commands::exec::{Engine, Invocation, Kind};
+use apex_replica::ids::{
     BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, Shard, ViewId,
     WindowId,
 };
-use apex_core::model::entry::BufferKind;
-use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
-use apex_core::model::format::{EOL, Eol, EolCounts};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::request::{
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
+use apex_replica::model::format::{EOL, Eol, EolCounts};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::request::{
     DaemonRequest, FileRequest, ProcessRequest, Request, Save, TerminalRequest,
 };
-use apex_core::protocol::v2::extension::{self, ClientFrame};
-use apex_core::protocol::v2::{
+use apex_replica::protocol::v2::extension::{self, ClientFrame};
+use apex_replica::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover, adapter,
 };
-use apex_core::replica::authority::{Asker, Authority, Genesis, Output};
-use apex_core::replica::client::ui_hello;
-use apex_core::replica::node::windows::Placement;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::replica::authority::{Asker, Authority, Genesis, Output};
+use apex_replica::replica::client::ui_hello;
+use apex_replica::replica::node::windows::Placement;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::intent::Intent;
 use super::windows::home;
@@ -122,7 +122,7 @@ impl App {
     fn is_displaced(&self, view: ViewId) -> bool {
         !self.ws.leads_text(view)
             && !self.ws.session.is_watcher
-            && apex_core::replica::pending::can_propose(
+            && apex_replica::replica::pending::can_propose(
                 self.client(),
                 self.ws.text(view).unwrap().0,
             )

@@ -29,16 +29,16 @@ mod targets;
 mod undo;
 mod window;
 
-use apex_core::editing::Selection;
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion;
-use apex_core::editing::vi::region::{Reach, Region};
-use apex_core::editing::word::is_word;
-use apex_core::ids::{GroupId, ViewId};
-use apex_core::model::state::Bookmark;
-use apex_core::replica::anchor::Gravity;
-use apex_core::text::Span;
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::vi::lines;
+use apex_editing::vi::motion;
+use apex_editing::vi::region::{Reach, Region};
+use apex_replica::ids::{GroupId, ViewId};
+use apex_replica::model::state::Bookmark;
+use apex_replica::replica::anchor::Gravity;
+use apex_replica::selection::Selection;
+use apex_replica::text::Span;
+use apex_replica::word::is_word;
 
 use self::archive::Archive;
 use self::grammar::{Grammar, Parsed, Situation};

@@ -3,9 +3,9 @@
 //! To add a wait, add a row. The first row that holds names the reason and the target, and
 //! cancelling applies to all of them.
 
-use apex_core::exec::Engine;
-use apex_core::ids::Shard;
-use apex_core::model::records::TOOLS_UNLISTED;
+use apex_commands::exec::Engine;
+use apex_replica::ids::Shard;
+use apex_replica::model::records::TOOLS_UNLISTED;
 
 use super::commands::running::{Awaited, Goal};
 use super::input::wait::{Manner, Wait};

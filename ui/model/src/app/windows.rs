@@ -14,8 +14,8 @@ pub(super) mod scroll;
 pub(super) mod sides;
 pub(super) mod weights;
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::text::Span;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::text::Span;
 
 use self::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};

@@ -25,29 +25,31 @@ use std::fmt::Display;
 use std::rc::Rc;
 use std::sync::Mutex;
 
+use apex_commands::exec;
+use apex_commands::exec::causes::Causes;
 use apex_config::settings;
-use apex_core::editing::{Context, Kept, Plan, Selections, Shelf};
-use apex_core::exec;
-use apex_core::exec::causes::Causes;
-use apex_core::ids::{
+use apex_editing::{Context, Kept, Shelf};
+use apex_replica::ids::{
     AttachmentId, BufferId, GroupId, Millis, RequestId, Shard, TermId, Version, ViewId, WindowId,
 };
-use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::console;
-use apex_core::model::decoration::LayerId;
-use apex_core::model::records::{Record, Setting};
-use apex_core::model::state::State;
-use apex_core::model::term::Term;
-use apex_core::protocol::v2::ErrorMessage;
-use apex_core::protocol::v2::Hello;
-use apex_core::protocol::v2::extension::channel::StatusSegment;
-use apex_core::replica::anchor::{Anchor, Gravity, Place};
-use apex_core::replica::node::Node;
-use apex_core::replica::node::decorations::Store;
-use apex_core::replica::pending::Pending;
-use apex_core::replica::windows::{self, tags};
-use apex_core::small_map::SmallMap;
-use apex_core::text::Span;
+use apex_replica::model::buffer::{Buffer, View};
+use apex_replica::model::console;
+use apex_replica::model::decoration::LayerId;
+use apex_replica::model::records::{Record, Setting};
+use apex_replica::model::state::State;
+use apex_replica::model::term::Term;
+use apex_replica::plan::Plan;
+use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::v2::Hello;
+use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::replica::anchor::{Anchor, Gravity, Place};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::node::decorations::Store;
+use apex_replica::replica::pending::Pending;
+use apex_replica::replica::windows::{self, tags};
+use apex_replica::selection::Selections;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::Span;
 
 use self::activity::Activities;
 use self::binary::Permits;

@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
+use apex_commands::exec::{Kind, kind_of};
 use apex_config::actions::Place;
-use apex_core::exec::{Kind, kind_of};
 
 use super::control::{Control, Gesture, Press};
 use super::edit::Edit;

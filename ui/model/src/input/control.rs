@@ -3,7 +3,7 @@
 //! A control names its target, and the page returns that name unchanged. A press can therefore wait
 //! in the queue while the screen changes, and still act on what the user saw.
 
-use apex_core::ids::{Version, WindowId};
+use apex_replica::ids::{Version, WindowId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
 use super::key::Key;

@@ -1,9 +1,11 @@
 //! Operations at a view's selections. They are values, so they can wait in a queue and be repeated.
 
-use apex_core::editing::motion::Target;
-use apex_core::editing::typing::Extent;
-use apex_core::editing::vi::object::Object;
-use apex_core::editing::{Context, Plan, PlanError, Selections, vi};
+use apex_editing::motion::Target;
+use apex_editing::typing::Extent;
+use apex_editing::vi::object::Object;
+use apex_editing::{Context, PlanError, vi};
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selections;
 
 /// An operation at a view's selection.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! Keys and mice as the bytes that a terminal sends for them to the program in it: xterm's.
 
-use apex_core::model::term::mode;
+use apex_replica::model::term::mode;
 
 use super::key::{Code, Key};
 use super::mouse::{Button, MouseKind, MouseReport};

@@ -8,7 +8,7 @@ mod file;
 mod layer;
 mod vim;
 
-use apex_core::exec::Kind;
+use apex_commands::exec::Kind;
 
 pub use self::file::Problem;
 use self::layer::Mode;

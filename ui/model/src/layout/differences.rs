@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text, diff};
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text, diff};
 
 use super::folds::Fold;
 use crate::progress::Progress;

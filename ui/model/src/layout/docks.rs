@@ -1,7 +1,7 @@
 //! The places of tools' panels: stacked at the left and the right, or in the strip at the bottom.
 
-use apex_core::ids::WindowId;
-use apex_core::model::panel::Side;
+use apex_replica::ids::WindowId;
+use apex_replica::model::panel::Side;
 
 use super::{Rect, shares};
 

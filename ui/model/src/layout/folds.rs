@@ -8,11 +8,11 @@
 
 use std::cmp::Reverse;
 
-use apex_core::editing::Selections;
-use apex_core::model::decoration::{Layer, Mapping};
-use apex_core::sort::Sort;
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::{Layer, Mapping};
+use apex_replica::selection::Selections;
+use apex_replica::sort::Sort;
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 
 /// Lines that can be hidden behind the line before them, which is the fold's header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

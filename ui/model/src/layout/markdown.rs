@@ -1,8 +1,8 @@
 //! Lays Markdown out as plain lines of a given width, with styles and links beside the text.
 
-use apex_core::ids::Version;
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::text::Span;
+use apex_replica::ids::Version;
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::text::Span;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 use unicode_width::UnicodeWidthChar as _;
 
@@ -469,7 +469,7 @@ a|b   one two three
     fn blocks_fit_the_width_and_marks_become_styles() {
         let document = Document::render(SOURCE, 20, |to| to == "a.md");
         assert_eq!(document.text, RENDERED);
-        let text = apex_core::text::Text::from(RENDERED);
+        let text = apex_replica::text::Text::from(RENDERED);
         let styled = |wanted| {
             let spans = document.styles.iter().filter(|(_, style)| *style == wanted);
             spans.map(|(at, _)| text.slice(*at)).collect::<Vec<_>>()

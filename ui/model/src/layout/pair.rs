@@ -1,6 +1,6 @@
 //! The places of a comparison's sides. Each has a row for its label below its tag.
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 
 use super::differences::{AFTER, BEFORE};
 use super::{Rect, WindowArea};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::WindowId;
-use apex_core::model::panel::Side;
+use apex_replica::ids::WindowId;
+use apex_replica::model::panel::Side;
 
 use super::docks::Docks;
 use super::pair::Pair;

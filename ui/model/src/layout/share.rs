@@ -1,6 +1,6 @@
 //! Decides which windows of a column give up rows for one that needs them.
 
-use apex_core::sort::Sort;
+use apex_replica::sort::Sort;
 
 /// The height, with its tag, below which a window is too small to work in.
 pub(crate) const USABLE_ROWS: u16 = 6;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 
 use super::Rect;
 

@@ -21,7 +21,7 @@ mod rows;
 mod screen;
 mod unwrapped;
 
-use apex_core::text::Text;
+use apex_replica::text::Text;
 
 pub(crate) use self::decor::{Compared, Decor, Inlay, Virtual};
 pub(crate) use self::decorated::DecoratedRow;

@@ -6,9 +6,9 @@
 //! | 2 | The byte 2, the frame in postcard, and the CRC-32 of both, little-endian |
 //! | 3 | The same with the byte 3, and the session's id and an update of a draft |
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{BufferId, Seq, SessionId};
-use apex_core::replica::draft::stored::Update;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{BufferId, Seq, SessionId};
+use apex_replica::replica::draft::stored::Update;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,9 @@
 //! Extracts the text that a user typed from the log entries in a spool.
 
-use apex_core::ids::GroupId;
-use apex_core::model::entry::{BufferOp, Op};
-use apex_core::text::edit::Composition;
-use apex_core::text::edit::apart::Apart;
+use apex_replica::ids::GroupId;
+use apex_replica::model::entry::{BufferOp, Op};
+use apex_replica::text::edit::Composition;
+use apex_replica::text::edit::apart::Apart;
 
 /// A step of undo, and what it changed.
 type Step = (GroupId, Composition);

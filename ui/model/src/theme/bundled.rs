@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::term::{Colour, attribute};
+use apex_replica::model::term::{Colour, attribute};
 use palette_core::Color;
 
 use super::import::Import;

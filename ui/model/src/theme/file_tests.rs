@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use apex_core::model::term::{Colour, Style, attribute};
+use apex_replica::model::term::{Colour, Style, attribute};
 
 use super::scheme::{HIGHLIGHT_DISTANCE_MIN, Scheme, to_rgb};
 use super::source::BUILT_IN;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::term::{Colour, attribute};
+use apex_replica::model::term::{Colour, attribute};
 use toml::Value;
 
 use super::error::ThemeError;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::term::Colour;
+use apex_replica::model::term::Colour;
 
 use super::error::ThemeError;
 use super::rgb::{self, Rgb};

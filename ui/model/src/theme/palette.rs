@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::term::Colour;
+use apex_replica::model::term::Colour;
 
 #[derive(Debug, Default)]
 pub(super) struct Palette<'a>(BTreeMap<&'a str, Colour>);

@@ -1,6 +1,6 @@
 //! The styles of programs' output in the built-in themes.
 
-use apex_core::model::term::Style;
+use apex_replica::model::term::Style;
 
 use super::{Colours, sgr};
 
@@ -16,7 +16,7 @@ pub fn parameters(style: Style, colours: Colours) -> String {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::term::{Colour, attribute};
+    use apex_replica::model::term::{Colour, attribute};
 
     use super::*;
     use crate::theme::{Depth, Theme, rgb};

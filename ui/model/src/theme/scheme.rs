@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::model::decoration::literal_style;
-use apex_core::model::term::{Colour, Style, attribute};
+use apex_replica::model::decoration::literal_style;
+use apex_replica::model::term::{Colour, Style, attribute};
 
 use super::depth::Depth;
 use super::rgb::{self, Rgb};

@@ -1,6 +1,6 @@
 //! Encodes a style as the parameters of an SGR escape sequence.
 
-use apex_core::model::term::{Colour, Style, attribute};
+use apex_replica::model::term::{Colour, Style, attribute};
 
 use super::depth::Depth;
 use super::rgb::nearest;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use apex_config::spelling;
-use apex_core::sort::Sort;
+use apex_replica::sort::Sort;
 use toml::{Spanned, Value};
 
 use super::bundled::{self, Bundled};

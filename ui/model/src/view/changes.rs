@@ -1,10 +1,10 @@
 //! The decorations that mark the changed lines and words in the visible part of a comparison.
 
-use apex_core::editing::word::is_word;
-use apex_core::ids::Version;
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::text::lines::LineEnding;
-use apex_core::text::{Span, Text, diff};
+use apex_replica::ids::Version;
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::text::lines::LineEnding;
+use apex_replica::text::{Span, Text, diff};
+use apex_replica::word::is_word;
 
 use crate::layout::differences::{AFTER, BEFORE, Differences, Lines, SIDES, count, other};
 use crate::layout::wrap::Compared;

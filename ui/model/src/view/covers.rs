@@ -1,7 +1,7 @@
 //! Paints covers and labels over a row's cells.
 
-use apex_core::model::decoration::Kind;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::Kind;
+use apex_replica::text::{Span, Text};
 
 use super::glyphs;
 use super::grid::{Content, Grid};

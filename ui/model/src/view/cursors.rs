@@ -1,8 +1,8 @@
 //! Paints the cursors, selections and names of other UIs over a view's rows.
 
-use apex_core::editing::Selections;
-use apex_core::ids::BufferId;
-use apex_core::text::Span;
+use apex_replica::ids::BufferId;
+use apex_replica::selection::Selections;
+use apex_replica::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::{Content, Grid};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use apex_core::ids::{BufferId, TermId};
+use apex_replica::ids::{BufferId, TermId};
 
 use super::grid::{Content, Grid};
 use crate::layout::Rect;

@@ -1,7 +1,7 @@
 //! Rows of named parts: the files at the top, the status at the bottom, and the tabs of a side.
 
-use apex_core::ids::{AttachmentId, WindowId};
-use apex_core::model::decoration::Severity;
+use apex_replica::ids::{AttachmentId, WindowId};
+use apex_replica::model::decoration::Severity;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::grid::Grid;

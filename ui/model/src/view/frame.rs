@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{Version, ViewId};
-use apex_core::model::decoration::Viewport;
-use apex_core::model::state::State;
-use apex_core::text::Span;
+use apex_replica::ids::{Version, ViewId};
+use apex_replica::model::decoration::Viewport;
+use apex_replica::model::state::State;
+use apex_replica::text::Span;
 
 use super::file_row::Segment;
 use super::grid::Grid;

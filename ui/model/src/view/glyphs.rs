@@ -1,6 +1,6 @@
 //! Paints single glyphs, and the virtual text that is made of them.
 
-use apex_core::model::decoration::Kind;
+use apex_replica::model::decoration::Kind;
 use unicode_width::UnicodeWidthChar as _;
 
 use super::grid::Grid;

@@ -1,6 +1,6 @@
 //! Paints the optional guides in a file's text: rulers, and marks for blanks.
 
-use apex_core::text::Text;
+use apex_replica::text::Text;
 
 use super::grid::Grid;
 use super::preferences::Whitespace;

@@ -1,10 +1,10 @@
 //! Paints scroll bars, and the notes at the right end of tags.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::decoration::Severity;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::decoration::Severity;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::text::{Span, Text};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;

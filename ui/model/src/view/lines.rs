@@ -3,10 +3,10 @@
 //! Positions are relative to the line, so a line that has only moved has the same description.
 //! Anything that a line's cells depend on must be either here or in `strips::Setting`.
 
-use apex_core::editing::Selection;
-use apex_core::model::decoration::{Kind, Layer};
-use apex_core::model::term::Term;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::{Kind, Layer};
+use apex_replica::model::term::Term;
+use apex_replica::selection::Selection;
+use apex_replica::text::{Span, Text};
 
 use super::preferences::Numbers;
 use super::scene::spans_of;

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::model::term::Style;
+use apex_replica::model::term::Style;
 
 use crate::theme::scheme::Scheme;
 use crate::theme::{Depth, Look, Mark, Role};

@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
-use apex_core::model::decoration::{Item, Kind, Layer, Severity};
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::{Item, Kind, Layer, Severity};
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
 
 use super::glyphs;

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use apex_core::editing::{BufferSettings, indent};
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::preset;
-use apex_core::model::state::State;
-use apex_core::replica::tag_text::tag_name;
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::preset;
+use apex_replica::model::state::State;
+use apex_replica::replica::tag_text::tag_name;
+use apex_replica::settings::{BufferSettings, indent};
+use apex_replica::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::file_row::Segment;

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::node::decorations::Store;
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::replica::node::decorations::Store;
 
 use super::expected::Expected;
 use super::floating::field::FieldView;

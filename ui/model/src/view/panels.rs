@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::console::STATUS_SEGMENT;
-use apex_core::model::panel;
-use apex_core::model::records::TAG_SEGMENT;
-use apex_core::text::Text;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::console::STATUS_SEGMENT;
+use apex_replica::model::panel;
+use apex_replica::model::records::TAG_SEGMENT;
+use apex_replica::text::Text;
 
 use super::grid::{Content, Grid};
 use super::metrics::Layout;

@@ -1,7 +1,7 @@
 //! Lays out panes and the panel, whose height depends on its text.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::state::State;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::state::State;
 
 use super::metrics::Options;
 use crate::layout::pair::Pair;

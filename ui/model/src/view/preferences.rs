@@ -1,9 +1,9 @@
 //! The settings that say how text is shown.
 
 use apex_config::settings::{self, RULER_COUNT_MAX, RULERS, SETTINGS, WRAP, truth};
-use apex_core::editing::BufferSettings;
-use apex_core::model::preset;
-use apex_core::model::state::State;
+use apex_replica::model::preset;
+use apex_replica::model::state::State;
+use apex_replica::settings::BufferSettings;
 
 use crate::layout::wrap::Wrap;
 

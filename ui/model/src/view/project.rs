@@ -1,7 +1,7 @@
 //! Paths as the user reads them: relative to the project.
 
-use apex_core::model::records::{USER_DIRECTORY, USER_PROJECT};
-use apex_core::model::state::State;
+use apex_replica::model::records::{USER_DIRECTORY, USER_PROJECT};
+use apex_replica::model::state::State;
 
 /// Returns the project's root, ending in a slash. Until it is known, that is the user's directory.
 pub(crate) fn project(state: &State) -> Option<&str> {

@@ -5,11 +5,11 @@
 
 use std::iter::Peekable;
 
-use apex_core::editing::Selection;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::{Item, Kind, Layer, Severity};
-use apex_core::model::term::Styles;
-use apex_core::text::{Span, Text};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::{Item, Kind, Layer, Severity};
+use apex_replica::model::term::Styles;
+use apex_replica::selection::Selection;
+use apex_replica::text::{Span, Text};
 
 use super::grid::Looks;
 use super::scene::Sweep;

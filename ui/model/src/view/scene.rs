@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::Selections;
-use apex_core::ids::{Version, ViewId};
-use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::state::State;
-use apex_core::replica::node::decorations::Store;
-use apex_core::text::Span;
+use apex_replica::ids::{Version, ViewId};
+use apex_replica::model::buffer::{Buffer, View};
+use apex_replica::model::state::State;
+use apex_replica::replica::node::decorations::Store;
+use apex_replica::selection::Selections;
+use apex_replica::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::cursors::Peer;

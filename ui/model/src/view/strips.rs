@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use apex_core::text::Span;
+use apex_replica::text::Span;
 
 use super::grid::Grid;
 use super::lines::{self, Line};

@@ -1,10 +1,10 @@
 //! The words of a tag that the standard preset does not paint. The tag's text keeps them.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::replica::tag_text::{split_tag, tag_name};
-use apex_core::text::Span;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::replica::tag_text::{split_tag, tag_name};
+use apex_replica::text::Span;
 
 /// The scratch windows that hold the user's own text.
 const USERS_TEXTS: [&str; 2] = ["+Recovered", "+Stdin"];

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use apex_core::editing::Selection;
-use apex_core::ids::{BufferId, Seq, Version, ViewId};
-use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::decoration::Layer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::term::{Term, mode};
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, Seq, Version, ViewId};
+use apex_replica::model::buffer::{Buffer, View};
+use apex_replica::model::decoration::Layer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::term::{Term, mode};
+use apex_replica::selection::Selection;
+use apex_replica::text::Span;
 
 use super::cursors::Peer;
 use super::expected::Extent;

@@ -4,9 +4,9 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 use std::time::Duration;
 
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::wire::{Frames, PreambleReader};
-use apex_core::timeouts::Deadline;
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::wire::{Frames, PreambleReader};
+use apex_replica::timeouts::Deadline;
 use apex_sys::process::Process;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::AsyncReadExt as _;

@@ -8,18 +8,18 @@ mod tool_calls;
 
 use std::collections::BTreeMap;
 
-use apex_core::exec::{Effect, Engine, Env};
-use apex_core::ids::{ConnectionId, Millis, ProposalId, SERVER, ViewId};
-use apex_core::model::buffer::View;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::{Change, Outcome};
-use apex_core::protocol::request::{CommandRequest, Request};
-use apex_core::protocol::v2::adapter::{self, NO_REPLY};
-use apex_core::protocol::v2::extension::ClientFrame;
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
-use apex_core::replica::buffers;
-use apex_core::replica::client::ClientEvent;
+use apex_commands::exec::{Effect, Engine, Env};
+use apex_replica::ids::{ConnectionId, Millis, ProposalId, SERVER, ViewId};
+use apex_replica::model::buffer::View;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal::{Change, Outcome};
+use apex_replica::protocol::request::{CommandRequest, Request};
+use apex_replica::protocol::v2::adapter::{self, NO_REPLY};
+use apex_replica::protocol::v2::extension::ClientFrame;
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_replica::replica::buffers;
+use apex_replica::replica::client::ClientEvent;
 
 use self::router::{Local, Router};
 use crate::channels::reply::{Delivery, Peer, Reply};
@@ -246,10 +246,10 @@ fn scroll(ctx: &mut Context, view: ViewId, position: u64) {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::entry::AttachmentKind;
-    use apex_core::protocol::event::Topic;
-    use apex_core::protocol::v2::ErrorCode;
-    use apex_core::protocol::v2::extension::exec::Packet;
+    use apex_replica::model::entry::AttachmentKind;
+    use apex_replica::protocol::event::Topic;
+    use apex_replica::protocol::v2::ErrorCode;
+    use apex_replica::protocol::v2::extension::exec::Packet;
 
     use super::*;
 

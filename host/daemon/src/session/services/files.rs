@@ -31,22 +31,22 @@ mod worker;
 
 use std::path::PathBuf;
 
-use apex_core::ids::{AttachmentId, BufferId, Millis, ProcessId, ProposalId, TermId};
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::proposal::Outcome;
-use apex_core::model::state::State;
-use apex_core::protocol::event::Topic;
-use apex_core::protocol::request::FileRequest;
-use apex_core::protocol::v2::extension::agent::AgentRequest;
-use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_core::protocol::v2::extension::history::HistoryRequest;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::timeline::TimelineRequest;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use apex_history::service::History;
 pub(in crate::session) use apex_history::timeline::Scope;
 use apex_history::timeline::{self, Served};
+use apex_replica::ids::{AttachmentId, BufferId, Millis, ProcessId, ProposalId, TermId};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::proposal::Outcome;
+use apex_replica::model::state::State;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::FileRequest;
+use apex_replica::protocol::v2::extension::agent::AgentRequest;
+use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::v2::extension::history::HistoryRequest;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use tokio::time::Instant;
 
 pub(in crate::session) use self::baselines::Runner;

@@ -4,12 +4,12 @@ mod export;
 
 use std::path::PathBuf;
 
-use apex_core::ids::{Millis, Place};
-use apex_core::journal::{Item, Marks};
-use apex_core::model::entry::{Op, TermOp};
-use apex_core::protocol::v2::wording::Warning;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 use apex_history::service::History;
+use apex_replica::ids::{Millis, Place};
+use apex_replica::journal::{Item, Marks};
+use apex_replica::model::entry::{Op, TermOp};
+use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 
 use self::export::ExportSource;
 use crate::channels::reply::Reply;

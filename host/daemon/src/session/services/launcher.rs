@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::replica::private::is_private_winid;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::replica::private::is_private_winid;
 
 use crate::channels::reply::Reply;
 use crate::config::PROCESS_COUNT_MAX;

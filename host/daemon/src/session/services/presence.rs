@@ -3,15 +3,15 @@
 //! It also tells tools where users are typing. A UI types at its cursors from its first edit of a
 //! file until it saves or runs a tool's command, so it never holds back its own formatting.
 
-use apex_core::ids::{AttachmentId, BufferId, ConnectionId, Millis, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::ErrorCode;
-use apex_core::protocol::v2::extension::presence::PresenceRequest;
-use apex_core::protocol::v2::extension::{self, payload};
-use apex_core::replica::presence::Roster;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{AttachmentId, BufferId, ConnectionId, Millis, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::presence::PresenceRequest;
+use apex_replica::protocol::v2::extension::{self, payload};
+use apex_replica::replica::presence::Roster;
+use apex_replica::small_map::SmallMap;
 
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::typing::Typing;

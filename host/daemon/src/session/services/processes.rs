@@ -7,24 +7,26 @@ mod variables;
 
 use std::sync::Arc;
 
-use apex_core::exec::escapes::{Overwriter, Stripper};
-use apex_core::exec::path::join;
-use apex_core::ids::ProcessId;
-use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::model::buffer::errors_name;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::request::ProcessRequest;
-use apex_core::protocol::v2::extension::cause::Cause;
-use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
-use apex_core::protocol::v2::extension::unsupported;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run};
-use apex_core::replica::node::Node;
-use apex_core::replica::node::recent::CarryError;
-use apex_core::replica::private;
-use apex_core::small_map::SmallMap;
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_commands::exec::escapes::{Overwriter, Stripper};
+use apex_commands::exec::path::join;
+use apex_replica::ids::ProcessId;
+use apex_replica::limits::YIELD_LEN_MAX;
+use apex_replica::model::buffer::errors_name;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::request::ProcessRequest;
+use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_replica::protocol::v2::extension::unsupported;
+use apex_replica::protocol::v2::{
+    Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run,
+};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::node::recent::CarryError;
+use apex_replica::replica::private;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 use tokio::sync::{Notify, oneshot};
 
 pub(in crate::session) use self::reader::Event;

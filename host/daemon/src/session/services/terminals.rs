@@ -13,20 +13,20 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::ids::{
+use apex_replica::ids::{
     AttachmentId, ConnectionId, Millis, Place, ProcessId, RequestId, Shard, TermId,
 };
-use apex_core::model::entry::{MetaOp, TermOp};
-use apex_core::model::term::Frame;
-use apex_core::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
-use apex_core::protocol::v2::extension::cause::Cause;
-use apex_core::protocol::v2::extension::terminal::{Activity, Input};
-use apex_core::protocol::v2::extension::{payload, unsupported};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
-use apex_core::replica::authority::Output;
-use apex_core::replica::private::COMMAND_PLACEHOLDER;
-use apex_core::replica::terminals;
-use apex_core::small_map::SmallMap;
+use apex_replica::model::entry::{MetaOp, TermOp};
+use apex_replica::model::term::Frame;
+use apex_replica::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
+use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::v2::extension::terminal::{Activity, Input};
+use apex_replica::protocol::v2::extension::{payload, unsupported};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
+use apex_replica::replica::authority::Output;
+use apex_replica::replica::private::COMMAND_PLACEHOLDER;
+use apex_replica::replica::terminals;
+use apex_replica::small_map::SmallMap;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::Instant;

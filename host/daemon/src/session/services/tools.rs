@@ -8,17 +8,17 @@ mod markers;
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::Viewport;
-use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
-use apex_core::model::proposal::Change;
-use apex_core::model::records::Setting;
-use apex_core::protocol::event::Topic;
-use apex_core::protocol::request::ToolRequest;
-use apex_core::protocol::v2::ErrorCode;
-use apex_core::protocol::v2::extension::{self, channel::ToTool};
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::Viewport;
+use apex_replica::model::entry::{AttachmentKind, MetaOp, Op};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::Setting;
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::ToolRequest;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::{self, channel::ToTool};
 use tokio::task::JoinSet;
 
 use self::decorations::Decorations;

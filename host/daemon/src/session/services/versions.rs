@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use apex_core::model::role::Role;
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
-use apex_core::protocol::v2::wording::Warning;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::name;
 use apex_history::error::HistoryError;
 use apex_history::service::{History, Report};
+use apex_replica::model::role::Role;
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::text::name;
 
 use super::history_errors::to_wire;
 use super::journal::Journal;

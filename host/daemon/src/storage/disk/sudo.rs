@@ -11,7 +11,7 @@ use std::path::Path;
 use std::process::Output;
 use std::time::Duration;
 
-use apex_core::protocol::v2::extension::sudo::{FILE_SYSTEM, MODE, OWNER, PASSWORD_LEN_MAX};
+use apex_replica::protocol::v2::extension::sudo::{FILE_SYSTEM, MODE, OWNER, PASSWORD_LEN_MAX};
 use apex_sys::xdg;
 use rustix::fs::Access;
 use tokio::process::Command;

@@ -2,11 +2,11 @@
 
 use std::os::unix::fs::FileExt as _;
 
-use apex_core::model::buffer::Buffer;
-use apex_core::model::format;
-use apex_core::text::Text;
-use apex_core::text::charset::Charset;
-use apex_core::text::lines::BOM;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::format;
+use apex_replica::text::Text;
+use apex_replica::text::charset::Charset;
+use apex_replica::text::lines::BOM;
 
 use super::{Loaded, PIECE_BYTES_LEN, Reader};
 use crate::storage::disk::{self, Digest, DiskError};

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::BufferId;
+use apex_replica::ids::BufferId;
 
 use super::Known;
 use crate::lock::lock;

@@ -3,12 +3,12 @@
 use std::io;
 use std::path::{Component, PathBuf};
 
-use apex_core::exec;
-use apex_core::model::state::State;
-use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING, is_private_name};
+use apex_commands::exec;
 pub use apex_history::names::canonical;
 pub(crate) use apex_history::names::join;
 use apex_history::names::matches_any_spelling;
+use apex_replica::model::state::State;
+use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING, is_private_name};
 use apex_sys::case;
 use rustix::io::Errno;
 

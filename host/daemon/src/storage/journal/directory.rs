@@ -6,7 +6,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_core::journal::{Folder, Source};
+use apex_replica::journal::{Folder, Source};
 
 /// A failed operation on a journal's files.
 #[derive(Debug, thiserror::Error)]

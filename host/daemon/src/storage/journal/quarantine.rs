@@ -7,11 +7,11 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::journal::{Folder as _, Source as _};
-use apex_core::protocol::v2::wording::Warning;
-use apex_core::sort::Sort;
-use apex_core::text::Text;
 use apex_history::service::is_store_file;
+use apex_replica::journal::{Folder as _, Source as _};
+use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::sort::Sort;
+use apex_replica::text::Text;
 
 use super::directory::{Directory, DirectoryError};
 use crate::clock;

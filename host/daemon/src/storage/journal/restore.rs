@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use apex_core::ids::{AttachmentId, Epoch, Incarnation, Millis};
-use apex_core::journal::{Item, Kept, Reserved, Salvage, salvage};
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, MetaOp};
-use apex_core::model::records;
-use apex_core::model::state::State;
-use apex_core::replica::authority::{Authority, RecoverError};
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::sort::Gather;
+use apex_replica::ids::{AttachmentId, Epoch, Incarnation, Millis};
+use apex_replica::journal::{Item, Kept, Reserved, Salvage, salvage};
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, MetaOp};
+use apex_replica::model::records;
+use apex_replica::model::state::State;
+use apex_replica::replica::authority::{Authority, RecoverError};
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::sort::Gather;
 
 use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError};

@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, Seq, Shard};
-use apex_core::journal::Item;
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp, MetaOp, Op};
-use apex_core::model::state::State;
-use apex_core::text::Text;
+use apex_replica::ids::{BufferId, Seq, Shard};
+use apex_replica::journal::Item;
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, MetaOp, Op};
+use apex_replica::model::state::State;
+use apex_replica::text::Text;
 
 use super::records;
 

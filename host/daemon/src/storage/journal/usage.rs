@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, Place, Shard};
-use apex_core::journal::Item;
-use apex_core::model::entry::{MetaOp, Op};
-use apex_core::model::state::{Bookmark, State};
+use apex_replica::ids::{BufferId, Place, Shard};
+use apex_replica::journal::Item;
+use apex_replica::model::entry::{MetaOp, Op};
+use apex_replica::model::state::{Bookmark, State};
 
 use super::records;
 

@@ -15,11 +15,11 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::{iter, thread};
 
-use apex_core::ids::{Place, SessionId};
-use apex_core::journal::{
+use apex_history::service::{History, is_store_file};
+use apex_replica::ids::{Place, SessionId};
+use apex_replica::journal::{
     Checkpoint, Item, JournalError, Marks, Source as _, Writer, write_checkpoint,
 };
-use apex_history::service::{History, is_store_file};
 use tokio::sync::{mpsc, oneshot};
 
 use super::DiskJournalError;
@@ -492,7 +492,7 @@ fn describe(error: &DiskJournalError) -> String {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::journal::Reserved;
+    use apex_replica::journal::Reserved;
 
     use super::*;
     use crate::storage::disk::testing::TempDir;

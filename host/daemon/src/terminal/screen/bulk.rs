@@ -10,7 +10,7 @@ use alacritty_terminal::grid::Dimensions;
 use alacritty_terminal::index::{Column, Line};
 use alacritty_terminal::term::TermMode;
 use alacritty_terminal::term::cell::{Cell, Flags};
-use apex_core::model::entry::TermLine;
+use apex_replica::model::entry::TermLine;
 
 use super::lines::line_of;
 use super::scrolled::Styled;

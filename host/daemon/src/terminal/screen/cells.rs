@@ -6,7 +6,7 @@ use alacritty_terminal::grid::Dimensions as _;
 use alacritty_terminal::index::{Column, Line, Point};
 use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Term, TermMode};
-use apex_core::text::cluster;
+use apex_replica::text::cluster;
 use unicode_width::UnicodeWidthChar as _;
 use vte::ansi::Handler as _;
 

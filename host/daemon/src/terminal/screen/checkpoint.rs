@@ -1,7 +1,7 @@
 //! Saves and restores a screen, keeping its lines aligned with the session's scrollback.
 
 use alacritty_terminal::grid::Dimensions as _;
-use apex_core::model::term::Term;
+use apex_replica::model::term::Term;
 use vte::ansi::CharsetIndex;
 
 use super::redraw::Redraw;

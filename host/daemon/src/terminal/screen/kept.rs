@@ -6,7 +6,7 @@
 use alacritty_terminal::grid::{Dimensions as _, Grid};
 use alacritty_terminal::index::Line;
 use alacritty_terminal::term::cell::Cell;
-use apex_core::model::entry::TermLine;
+use apex_replica::model::entry::TermLine;
 
 use super::lines::line_of;
 

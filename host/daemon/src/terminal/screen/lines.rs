@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use alacritty_terminal::grid::Row;
 use alacritty_terminal::term::cell::{Cell, Flags, Hyperlink};
-use apex_core::model::entry::{TermLine, TermRun};
-use apex_core::model::term::{Colour, Style, attribute};
+use apex_replica::model::entry::{TermLine, TermRun};
+use apex_replica::model::term::{Colour, Style, attribute};
 use vte::ansi::{Color, NamedColor};
 
 use super::cells;

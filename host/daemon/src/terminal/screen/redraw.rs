@@ -6,7 +6,7 @@ use alacritty_terminal::grid::{Cursor, Dimensions as _, Grid};
 use alacritty_terminal::index::{Column, Line};
 use alacritty_terminal::term::cell::{Cell, Flags};
 use alacritty_terminal::term::{Term, TermMode};
-use apex_core::model::term::Colour;
+use apex_replica::model::term::Colour;
 use unicode_width::UnicodeWidthChar as _;
 use vte::ansi::{CursorShape, Handler as _, StandardCharset};
 

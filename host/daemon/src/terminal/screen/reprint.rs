@@ -1,6 +1,6 @@
 //! Turns the rows that a session has of a terminal back into output.
 
-use apex_core::model::term::{Colour, Style, Term, attribute};
+use apex_replica::model::term::{Colour, Style, Term, attribute};
 
 const ATTRIBUTES: [(u16, &str); 9] = [
     (attribute::BOLD, ";1"),

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use alacritty_terminal::grid::Row;
 use alacritty_terminal::term::cell::{Cell, Flags};
-use apex_core::model::entry::{TermLine, TermRun};
+use apex_replica::model::entry::{TermLine, TermRun};
 use vte::ansi::{Color, NamedColor};
 
 use super::lines::{LOOKS, line_of};

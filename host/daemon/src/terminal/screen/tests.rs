@@ -1,7 +1,7 @@
 //! Screens by what a session makes of their frames.
 
-use apex_core::model::entry::ApplyLimits;
-use apex_core::model::term::{Colour, Style, Term as Shown, attribute};
+use apex_replica::model::entry::ApplyLimits;
+use apex_replica::model::term::{Colour, Style, Term as Shown, attribute};
 
 use super::*;
 
@@ -421,7 +421,7 @@ fn prompts_stand_where_the_shell_says_they_do() {
     let starts = starts.map(|line| pair.shown.start_of_line(*line).unwrap());
     let text = pair.shown.text().text().clone();
     let prompts: Vec<String> = starts
-        .map(|q| text.slice(apex_core::text::Span::new(q, q + 3)))
+        .map(|q| text.slice(apex_replica::text::Span::new(q, q + 3)))
         .collect();
     let want: Vec<String> = (0..9).map(|number| format!("$ {number}")).collect();
     assert_eq!(prompts, want);

@@ -3,8 +3,8 @@
 //! Whatever adds or moves comes before the files, and is reversed if it fails. Whatever discards
 //! comes after them, because a stash may have the only copy of a file that has not come back.
 
-use apex_core::protocol::v2::extension::timeline::Remark;
-use apex_core::text::encode;
+use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::text::encode;
 
 use super::read::{self, IndexList, STOP_FILES};
 use crate::apply::host::Git;

@@ -3,7 +3,7 @@
 use std::io;
 use std::ops::RangeInclusive;
 
-use apex_core::ids::BufferId;
+use apex_replica::ids::BufferId;
 use rand::prelude::*;
 
 use super::world::{Body, FakeBuffer, LARGE, World};

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{AttachmentId, BufferId, Version};
-use apex_core::text::charset::Charset;
-use apex_core::text::edit;
+use apex_replica::ids::{AttachmentId, BufferId, Version};
+use apex_replica::text::charset::Charset;
+use apex_replica::text::edit;
 
 use super::world::{Body, Versions, World};
 use crate::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 
-use apex_core::ids::BufferId;
+use apex_replica::ids::BufferId;
 
 use crate::model::hash::hash;
 use crate::model::ids::VersionId;

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use apex_commands::exec;
 use apex_config::fallbacks;
-use apex_core::editing::claims;
-use apex_core::exec;
-use apex_core::ids::{ExecId, ViewId};
-use apex_core::model::buffer::{Buffer, errors_name};
-use apex_core::model::entry::{AttachmentKind, Exec};
-use apex_core::model::state::State;
-use apex_core::protocol::request::CommandRequest;
-use apex_core::protocol::v2::extension::call::{Origin, Step};
-use apex_core::protocol::v2::extension::exec::Report;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::ids::{ExecId, ViewId};
+use apex_replica::model::buffer::{Buffer, errors_name};
+use apex_replica::model::entry::{AttachmentKind, Exec};
+use apex_replica::model::state::State;
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::v2::extension::call::{Origin, Step};
+use apex_replica::protocol::v2::extension::exec::Report;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::settings::claims;
 
 use super::pending::PendingRequests;
 use super::steps::Caller;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::SessionId;
-use apex_core::model::tool::Launch;
 use apex_daemon::channels::session::SessionGone;
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::trust::TrustStore;
+use apex_replica::ids::SessionId;
+use apex_replica::model::tool::Launch;
 use tokio::sync::watch;
 use tokio::time::Instant;
 

@@ -1,9 +1,9 @@
 //! Connects a tool's consoles to its instance and to the session.
 
-use apex_core::ids::ProposalId;
-use apex_core::model::decoration::LayerId;
-use apex_core::model::state::State;
 use apex_daemon::channels::decorations;
+use apex_replica::ids::ProposalId;
+use apex_replica::model::decoration::LayerId;
+use apex_replica::model::state::State;
 
 use super::pending::PendingRequests;
 use crate::runtime::bindings::wit::panels::Segment;

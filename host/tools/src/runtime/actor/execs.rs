@@ -5,11 +5,11 @@
 
 use std::collections::VecDeque;
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::entry::Exec;
-use apex_core::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
-use apex_core::model::state::State;
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::entry::Exec;
+use apex_replica::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
+use apex_replica::model::state::State;
+use apex_replica::timeouts::Deadline;
 use tokio::time::{Duration, Instant};
 
 #[derive(Default)]

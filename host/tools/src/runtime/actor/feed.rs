@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use apex_core::model::state::State;
+use apex_replica::model::state::State;
 
 use super::config::Config;
 use crate::runtime::replica::{Batch, Next};

@@ -6,23 +6,23 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
 use std::sync::Arc;
 
-use apex_core::editing::roles::is_bundled;
-use apex_core::exec::is_reserved;
-use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId};
-use apex_core::limits::MESSAGE_LEN_MAX;
-use apex_core::model::access::Access;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::meta::Meta;
-use apex_core::model::plumb;
-use apex_core::model::proposal::{Atomicity, Change, Proposal};
-use apex_core::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
-use apex_core::model::state::State;
-use apex_core::model::tool::{Launch, ToolRole};
-use apex_core::protocol::request::{CommandRequest, Request};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::text::name::quote;
+use apex_commands::exec::is_reserved;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::storage::files::name_of;
+use apex_replica::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId};
+use apex_replica::limits::MESSAGE_LEN_MAX;
+use apex_replica::model::access::Access;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::plumb;
+use apex_replica::model::proposal::{Atomicity, Change, Proposal};
+use apex_replica::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
+use apex_replica::model::state::State;
+use apex_replica::model::tool::{Launch, ToolRole};
+use apex_replica::protocol::request::{CommandRequest, Request};
+use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::settings::roles::is_bundled;
+use apex_replica::text::name::quote;
 
 use super::config::End;
 use super::registrations::Registrations;
@@ -608,7 +608,7 @@ fn may_end_offers(message: &ClientMessage) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{ConnectionId, SERVER};
+    use apex_replica::ids::{ConnectionId, SERVER};
 
     use super::*;
     use crate::permissions::live::Permissions;
@@ -664,7 +664,7 @@ mod tests {
     fn proposals_are_decided_once_and_in_any_order() {
         let mut pending = pending();
         for (id, count) in (1..=3).zip(1..) {
-            let change = Change::Close(apex_core::ids::WindowId::new(1));
+            let change = Change::Close(apex_replica::ids::WindowId::new(1));
             pending.propose(ProposalId::new(id), vec![change; count]);
         }
         let mut decide = |id| Some(pending.decided(ProposalId::new(id))?.len());

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use apex_core::ids::RequestId;
-use apex_core::limits::NOTICE_COUNT_MAX;
+use apex_replica::ids::RequestId;
+use apex_replica::limits::NOTICE_COUNT_MAX;
 
 #[derive(Debug, Default)]
 pub(super) struct Registrations<Id> {

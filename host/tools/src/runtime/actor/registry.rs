@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::ConnectionId;
 use apex_daemon::channels::reply::Delivery;
 use apex_daemon::lock::lock;
+use apex_replica::ids::ConnectionId;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 
 #[derive(Clone, Debug, Default)]

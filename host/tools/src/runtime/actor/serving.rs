@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::AttachmentId;
+use apex_replica::ids::AttachmentId;
 
 use crate::runtime::effects::Effect;
 use crate::runtime::exports::Callback;

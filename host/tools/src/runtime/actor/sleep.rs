@@ -6,15 +6,15 @@
 use std::cell::LazyCell;
 use std::path::Path;
 
-use apex_core::editing::BufferSettings;
-use apex_core::ids::Shard;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, Exec};
-use apex_core::model::keymap::Scope;
-use apex_core::model::records;
-use apex_core::model::state::State;
-use apex_core::text::wildcard;
 use apex_daemon::channels::tool_channel::Port;
+use apex_replica::ids::Shard;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, Exec};
+use apex_replica::model::keymap::Scope;
+use apex_replica::model::records;
+use apex_replica::model::state::State;
+use apex_replica::settings::BufferSettings;
+use apex_replica::text::wildcard;
 
 use super::commands::is_for;
 use super::config::{Config, End};

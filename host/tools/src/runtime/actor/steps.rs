@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{AttachmentId, ProposalId, RequestId};
-use apex_core::protocol::v2::extension::call::Step;
-use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_daemon::channels::tool_channel::Channel;
+use apex_replica::ids::{AttachmentId, ProposalId, RequestId};
+use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::v2::extension::channel::ToUi;
 
 /// A UI, and its request that carried a command.
 pub(super) type Caller = (AttachmentId, RequestId);

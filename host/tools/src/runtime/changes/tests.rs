@@ -1,4 +1,4 @@
-use apex_core::model::proposal::Landed as CoreLanded;
+use apex_replica::model::proposal::Landed as CoreLanded;
 
 use super::proposals::Change as Wit;
 use super::*;
@@ -7,7 +7,7 @@ use crate::runtime::testing::Script;
 
 fn applied(old: &str, new: &str) -> Vec<Splice> {
     let splices = diff::splices(&old.into(), &new.into());
-    let mut text = apex_core::text::Text::from(old);
+    let mut text = apex_replica::text::Text::from(old);
     edit::check(&splices, text.len()).unwrap();
     edit::apply(&mut text, &splices);
     assert_eq!(text.to_string(), new);
@@ -186,7 +186,7 @@ fn a_refusal_names_a_buffer_only_to_a_tool_that_may_read_it() {
 #[test]
 fn a_jump_selects_nothing() {
     let jump = |body: &str| propose(vec![Wit::Other(("jump".into(), body.into()))]);
-    let text = apex_core::text::Text::from("é\r\nb,c\r\nd");
+    let text = apex_replica::text::Text::from("é\r\nb,c\r\nd");
     for (given, q) in [
         ("2", 3),
         ("2:2", 4),

@@ -1,13 +1,13 @@
 //! The lines of a replay for what a tool shows in UIs, and for its requests to the daemon.
 
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
-use apex_core::protocol::v2::extension::call::Step;
-use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content};
-use apex_core::protocol::v2::extension::overlay::Update;
-use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_daemon::channels::decorations::Change;
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
+use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content};
+use apex_replica::protocol::v2::extension::overlay::Update;
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
 
 /// `buffer` is the name of the change's buffer.
 pub(super) fn decorations(buffer: &str, change: &Change) -> Vec<String> {

@@ -1,7 +1,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use apex_core::model::entry::SaveCause;
+use apex_replica::model::entry::SaveCause;
 
 use super::*;
 use crate::runtime::testing::Script;

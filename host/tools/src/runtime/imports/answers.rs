@@ -1,13 +1,13 @@
 //! The `answers` interface, which converts the session's replies to the types of the interface.
 
-use apex_core::ids::Version;
-use apex_core::model::decoration::{Diagnostic, Severity};
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::timeline::{
+use apex_replica::ids::Version;
+use apex_replica::model::decoration::{Diagnostic, Severity};
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::timeline::{
     ChangedFile, ChangedTexts, Operation, OperationKind, Remark, SnapshotSummary, Timeline,
 };
-use apex_core::protocol::v2::extension::versions::FileVersion;
+use apex_replica::protocol::v2::extension::versions::FileVersion;
 use serde::de::DeserializeOwned;
 
 use crate::runtime::bindings::wit::answers::{self as wit, Host};

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::limits::NAME_LEN_MAX;
-use apex_core::model::comparison::{Comparison, Description, Mode, TEXT_LEN_MAX};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::FOLLOW_ROWS;
-use apex_core::protocol::request::{FileRequest, Request};
-use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_core::text::diff;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::limits::NAME_LEN_MAX;
+use apex_replica::model::comparison::{Comparison, Description, Mode, TEXT_LEN_MAX};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::FOLLOW_ROWS;
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::text::diff;
 
 use super::panels::{check_access, check_command, check_output_name};
 use crate::permissions::capability::Cap;

@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 
 use apex_config::servers;
-use apex_core::model::records::{PROJECT_SETTING, PathDigest};
-use apex_core::model::tool::ToolRole;
 use apex_daemon::project;
 use apex_daemon::storage::files::name_of;
+use apex_replica::model::records::{PROJECT_SETTING, PathDigest};
+use apex_replica::model::tool::ToolRole;
 use toml::Value;
 
 use crate::permissions::programs::Program;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::ViewId;
-use apex_core::model::console::FIELD_SUFFIX;
-use apex_core::model::panel::Docking;
-use apex_core::model::proposal::Change;
+use apex_replica::ids::ViewId;
+use apex_replica::model::console::FIELD_SUFFIX;
+use apex_replica::model::panel::Docking;
+use apex_replica::model::proposal::Change;
 
 use super::panels::{check_access, check_focus, check_output_name, placed};
 use crate::runtime::bindings::wit::consoles::{self, Console};

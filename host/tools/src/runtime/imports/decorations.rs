@@ -1,9 +1,9 @@
 //! The `decorations`, `drawing` and `viewports` interfaces.
 
-use apex_core::ids::{AttachmentId, BufferId, Version};
-use apex_core::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
-use apex_core::text::Span;
 use apex_daemon::channels::decorations::{Change, ITEM_COUNT_MAX};
+use apex_replica::ids::{AttachmentId, BufferId, Version};
+use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
+use apex_replica::text::Span;
 
 use crate::interface;
 use crate::runtime::bindings::wit::decorations::{self, Decoration};

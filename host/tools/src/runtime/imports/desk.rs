@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use apex_core::ids::{RuleId, WindowId};
-use apex_core::limits::MESSAGE_LEN_MAX;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::records::{self, Setting};
-use apex_core::sam::regexp::Regexp;
+use apex_replica::ids::{RuleId, WindowId};
+use apex_replica::limits::MESSAGE_LEN_MAX;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::records::{self, Setting};
+use apex_replica::sam::regexp::Regexp;
 
 use crate::limits;
 use crate::log::visible;

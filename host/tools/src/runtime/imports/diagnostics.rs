@@ -1,7 +1,7 @@
 //! The `diagnostics` interface.
 
-use apex_core::ids::BufferId;
-use apex_core::protocol::request::{Request, ToolRequest};
+use apex_replica::ids::BufferId;
+use apex_replica::protocol::request::{Request, ToolRequest};
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::diagnostics::Host;

@@ -1,11 +1,11 @@
 //! The `editor` interface.
 
-use apex_core::exec::ToolAccess;
-use apex_core::ids::{AttachmentId, BufferId, WindowId};
-use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::protocol::event::Topic;
-use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
-use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_commands::exec::ToolAccess;
+use apex_replica::ids::{AttachmentId, BufferId, WindowId};
+use apex_replica::model::entry::{AttachmentKind, BufferKind};
+use apex_replica::protocol::event::Topic;
+use apex_replica::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
+use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::{Code, Result, check_limit, duration, wit};
@@ -57,7 +57,8 @@ impl wit::editor::Host for Guest {
             return Err(Code::Refused.error(format!("{body} is another tool's console")));
         }
         let (name, arguments) = text.split_once(' ').unwrap_or((&text, ""));
-        let access = apex_core::exec::find(name).map_or(ToolAccess::Denied, |row| row.tool_access);
+        let access =
+            apex_commands::exec::find(name).map_or(ToolAccess::Denied, |row| row.tool_access);
         match (access, arguments) {
             (ToolAccess::Read, "") => {}
             (ToolAccess::Propose, _) => self.check_buffer(Cap::Propose, body)?,
@@ -80,7 +81,7 @@ impl wit::editor::Host for Guest {
         let len = key.len().max(text.len());
         check_limit(len, SETTING_LEN_MAX, "bytes in a key or value")?;
         let prefix = format!("tool.{}.", self.identity.tool);
-        if key != apex_core::editing::language::SETTING && !key.starts_with(&prefix) {
+        if key != apex_replica::settings::language::SETTING && !key.starts_with(&prefix) {
             let message = format!("the key must be `language` or start with `{prefix}`");
             return Err(Code::NotGranted.error(message));
         }

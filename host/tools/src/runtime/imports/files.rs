@@ -9,12 +9,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
-use apex_core::ids::BufferId;
-use apex_core::protocol::request::{FileRequest, LineEdit, Request};
 use apex_daemon::project::path_filter::PathFilter;
 use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
 use apex_daemon::storage::files::{self, Found, name_of};
+use apex_replica::ids::BufferId;
+use apex_replica::protocol::request::{FileRequest, LineEdit, Request};
 
 use self::jobs::{Job, Work};
 use crate::permissions::capability::Cap;

@@ -4,18 +4,18 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
-use apex_core::editing::language::{self, Languages};
-use apex_core::editing::{BufferSettings, claims};
-use apex_core::model::meta::Meta;
-use apex_core::model::records;
-use apex_core::protocol::v2::extension::highlight::{
-    BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
-};
-use apex_core::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, Update};
-use apex_core::replica::private::is_private_name;
-use apex_core::text::Span;
 use apex_daemon::project::buffers::Buffers;
 use apex_daemon::storage::files::{name_of, paths};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records;
+use apex_replica::protocol::v2::extension::highlight::{
+    BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
+};
+use apex_replica::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, Update};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::settings::language::{self, Languages};
+use apex_replica::settings::{BufferSettings, claims};
+use apex_replica::text::Span;
 
 use super::project;
 use crate::permissions::capability::Cap;

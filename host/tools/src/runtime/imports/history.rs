@@ -2,12 +2,14 @@
 
 use std::path::Path;
 
-use apex_core::protocol::request::{FileRequest, Request};
-use apex_core::protocol::v2::extension::timeline::{OnConflict, Period, Reversal, TimelineRequest};
-use apex_core::protocol::v2::extension::versions::{
+use apex_daemon::storage::files::name_of;
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::v2::extension::timeline::{
+    OnConflict, Period, Reversal, TimelineRequest,
+};
+use apex_replica::protocol::v2::extension::versions::{
     CONTENTS_LEN_MAX, LABEL_LEN_MAX, VersionRequest,
 };
-use apex_daemon::storage::files::name_of;
 
 use super::files;
 use crate::permissions::capability::Cap;

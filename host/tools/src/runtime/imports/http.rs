@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_core::model::access::{Access, AccessKind};
+use apex_replica::model::access::{Access, AccessKind};
 use apex_wasi::http::Gate;
 use apex_wasi::network::{Endpoint, Endpoints};
 use http_body_util::{BodyExt as _, Full};

@@ -1,12 +1,12 @@
 //! The `input` interface.
 
-use apex_core::ids::{AttachmentId, BufferId, ExecId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::keymap::{Scope, VimMode};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::call::{Destination, Reach, Reader, Step};
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::text::Span;
+use apex_replica::ids::{AttachmentId, BufferId, ExecId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::keymap::{Scope, VimMode};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::call::{Destination, Reach, Reader, Step};
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::text::Span;
 
 use super::{keymaps, selections};
 use crate::permissions::capability::Cap;

@@ -1,10 +1,10 @@
 //! The `keymaps` interface.
 
-use apex_core::ids::WindowId;
-use apex_core::model::buffer::is_errors_name;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::keymap::{Binding, Keymap, Scope};
-use apex_core::protocol::v2::extension::call::Step;
+use apex_replica::ids::WindowId;
+use apex_replica::model::buffer::is_errors_name;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::keymap::{Binding, Keymap, Scope};
+use apex_replica::protocol::v2::extension::call::Step;
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::keymaps as wit;

@@ -1,12 +1,12 @@
 //! The `overlays` interface: permissions, limits and conversion to the wire format.
 
-use apex_core::ids::{AttachmentId, BufferId, Version, WindowId};
-use apex_core::limits::NAME_LEN_MAX;
-use apex_core::model::records;
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::protocol::v2::extension::overlay::{self, Event, Update};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{AttachmentId, BufferId, Version, WindowId};
+use apex_replica::limits::NAME_LEN_MAX;
+use apex_replica::model::records;
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::v2::extension::overlay::{self, Event, Update};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::overlays::{Completion, Host, Item, Picker, Popup};

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use apex_core::ids::WindowId;
-use apex_core::model::buffer::{Buffer, is_errors_name, is_recovered_name};
-use apex_core::model::decoration::LayerId;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::panel::{Dock, Side};
-use apex_core::model::proposal::Change;
-use apex_core::model::records::GUTTER_CLICK;
 use apex_daemon::channels::decorations;
+use apex_replica::ids::WindowId;
+use apex_replica::model::buffer::{Buffer, is_errors_name, is_recovered_name};
+use apex_replica::model::decoration::LayerId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panel::{Dock, Side};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::GUTTER_CLICK;
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::panels::{self, Row, Table, TableRow};

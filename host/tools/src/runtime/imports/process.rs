@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use apex_core::text::wildcard;
 use apex_daemon::environment::Environment;
 use apex_daemon::project;
 use apex_daemon::storage::files::{name_of, path_of};
 use apex_daemon::trust::TrustStatus;
+use apex_replica::text::wildcard;
 
 use crate::limits;
 use crate::permissions::capability::{Cap, TRUSTED_PROJECT};

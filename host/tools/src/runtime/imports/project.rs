@@ -5,17 +5,17 @@ mod formatter;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::language::{self, Languages, Property};
-use apex_core::editing::roles::Site;
-use apex_core::editing::{BufferSettings, claims};
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::tool::ToolRole;
-use apex_core::model::{preset, records};
 use apex_daemon::project::{self, git};
 use apex_daemon::storage::files::{self, Known, name_of, path_of};
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::model::{preset, records};
+use apex_replica::settings::indent::{self, Indent};
+use apex_replica::settings::language::{self, Languages, Property};
+use apex_replica::settings::roles::Site;
+use apex_replica::settings::{BufferSettings, claims};
 
 use crate::permissions::capability::Cap;
 use crate::permissions::programs;

@@ -2,9 +2,9 @@
 
 use std::ffi::OsStr;
 
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::call::Step;
-use apex_core::protocol::v2::extension::overlay::{SecretQuestion, Update};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::v2::extension::overlay::{SecretQuestion, Update};
 
 use super::overlays::line;
 use crate::permissions::capability::Cap;

@@ -6,11 +6,11 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::BufferId;
-use apex_core::model::entry::BufferKind;
 use apex_daemon::project::{self, git};
 use apex_daemon::storage::files::path_of;
 use apex_daemon::trust::{TrustStatus, TrustStore};
+use apex_replica::ids::BufferId;
+use apex_replica::model::entry::BufferKind;
 
 use super::project::program_directory;
 use crate::permissions::capability::{Cap, Permission, TRUSTED_PROJECT};

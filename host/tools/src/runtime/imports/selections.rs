@@ -1,10 +1,10 @@
 //! The `selections` interface.
 
-use apex_core::editing::{Selection, Selections};
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::records::WIN_INPUT;
-use apex_core::protocol::v2::extension::call::{SELECTION_COUNT_MAX, SelectionList, Step};
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::records::WIN_INPUT;
+use apex_replica::protocol::v2::extension::call::{SELECTION_COUNT_MAX, SelectionList, Step};
+use apex_replica::selection::{Selection, Selections};
 
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::selections as wit;

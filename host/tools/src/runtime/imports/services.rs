@@ -3,13 +3,13 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use apex_core::editing::claims;
-use apex_core::editing::roles::{self, Site};
-use apex_core::exec::absence::is_starting;
-use apex_core::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
-use apex_core::model::records;
-use apex_core::model::released_tools;
-use apex_core::model::tool::ToolRole;
+use apex_commands::exec::absence::is_starting;
+use apex_replica::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
+use apex_replica::model::records;
+use apex_replica::model::released_tools;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::claims;
+use apex_replica::settings::roles::{self, Site};
 use tokio::sync::oneshot;
 
 use crate::log::visible;

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{Body, BufferKind};
-use apex_core::model::state::State;
-use apex_core::sam::address;
-use apex_core::sam::regexp::Regexp;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{Body, BufferKind};
+use apex_replica::model::state::State;
+use apex_replica::sam::address;
+use apex_replica::sam::regexp::Regexp;
+use apex_replica::text::{Span, Text};
 
 use crate::permissions::capability::Cap;
 use crate::permissions::follow::Patterns;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::limits::NAME_LEN_MAX;
+use apex_replica::limits::NAME_LEN_MAX;
 
 use crate::runtime::bindings::wit::storage::Host;
 use crate::runtime::bindings::{Code, Result, check_limit};

@@ -2,10 +2,10 @@
 
 mod program;
 
-use apex_core::ids::TermId;
-use apex_core::model::proposal::Change;
-use apex_core::model::term::Term;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::TermId;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::term::Term;
+use apex_replica::text::{Span, Text};
 
 use super::process::authorize;
 use super::session::read;

@@ -1,7 +1,7 @@
 //! The `timeline` interface.
 
-use apex_core::protocol::request::{FileRequest, Request};
-use apex_core::protocol::v2::extension::timeline::{
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::protocol::v2::extension::timeline::{
     OnConflict, Period, Plan, Reversal, TimelineRequest,
 };
 

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use apex_core::ids::Version;
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Span, Text};
 use apex_daemon::channels::decorations::ITEM_COUNT_MAX;
+use apex_replica::ids::Version;
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::{Span, Text};
 
 use super::table::{self, Laid};
 use crate::runtime::bindings::wit::panels::{Row, Segment, TableRow};
@@ -144,7 +144,7 @@ impl Rows {
         Layer::new(version, self.styles.clone(), self.items.clone())
     }
 
-    /// Returns the index of the row at a position, as [`apex_core::model::panel::row_at`] does.
+    /// Returns the index of the row at a position, as [`apex_replica::model::panel::row_at`] does.
     pub(super) fn index_at(&self, q: u64) -> Option<usize> {
         let after = self.lines.partition_point(|line| line.start <= q);
         after.checked_sub(1)

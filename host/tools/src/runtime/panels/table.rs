@@ -1,7 +1,7 @@
 //! Lays out the rows of a table: each becomes a plain row with its box and its columns as text.
 
 use apex_config::icons;
-use apex_core::model::panel::{self, COLUMN_SEPARATOR, Check, Expander, ICON_STYLE};
+use apex_replica::model::panel::{self, COLUMN_SEPARATOR, Check, Expander, ICON_STYLE};
 
 use crate::runtime::bindings::wit::panels::{CheckBox, Row, Segment, TableRow};
 use crate::runtime::bindings::{Code, Result, check_limit};

@@ -1,11 +1,11 @@
-use apex_core::ids::{AttachmentId, ExecId, Incarnation, SessionId, Shard};
-use apex_core::model::entry::{ApplyLimits, AttachmentKind, BufferOp, MetaOp, Op};
-use apex_core::model::panel::{self, Side};
-use apex_core::model::proposal::{Atomicity, Proposal};
-use apex_core::replica::authority::{Authority, Genesis};
-use apex_core::replica::node::Node;
-use apex_core::text::edit;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{AttachmentId, ExecId, Incarnation, SessionId, Shard};
+use apex_replica::model::entry::{ApplyLimits, AttachmentKind, BufferOp, MetaOp, Op};
+use apex_replica::model::panel::{self, Side};
+use apex_replica::model::proposal::{Atomicity, Proposal};
+use apex_replica::replica::authority::{Authority, Genesis};
+use apex_replica::replica::node::Node;
+use apex_replica::text::edit;
+use apex_replica::text::{Span, Text};
 
 use super::*;
 use crate::runtime::bindings::wit::panels::{Row, Segment};

@@ -1,6 +1,6 @@
-use apex_core::ids::BufferId;
-use apex_core::text::Span;
 use apex_daemon::channels::shared_buffers::SharedBuffers;
+use apex_replica::ids::BufferId;
+use apex_replica::text::Span;
 
 use super::*;
 use crate::runtime::testing::Script;

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
 use apex_daemon::channels::tool_host::ToolConfig;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
 
 use super::catalog::{Catalog, FileState, Seat};
 use super::report::Report;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::model::released_tools;
+use apex_replica::model::released_tools;
 
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version, conclude_update};

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use apex_commands::exec::ON_SAVE_TOOLS;
+use apex_commands::exec::absence::is_capitalized;
 use apex_config::{actions, commands};
-use apex_core::editing::roles;
-use apex_core::exec::ON_SAVE_TOOLS;
-use apex_core::exec::absence::is_capitalized;
-use apex_core::model::meta::Meta;
-use apex_core::model::state::State;
-use apex_core::model::tool::{Standing, ToolRole};
-use apex_core::model::{records, released_tools};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::{Standing, ToolRole};
+use apex_replica::model::{records, released_tools};
+use apex_replica::settings::roles;
 
 use super::catalog::{FileState, Seat};
 use super::report::Report;

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use apex_core::editing::BufferSettings;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::settings::BufferSettings;
 
 use crate::runtime::replica::Chunk;
 
@@ -78,7 +78,7 @@ impl Demand {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::entry::SaveCause;
+    use apex_replica::model::entry::SaveCause;
 
     use super::*;
     use crate::runtime::replica::Replica;

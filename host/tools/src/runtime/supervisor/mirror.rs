@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use apex_core::ids::{ConnectionId, RequestId};
-use apex_core::protocol::v2::ClientMessage;
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::channels::tool_host::{SessionRecords, SessionSnapshot};
 use apex_daemon::tasks;
+use apex_replica::ids::{ConnectionId, RequestId};
+use apex_replica::protocol::v2::ClientMessage;
 
 use super::demand::Demand;
 use crate::runtime::replica::{Backlog, Chunk, Replica};

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_config::keys::KeyName;
-use apex_core::editing::roles::KeyRank;
-use apex_core::model::meta::Grant;
-use apex_core::model::records;
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::v2::{ToolInfo, ToolLoad};
+use apex_replica::model::meta::Grant;
+use apex_replica::model::records;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::v2::{ToolInfo, ToolLoad};
+use apex_replica::settings::roles::KeyRank;
 
 use super::catalog::{Catalog, FileState, Seat, Slot};
 use super::runner::{Runner, Running};

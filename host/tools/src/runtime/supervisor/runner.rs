@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::SessionId;
-use apex_core::model::state::State;
-use apex_core::model::tool::Launch;
-use apex_core::timeouts::Deadline;
 use apex_daemon::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
 use apex_daemon::trust::TrustStore;
+use apex_replica::ids::SessionId;
+use apex_replica::model::state::State;
+use apex_replica::model::tool::Launch;
+use apex_replica::timeouts::Deadline;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;

@@ -5,7 +5,7 @@ use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-use apex_core::timeouts;
+use apex_replica::timeouts;
 use apex_sys::xdg::{self, Base};
 
 const PREFIX: &str = "apex-tool-test-";

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use apex_client::path::name_of;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::protocol::v2::wording::Availability;
-use apex_core::protocol::v2::{Answer, ClientMessage, Query, ToolLoad, ToolOrder};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::v2::wording::Availability;
+use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolLoad, ToolOrder};
 
 use super::script::Options;
 use crate::ask::{Asker, Context, Missing};

@@ -1,6 +1,6 @@
 //! The released actions and inputs, and what they are in the model.
 
-use apex_core::exec::{Kind, kind_of};
+use apex_commands::exec::{Kind, kind_of};
 use apex_ui_model::Event;
 use apex_ui_model::input::key::{Code, Key};
 use apex_ui_model::input::{self as model, Button, Direction, Edit, Erase, Motion, Mouse};

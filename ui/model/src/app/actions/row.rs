@@ -3,7 +3,9 @@
 use std::borrow::Cow;
 
 use apex_config::actions::Place;
-use apex_core::editing::{Context, Plan, PlanError, Selections};
+use apex_editing::{Context, PlanError};
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selections;
 
 use crate::app::failure::Result;
 use crate::app::intent::Intent;

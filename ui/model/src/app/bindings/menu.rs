@@ -1,6 +1,6 @@
 //! The menu, as a view of the table: where a key leads, and what each part shows.
 
-use apex_core::sort::Sort;
+use apex_replica::sort::Sort;
 
 use crate::app::table::{Row, Table};
 use crate::app::workspace::Workspace;

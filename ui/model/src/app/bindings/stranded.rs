@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::model::state::State;
+use apex_replica::model::state::State;
 
 use crate::input::key::{Code, Key};
 use crate::input::keymap::Layer;

@@ -1,18 +1,18 @@
 //! The keymaps and modes that tools have published, and where they apply.
 
-use apex_core::editing::roles;
-use apex_core::ids::{AttachmentId, ViewId};
-use apex_core::model::buffer::{Buffer, is_errors_name};
-use apex_core::model::console::FIELD_SUFFIX;
-use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
-use apex_core::model::keymap::{self, Scope, VimMode};
-use apex_core::model::preset;
-use apex_core::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_ROLE, TOOL_TERMINALS};
-use apex_core::model::state::State;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::sort::Sort;
-use apex_core::text::wildcard;
+use apex_replica::ids::{AttachmentId, ViewId};
+use apex_replica::model::buffer::{Buffer, is_errors_name};
+use apex_replica::model::console::FIELD_SUFFIX;
+use apex_replica::model::entry::{AttachmentKind, BufferKind, MetaOp};
+use apex_replica::model::keymap::{self, Scope, VimMode};
+use apex_replica::model::preset;
+use apex_replica::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_ROLE, TOOL_TERMINALS};
+use apex_replica::model::state::State;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::settings::roles;
+use apex_replica::sort::Sort;
+use apex_replica::text::wildcard;
 
 use super::stranded::{Layers, StrandedKeys};
 use crate::app::tools::{self, channel};

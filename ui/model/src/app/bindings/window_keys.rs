@@ -1,6 +1,6 @@
 //! The keys that apply only in a comparison or in a list.
 
-use apex_core::ids::ViewId;
+use apex_replica::ids::ViewId;
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;

@@ -2,13 +2,13 @@
 
 use apex_config::actions::Place;
 use apex_config::icons;
-use apex_core::editing::roles;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::decoration::Severity;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::released_tools;
-use apex_core::model::tool::ToolRole;
-use apex_core::sort::Sort;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::decoration::Severity;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::released_tools;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::roles;
+use apex_replica::sort::Sort;
 
 use super::buttons::Offers;
 use crate::app::screen::file_row::UNSAVED;

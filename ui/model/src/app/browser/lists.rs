@@ -3,13 +3,13 @@
 use std::borrow::Cow;
 
 use apex_config::actions::Place as Listed;
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::Kind;
-use apex_core::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Expander, ICON_STYLE};
-use apex_core::protocol::v2::extension::highlight::StyledSpan;
-use apex_core::sort::Sort;
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::Kind;
+use apex_replica::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Expander, ICON_STYLE};
+use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::sort::Sort;
+use apex_replica::text::Span;
 
 use super::buttons::Offers;
 use super::transfer;

@@ -1,9 +1,9 @@
 //! The context menu. The page draws it, and each item names the window or row that it is for.
 
+use apex_commands::exec::Kind;
 use apex_config::actions::Place as Listed;
-use apex_core::exec::Kind;
-use apex_core::ids::ViewId;
-use apex_core::model::panel;
+use apex_replica::ids::ViewId;
+use apex_replica::model::panel;
 
 use crate::app::bindings::Bindings;
 use crate::app::events::Effect;

@@ -1,12 +1,12 @@
 //! The controls of the windows: titles, hints, scroll bars and dividers.
 
+use apex_commands::exec;
 use apex_config::actions::Place as Listed;
-use apex_core::exec;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::keymap::Scope;
-use apex_core::replica::tag_text::{split_tag, tag_name};
-use apex_core::text::Span;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::keymap::Scope;
+use apex_replica::replica::tag_text::{split_tag, tag_name};
+use apex_replica::text::Span;
 
 use super::buttons::Offers;
 use super::{bars, lists};

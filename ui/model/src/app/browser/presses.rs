@@ -1,7 +1,7 @@
 //! Gives a press on one of the page's controls to its target, when its turn has come.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
 
 use super::menu::{self, Opener, Subject};
 use crate::app::bindings::Bindings;

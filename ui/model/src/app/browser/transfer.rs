@@ -2,10 +2,10 @@
 
 use std::iter::successors;
 
-use apex_core::exec::path::directory_of;
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::panel;
+use apex_commands::exec::path::directory_of;
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panel;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};

@@ -7,17 +7,18 @@
 
 use std::collections::VecDeque;
 
-use apex_core::editing::{Selections, claims};
-use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{AttachmentKind, BufferKind, Exec};
-use apex_core::model::proposal::Change;
-use apex_core::model::records::ANSWERS_OFFERS;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::call::{Origin, SelectionList, Step};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{AttachmentKind, BufferKind, Exec};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::ANSWERS_OFFERS;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::call::{Origin, SelectionList, Step};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::{ClientMessage, ServerMessage};
+use apex_replica::selection::Selections;
+use apex_replica::settings::claims;
+use apex_replica::timeouts::Deadline;
 
 use crate::app::bindings::Bindings;
 use crate::app::bindings::tool_keymaps::is_typing_key;

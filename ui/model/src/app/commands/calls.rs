@@ -3,13 +3,13 @@
 mod interacting;
 mod updates;
 
-use apex_core::exec::Effect;
-use apex_core::ids::AttachmentId;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::ClientMessage;
-use apex_core::replica::judge::FollowUp;
-use apex_core::replica::private::is_private_name;
+use apex_commands::exec::Effect;
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::replica::judge::FollowUp;
+use apex_replica::replica::private::is_private_name;
 
 use super::call::{Call, IfHung};
 use super::interaction::Outcome;

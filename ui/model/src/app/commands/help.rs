@@ -9,13 +9,13 @@ mod keys;
 mod manual;
 mod topics;
 
-use apex_core::ids::{BufferId, SERVER, Version, ViewId, WindowId};
-use apex_core::model::decoration::LayerId;
-use apex_core::model::records::HELP_TOPIC;
-use apex_core::replica::node::NodeError;
-use apex_core::replica::windows::{Placement, close_window, scratch_window};
-use apex_core::replica::{buffers, rewriting};
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, SERVER, Version, ViewId, WindowId};
+use apex_replica::model::decoration::LayerId;
+use apex_replica::model::records::HELP_TOPIC;
+use apex_replica::replica::node::NodeError;
+use apex_replica::replica::windows::{Placement, close_window, scratch_window};
+use apex_replica::replica::{buffers, rewriting};
+use apex_replica::text::Span;
 
 pub use self::keys::{menu_of, menu_reference};
 use self::topics::{Destination, OVERVIEW};

@@ -3,11 +3,11 @@
 //! It begins before the command is sent and ends before the next key is interpreted. Every way in
 //! which a command can end therefore leads to one place, which settles the keys that it was given.
 
-use apex_core::ids::{RequestId, ViewId};
-use apex_core::protocol::v2::extension::call::{Destination, Reader};
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias};
+use apex_replica::ids::{RequestId, ViewId};
+use apex_replica::protocol::v2::extension::call::{Destination, Reader};
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::text::Span;
+use apex_replica::text::edit::{self, Bias};
 
 use crate::app::bindings::tool_keymaps::Offer;
 use crate::app::tools::{ToolCommand, channel};

@@ -1,9 +1,9 @@
 //! `Keys`: all keys, commands and action names as plain text. F1 shows it with the acme preset.
 
-use apex_core::exec;
-use apex_core::ids::ViewId;
-use apex_core::replica::{rewriting, windows};
-use apex_core::text::Span;
+use apex_commands::exec;
+use apex_replica::ids::ViewId;
+use apex_replica::replica::{rewriting, windows};
+use apex_replica::text::Span;
 
 use crate::app::bindings::{Bindings, keys_for, tool_layer};
 use crate::app::failure::Result;

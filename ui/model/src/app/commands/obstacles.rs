@@ -3,14 +3,14 @@
 
 use std::collections::VecDeque;
 
+use apex_commands::exec::Invocation;
+use apex_commands::exec::absence::is_starting;
 use apex_config::{commands, fallbacks};
-use apex_core::editing::roles;
-use apex_core::exec::Invocation;
-use apex_core::exec::absence::is_starting;
-use apex_core::ids::ViewId;
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::v2::extension::overlay::Obstacle;
-use apex_core::text::name::quote;
+use apex_replica::ids::ViewId;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::v2::extension::overlay::Obstacle;
+use apex_replica::settings::roles;
+use apex_replica::text::name::quote;
 
 use crate::app::overlay::protected::trust::{Command, Need, Question};
 use crate::app::tools::{ToolCommand, view_of};

@@ -1,12 +1,12 @@
 //! The table of the commands that this UI is running, in the engine or in tools. It says what later
 //! keys wait for, and whose failure stops a macro.
 
-use apex_core::exec::{Engine, Invocation, Kind, Ticket, path};
-use apex_core::ids::{AttachmentId, Millis, RequestId};
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::call;
-use apex_core::small_map::SmallMap;
-use apex_core::text::name;
+use apex_commands::exec::{Engine, Invocation, Kind, Ticket, path};
+use apex_replica::ids::{AttachmentId, Millis, RequestId};
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::v2::extension::call;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::name;
 
 use super::call::{Call, IfHung, Progress};
 use super::interaction::{Interaction, Outcome, Readers};

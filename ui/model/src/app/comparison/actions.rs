@@ -1,9 +1,9 @@
 //! The user's actions in a comparison.
 
-use apex_core::editing::Plan;
-use apex_core::ids::ViewId;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::ViewId;
+use apex_replica::plan::Plan;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::intent::Intent;

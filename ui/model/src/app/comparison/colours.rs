@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::editing::BufferSettings;
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::model::records::{BUNDLED_TOOL, HIGHLIGHTER};
-use apex_core::protocol::v2::extension::highlight::{Source, StyledSpan};
-use apex_core::sort::Gather;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::model::records::{BUNDLED_TOOL, HIGHLIGHTER};
+use apex_replica::protocol::v2::extension::highlight::{Source, StyledSpan};
+use apex_replica::settings::BufferSettings;
+use apex_replica::sort::Gather;
+use apex_replica::text::{Span, Text};
 
 use crate::app::part::Part;
 use crate::app::tools::{self, highlighting};

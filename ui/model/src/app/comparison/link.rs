@@ -1,7 +1,7 @@
 //! Keeps the folds, the cursor and the scroll position of one side in step with the other's.
 
-use apex_core::ids::ViewId;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::text::Span;
 
 use super::actions;
 use crate::app::part::Part;

@@ -4,9 +4,9 @@
 //! report focus changes. Later input waits until the paste is done. A read that yields no text
 //! empties the snarf buffer, so that the paste cannot insert an older copy.
 
-use apex_core::editing::clip::Clip;
-use apex_core::ids::{Millis, TermId, ViewId};
-use apex_core::model::term::Term;
+use apex_editing::clip::Clip;
+use apex_replica::ids::{Millis, TermId, ViewId};
+use apex_replica::model::term::Term;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};

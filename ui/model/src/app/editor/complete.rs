@@ -2,14 +2,14 @@
 
 use std::borrow::Cow;
 
-use apex_core::editing::word::{is_name_symbol, is_word};
-use apex_core::exec::path::{expand_home, home};
-use apex_core::exec::{self, Invocation};
-use apex_core::ids::{RequestId, ViewId};
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::{Answer, ClientMessage};
-use apex_core::replica::tag_text::tag_name;
-use apex_core::text::{Span, name};
+use apex_commands::exec::path::{expand_home, home};
+use apex_commands::exec::{self, Invocation};
+use apex_replica::ids::{RequestId, ViewId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::replica::tag_text::tag_name;
+use apex_replica::text::{Span, name};
+use apex_replica::word::{is_name_symbol, is_word};
 
 use crate::app::failure::Result;
 use crate::app::intent::Intent;

@@ -1,12 +1,12 @@
 //! Incremental search for the text typed after `Look ` in a tag.
 
-use apex_core::exec::Invocation;
-use apex_core::exec::search::find_next;
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::View;
-use apex_core::replica::tag_text::split_tag;
-use apex_core::replica::windows::tags;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_commands::exec::search::find_next;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::View;
+use apex_replica::replica::tag_text::split_tag;
+use apex_replica::replica::windows::tags;
+use apex_replica::text::Span;
 
 use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal, sideways};

@@ -1,10 +1,11 @@
 //! The user's ways to close and open folds: actions, and clicks on a mark or a placeholder.
 //! The user's own edits also pass through here, to keep or report the folds that they include.
 
-use apex_core::editing::{Plan, Selection};
-use apex_core::ids::{GroupId, ViewId};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{GroupId, ViewId};
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selection;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::failure::{Result, miss};

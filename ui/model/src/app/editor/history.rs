@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::editing::Selections;
-use apex_core::ids::{GroupId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::buffer::history::Standing;
-use apex_core::model::state::State;
-use apex_core::text::edit::Bias;
-use apex_core::text::{Text, diff};
+use apex_replica::ids::{GroupId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::buffer::history::Standing;
+use apex_replica::model::state::State;
+use apex_replica::selection::Selections;
+use apex_replica::text::edit::Bias;
+use apex_replica::text::{Text, diff};
 
 const STEP_COUNT_MAX: usize = 1000;
 /// Older steps are forgotten when all together hold more selections than this.

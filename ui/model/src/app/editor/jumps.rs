@@ -3,15 +3,15 @@
 //! Jumps are observed, not reported: any move to another line or window that was not made by typing
 //! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::Bookmark;
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::replica::windows;
-use apex_core::sam::address::user as address;
-use apex_core::sam::regexp::Dialect;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::Bookmark;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::replica::windows;
+use apex_replica::sam::address::user as address;
+use apex_replica::sam::regexp::Dialect;
+use apex_replica::text::Span;
 
 use crate::app::failure::{Failure, Result};
 use crate::app::intent::Intent;

@@ -1,8 +1,9 @@
 //! Cursor motion. Only vertical motion is computed here, because it depends on the screen's rows.
 
-use apex_core::editing::motion;
-use apex_core::editing::{Context, Selection, Selections};
-use apex_core::text::Text;
+use apex_editing::Context;
+use apex_editing::motion;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Text;
 
 use crate::input::Motion;
 use crate::layout::wrap::Flow;

@@ -1,16 +1,17 @@
 //! acme's mouse gestures: selections, sweeps, chords, scroll bars and layout boxes.
 
-use apex_core::editing::cursors::{self, Corner};
-use apex_core::editing::enclosed::double_click;
-use apex_core::editing::{Selection, Selections, lines};
-use apex_core::exec::Invocation;
-use apex_core::exec::search::{swept, word_at};
-use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::Kind;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::panel::Side;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_commands::exec::search::{swept, word_at};
+use apex_editing::cursors::{self, Corner};
+use apex_editing::enclosed::double_click;
+use apex_editing::lines;
+use apex_replica::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::Kind;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panel::Side;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};

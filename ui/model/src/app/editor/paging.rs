@@ -3,8 +3,9 @@
 //! A cursor cannot be on a virtual line. If the view followed the cursor as usual, it would jump
 //! over a run of them that is taller than it. Here the cursor follows the view instead.
 
-use apex_core::editing::{Selections, motion};
-use apex_core::ids::ViewId;
+use apex_editing::motion;
+use apex_replica::ids::ViewId;
+use apex_replica::selection::Selections;
 
 use crate::app::windows::scroll::{scroll_page, sideways};
 use crate::app::workspace::Workspace;

@@ -3,18 +3,18 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::editing::Selections;
-use apex_core::ids::{AttachmentId, BufferId, GroupId, SERVER, Shard, ViewId};
-use apex_core::limits::PIECE_LEN_MAX;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::buffer::history::Group;
-use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{REDOES, UNDOES};
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::text::edit::{Bias, Splice};
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{AttachmentId, BufferId, GroupId, SERVER, Shard, ViewId};
+use apex_replica::limits::PIECE_LEN_MAX;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::buffer::history::Group;
+use apex_replica::model::entry::{AttachmentKind, BufferKind};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{REDOES, UNDOES};
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::selection::Selections;
+use apex_replica::text::edit::{Bias, Splice};
+use apex_replica::text::{Span, Text};
 
 use super::history::{History, Step};
 use crate::app::windows::scroll::{Reveal, is_below, reveal, visible_cursor};

@@ -1,11 +1,11 @@
 //! Splices for text that does not come from the keyboard, such as a completion or a replacement.
 
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::records;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
-use apex_core::text::lines::LineEnding;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::records;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
+use apex_replica::text::lines::LineEnding;
 
 use crate::app::workspace::Workspace;
 

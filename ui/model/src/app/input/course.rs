@@ -1,7 +1,7 @@
 //! Follows keys that have not been interpreted through the menus, fields and vim modes that they
 //! would open, to tell whether the keys after them may be a password.
 
-use apex_core::exec::Kind;
+use apex_commands::exec::Kind;
 
 use super::secrets;
 use crate::app::bindings::{Bindings, tool_layer};

@@ -4,8 +4,8 @@
 //! all that follows is refused until the user acknowledges or chooses another place, and its text
 //! is kept.
 
-use apex_core::exec::{Kind, OFFLINE};
-use apex_core::ids::{Millis, ViewId};
+use apex_commands::exec::{Kind, OFFLINE};
+use apex_replica::ids::{Millis, ViewId};
 
 use super::queue::Queue;
 use super::transcript::{Letters, Transcript};

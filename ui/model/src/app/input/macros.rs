@@ -5,7 +5,7 @@
 //! command that was chosen. Playing is never recorded, only the steps that it plays, so a macro
 //! cannot call itself. Vim keys record their own macros, and play them and much else here.
 
-use apex_core::ids::{GroupId, Millis, ViewId};
+use apex_replica::ids::{GroupId, Millis, ViewId};
 
 use super::queue::{Queue, Step};
 use crate::app::failure::{Result, miss};

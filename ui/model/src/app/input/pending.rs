@@ -1,12 +1,12 @@
 //! Puts edits and commands through the core's queue of pending input, and reports on it.
 
-use apex_core::exec::search::word_at;
-use apex_core::exec::{Invocation, Kind, directs_keys, kind_of};
-use apex_core::ids::{BufferId, SERVER, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::replica::pending::{Due, Notice, Role, Task as _};
-use apex_core::replica::sharing;
-use apex_core::text::Span;
+use apex_commands::exec::search::word_at;
+use apex_commands::exec::{Invocation, Kind, directs_keys, kind_of};
+use apex_replica::ids::{BufferId, SERVER, ViewId};
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::replica::pending::{Due, Notice, Role, Task as _};
+use apex_replica::replica::sharing;
+use apex_replica::text::Span;
 
 use crate::app::failure::{Result, fail};
 use crate::app::tools::{self, ToolCommand};

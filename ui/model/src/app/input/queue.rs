@@ -6,9 +6,9 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use apex_core::exec::{self, Invocation};
-use apex_core::ids::{AttachmentId, ViewId};
-use apex_core::text::Span;
+use apex_commands::exec::{self, Invocation};
+use apex_replica::ids::{AttachmentId, ViewId};
+use apex_replica::text::Span;
 
 use super::choice::Choice;
 use crate::app::failure::{Result, fail};

@@ -1,8 +1,8 @@
 //! Says whether an input that has not run leads to a place where a password may be typed: a
 //! terminal, a private buffer or a tool's prompt.
 
-use apex_core::exec::{Kind, kind_of};
-use apex_core::ids::{ViewId, WindowId};
+use apex_commands::exec::{Kind, kind_of};
+use apex_replica::ids::{ViewId, WindowId};
 
 use crate::app::bindings::Bindings;
 use crate::app::table::Row;

@@ -3,7 +3,7 @@
 //! After a key that leads to a terminal, a private buffer or a tool's prompt, the rest may be a
 //! password. It is kept apart, and never written to a disk.
 
-use apex_core::exec::Kind;
+use apex_commands::exec::Kind;
 
 use super::course::Course;
 pub(crate) use super::course::Letters;

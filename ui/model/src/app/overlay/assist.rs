@@ -12,13 +12,13 @@ mod stops;
 mod transform;
 mod words;
 
-use apex_core::editing::BufferSettings;
-use apex_core::editing::word::{is_name_symbol, is_word};
-use apex_core::ids::{AttachmentId, GroupId, Millis, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{AttachmentId, GroupId, Millis, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::extension::overlay::{Resolution, Update};
+use apex_replica::settings::BufferSettings;
+use apex_replica::text::edit::Splice;
+use apex_replica::word::{is_name_symbol, is_word};
 
 use self::library::Library;
 use self::menu::{Candidate, Caret, Menu, Origin, shown};

@@ -1,7 +1,7 @@
 //! Copy mode: keys move a cursor through a terminal's output instead of going to its program.
 
-use apex_core::ids::ViewId;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::text::Span;
 
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::failure::{Result, miss};

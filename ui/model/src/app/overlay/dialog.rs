@@ -17,13 +17,13 @@ mod terms;
 mod unlisted;
 mod waiting;
 
-use apex_core::exec::{self, Invocation, Kind, UiCommand, kind_of};
-use apex_core::ids::{AttachmentId, Millis, RequestId, ViewId};
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
-use apex_core::protocol::v2::{Answer, Query};
-use apex_core::replica::viewer::READ_ONLY;
-use apex_core::replica::windows::tags;
+use apex_commands::exec::{self, Invocation, Kind, UiCommand, kind_of};
+use apex_replica::ids::{AttachmentId, Millis, RequestId, ViewId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
+use apex_replica::protocol::v2::{Answer, Query};
+use apex_replica::replica::viewer::READ_ONLY;
+use apex_replica::replica::windows::tags;
 
 use self::palette::Palette;
 use self::picker::{Picker, Step, Unlisted};

@@ -9,13 +9,15 @@ mod undo;
 
 use std::ops::Range;
 
-use apex_core::editing::motion::{self, Target};
-use apex_core::editing::typing::{self, Extent};
-use apex_core::editing::{self, Plan, Selection};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::text::{Text, edit};
+use apex_editing as editing;
+use apex_editing::motion::{self, Target};
+use apex_editing::typing::{self, Extent};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selection;
+use apex_replica::text::{Text, edit};
 
 use self::pointer::FieldPointer;
 use self::undo::{FieldState, UndoStack};

@@ -4,16 +4,16 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::BufferSettings;
-use apex_core::editing::word::is_word;
-use apex_core::ids::{AttachmentId, BufferId, Millis, Version};
-use apex_core::model::decoration::Kind;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records;
-use apex_core::protocol::v2::extension::highlight::StyledSpan;
-use apex_core::protocol::v2::extension::overlay::{Event, HoverAnswer, HoverRequest, Update};
-use apex_core::sort::Sort as _;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{AttachmentId, BufferId, Millis, Version};
+use apex_replica::model::decoration::Kind;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records;
+use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::v2::extension::overlay::{Event, HoverAnswer, HoverRequest, Update};
+use apex_replica::settings::BufferSettings;
+use apex_replica::sort::Sort as _;
+use apex_replica::text::{Span, Text};
+use apex_replica::word::is_word;
 
 use super::assist::popup::add_note;
 use super::canvas::Canvas;

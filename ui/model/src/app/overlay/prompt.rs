@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use apex_core::text::name;
+use apex_replica::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::canvas::{Canvas, Line, answers};

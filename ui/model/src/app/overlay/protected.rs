@@ -8,8 +8,8 @@ mod hidden;
 mod secret;
 pub(crate) mod trust;
 
-use apex_core::exec::{Invocation, Kind};
-use apex_core::ids::Millis;
+use apex_commands::exec::{Invocation, Kind};
+use apex_replica::ids::Millis;
 
 use self::choice::ChoicePrompt;
 use self::hidden::Ending;

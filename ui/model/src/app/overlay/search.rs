@@ -16,11 +16,11 @@ pub(crate) mod vim;
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use apex_core::exec::search::word_at;
-use apex_core::ids::{Version, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::sam::regexp::Dialect;
-use apex_core::text::Span;
+use apex_commands::exec::search::word_at;
+use apex_replica::ids::{Version, ViewId};
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::sam::regexp::Dialect;
+use apex_replica::text::Span;
 
 use self::fields::{SearchField, SearchFields};
 use self::offset::Offset;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{Millis, RequestId};
+use apex_replica::ids::{Millis, RequestId};
 
 use super::assist::Assist;
 use super::canvas::Canvas;

@@ -5,13 +5,13 @@
 
 use std::rc::Rc;
 
+use apex_commands::exec;
 use apex_config::actions::Place;
-use apex_core::exec;
-use apex_core::ids::{RequestId, ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::ids::{RequestId, ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
 
 use super::canvas::Canvas;
 use super::{Context, Overlay, Presence, Response};

@@ -1,10 +1,10 @@
 //! `Follow`: keeps this UI's focus, cursor and scroll position at another UI's.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::View;
-use apex_core::protocol::v2::extension::call::SelectionList;
-use apex_core::protocol::v2::extension::presence::{Participant, Position};
-use apex_core::text::Span;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::View;
+use apex_replica::protocol::v2::extension::call::SelectionList;
+use apex_replica::protocol::v2::extension::presence::{Participant, Position};
+use apex_replica::text::Span;
 
 use crate::app::failure::{Result, fail};
 use crate::app::part::Part;

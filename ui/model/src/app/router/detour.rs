@@ -3,8 +3,8 @@
 //! The refusal is suspended until what they chose has finished. It ends if that has taken them to a
 //! window, and otherwise goes on, because later keys may still be meant for the lost target.
 
+use apex_commands::exec::Kind;
 use apex_config::actions::Place;
-use apex_core::exec::Kind;
 
 use super::Router;
 use crate::app::failure::{Result, fail};

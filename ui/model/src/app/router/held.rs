@@ -1,6 +1,6 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
-use apex_core::exec::{Engine, Kind};
+use apex_commands::exec::{Engine, Kind};
 
 use super::Router;
 use crate::app::bindings::Keyboard;

@@ -1,13 +1,13 @@
 //! Routes what the daemon and the tools report to the parts.
 
-use apex_core::exec::Engine;
-use apex_core::ids::{Shard, ViewId};
-use apex_core::model::entry::{MetaOp, Op};
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::call::Step;
-use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::Update;
-use apex_core::replica::client::ClientEvent;
+use apex_commands::exec::Engine;
+use apex_replica::ids::{Shard, ViewId};
+use apex_replica::model::entry::{MetaOp, Op};
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::v2::extension::call::Step;
+use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::v2::extension::overlay::Update;
+use apex_replica::replica::client::ClientEvent;
 
 use super::Router;
 use crate::app::bindings::tool_keymaps::ToolKeymaps;

@@ -1,7 +1,7 @@
 //! The order in which the parts do their work.
 
-use apex_core::exec::{Engine, Kind};
-use apex_core::ids::Millis;
+use apex_commands::exec::{Engine, Kind};
+use apex_replica::ids::Millis;
 
 use super::Router;
 use crate::app::commands::running::Goal;

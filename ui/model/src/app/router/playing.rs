@@ -1,6 +1,6 @@
 //! Plays the steps of macros, and of the commands of vim keys that take several.
 
-use apex_core::exec::{self, Invocation};
+use apex_commands::exec::{self, Invocation};
 
 use super::Router;
 use crate::app::commands::running::Goal;

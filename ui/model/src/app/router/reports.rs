@@ -3,8 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::editing::clip::Shape;
-use apex_core::model::records::UNWRITABLE;
+use apex_editing::clip::Shape;
+use apex_replica::model::records::UNWRITABLE;
 
 use super::Router;
 use crate::app::browser::{Offers, bars, panes};

@@ -1,8 +1,8 @@
 //! Starts commands, and carries out their effects and results.
 
-use apex_core::editing::roles::has_roles;
-use apex_core::exec::{self, Engine, Env, Invocation, Ticket, UiCommand};
-use apex_core::ids::ViewId;
+use apex_commands::exec::{self, Engine, Env, Invocation, Ticket, UiCommand};
+use apex_replica::ids::ViewId;
+use apex_replica::settings::roles::has_roles;
 
 use super::Router;
 use crate::app::commands::key_help;

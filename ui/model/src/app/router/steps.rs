@@ -1,9 +1,9 @@
 //! Takes the steps of tools' commands: selections, actions and changes of mode.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{GroupId, ViewId};
-use apex_core::protocol::v2::extension::call::{SelectionList, Step};
-use apex_core::text::edit::Bias;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{GroupId, ViewId};
+use apex_replica::protocol::v2::extension::call::{SelectionList, Step};
+use apex_replica::text::edit::Bias;
 
 use super::Router;
 use crate::app::bindings::Keyboard;

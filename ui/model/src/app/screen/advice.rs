@@ -6,10 +6,10 @@
 
 mod released;
 
+use apex_commands::exec::Kind;
 use apex_config::actions::Place;
-use apex_core::exec::Kind;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
 
 use crate::app::bindings::{Bindings, CANCEL_KEY};
 use crate::app::table::Row;

@@ -1,7 +1,7 @@
 //! The top row of `layout = "panes"`: the project and the open files.
 
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::buffer::is_errors_name;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::buffer::is_errors_name;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::terminal::attention;

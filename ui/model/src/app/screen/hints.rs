@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{Seq, Shard, ViewId};
-use apex_core::model::comparison::Comparison;
-use apex_core::model::keymap::Scope;
-use apex_core::sort::Sort;
+use apex_replica::ids::{Seq, Shard, ViewId};
+use apex_replica::model::comparison::Comparison;
+use apex_replica::model::keymap::Scope;
+use apex_replica::sort::Sort;
 
 use super::hotspots::{Hotspot, Hotspots, width};
 use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS, WindowKeys};

@@ -1,6 +1,6 @@
 //! The regions of a frame that a click can hit.
 
-use apex_core::ids::{AttachmentId, ViewId, WindowId};
+use apex_replica::ids::{AttachmentId, ViewId, WindowId};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::tools::{self, segments};

@@ -2,17 +2,17 @@
 //! lists them all. Among several UIs, only the daemon's warnings are announced in each.
 //! Notices are copied here because the session drops a notice when its sender detaches.
 
-use apex_core::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
-use apex_core::limits;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::meta::Meta;
-use apex_core::model::records::BUNDLED_TOOL;
-use apex_core::model::reserved::NOTICES_WINDOW;
-use apex_core::model::role::Role;
-use apex_core::replica::rewriting;
-use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
-use apex_core::small_map::SmallMap;
-use apex_core::text::Span;
+use apex_replica::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
+use apex_replica::limits;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::BUNDLED_TOOL;
+use apex_replica::model::reserved::NOTICES_WINDOW;
+use apex_replica::model::role::Role;
+use apex_replica::replica::rewriting;
+use apex_replica::replica::windows::{Placement, scratch_window, window_of_buffer};
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::Span;
 
 use super::advice::Advisor;
 use crate::app::bindings::Bindings;

@@ -1,6 +1,6 @@
 //! Where the visible bodies are, for front ends that do more with a frame than show its cells.
 
-use apex_core::ids::{ViewId, WindowId};
+use apex_replica::ids::{ViewId, WindowId};
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::names;

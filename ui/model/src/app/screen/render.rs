@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_core::editing::Selections;
-use apex_core::ids::{Version, ViewId};
-use apex_core::model::state::State;
-use apex_core::replica::node::Node;
-use apex_core::sort::Gather;
-use apex_core::text::Span;
+use apex_replica::ids::{Version, ViewId};
+use apex_replica::model::state::State;
+use apex_replica::replica::node::Node;
+use apex_replica::selection::Selections;
+use apex_replica::sort::Gather;
+use apex_replica::text::Span;
 
 use super::{file_row, status_row};
 use crate::app::presence;

@@ -1,9 +1,9 @@
 //! Chooses the text for the row of messages.
 
-use apex_core::ids::{SERVER, ViewId};
-use apex_core::model::decoration::Kind;
-use apex_core::replica::sharing;
-use apex_core::text::Span;
+use apex_replica::ids::{SERVER, ViewId};
+use apex_replica::model::decoration::Kind;
+use apex_replica::replica::sharing;
+use apex_replica::text::Span;
 
 use super::advice::Advisor;
 use crate::app::bindings::Bindings;

@@ -1,8 +1,8 @@
 //! The bottom row: the mode, tools' states, counts, the message, the menu's key and the position.
 
-use apex_core::ids::ViewId;
-use apex_core::model::decoration::Severity;
-use apex_core::model::entry::BufferKind;
+use apex_replica::ids::ViewId;
+use apex_replica::model::decoration::Severity;
+use apex_replica::model::entry::BufferKind;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::tools::segments;

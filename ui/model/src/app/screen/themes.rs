@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use apex_config::settings::THEME;
-use apex_core::ids::RequestId;
-use apex_core::model::records;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
+use apex_replica::ids::RequestId;
+use apex_replica::model::records;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
 
 use crate::app::failure::{Result, fail};
 use crate::app::settings::save;

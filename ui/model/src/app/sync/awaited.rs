@@ -1,10 +1,10 @@
 //! The files that `apex --wait` waits for, and lists in a record. It is either this UI, which exits
 //! once their windows are closed, or another process.
 
-use apex_core::ids::{AttachmentId, BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
-use apex_core::protocol::v2::extension::comparison::name_for;
+use apex_replica::ids::{AttachmentId, BufferId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
+use apex_replica::protocol::v2::extension::comparison::name_for;
 
 use crate::app::bindings::Bindings;
 use crate::app::events::{Exit, Opening};

@@ -1,13 +1,13 @@
 //! This UI's copy of a private buffer that a restarted daemon has closed.
 
-use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp};
-use apex_core::model::state::State;
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::replica::windows::{self, Placement};
-use apex_core::replica::{buffers, private};
-use apex_core::text::edit;
+use apex_replica::ids::{BufferId, Shard, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp, LayoutOp};
+use apex_replica::model::state::State;
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::replica::windows::{self, Placement};
+use apex_replica::replica::{buffers, private};
+use apex_replica::text::edit;
 
 use crate::view::metrics::text_of;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::records::UNSAVED_BEFORE_WAIT;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::records::UNSAVED_BEFORE_WAIT;
 
 use super::awaited;
 use crate::app::intent::Intent;

@@ -1,11 +1,11 @@
 //! Shows the visible text of a large session while its snapshot loads. Input is held meanwhile.
 
-use apex_core::ids::RequestId;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
-use apex_core::replica::windows;
+use apex_replica::ids::RequestId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
+use apex_replica::replica::windows;
 
 use crate::app::bindings::Bindings;
 use crate::app::input::gate::Gate;

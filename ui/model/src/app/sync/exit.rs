@@ -1,12 +1,12 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
-use apex_core::exec::{Engine, Invocation, Kind, Step};
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::{Buffer, is_recovered_name};
-use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp};
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::sharing;
-use apex_core::text::name::list;
+use apex_commands::exec::{Engine, Invocation, Kind, Step};
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::buffer::{Buffer, is_recovered_name};
+use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::sharing;
+use apex_replica::text::name::list;
 
 use super::excerpt::Excerpt;
 use super::recovery::Recovery;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::exec::Engine;
-use apex_core::ids::{RequestId, Shard};
-use apex_core::protocol::features::{Feature, Features};
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::feed::{Delivery, FeedRequest};
+use apex_commands::exec::Engine;
+use apex_replica::ids::{RequestId, Shard};
+use apex_replica::protocol::features::{Feature, Features};
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::feed::{Delivery, FeedRequest};
 
 use crate::app::events::{Effect, Opening};
 use crate::app::workspace::Workspace;

@@ -1,9 +1,9 @@
 //! Notices that another UI has closed the focused window, so that the keys which the user is still
 //! typing do not land in the window that takes its place.
 
-use apex_core::exec::Engine;
-use apex_core::ids::{Shard, ViewId, WindowId};
-use apex_core::protocol::v2::ServerMessage;
+use apex_commands::exec::Engine;
+use apex_replica::ids::{Shard, ViewId, WindowId};
+use apex_replica::protocol::v2::ServerMessage;
 
 use crate::app::input::gate::Gate;
 use crate::app::target::Target;

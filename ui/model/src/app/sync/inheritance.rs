@@ -1,8 +1,8 @@
 //! Takes over the edits in the spools of earlier UIs, and says when those spools can go.
 
-use apex_core::ids::ViewId;
-use apex_core::replica::pending::take_restored_cursors;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::replica::pending::take_restored_cursors;
+use apex_replica::text::Span;
 
 use crate::app::events::{Effect, Opening};
 use crate::app::windows::scroll::{Reveal, reveal};

@@ -1,7 +1,7 @@
 //! Keeps the daemon informed of where this UI's user is, so that the lead and the leases follow.
 
-use apex_core::protocol::v2::extension::Request;
-use apex_core::replica::sharing;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::replica::sharing;
 
 use crate::app::workspace::Workspace;
 

@@ -1,7 +1,7 @@
 //! Reports a save or another command that has waited unusually long for the daemon.
 
-use apex_core::exec::Engine;
-use apex_core::ids::Millis;
+use apex_commands::exec::Engine;
+use apex_replica::ids::Millis;
 
 use crate::app::input::pending;
 use crate::app::part::Part;

@@ -1,9 +1,9 @@
 //! Finds the edits of private buffers that only this UI has. No spool holds them.
 
-use apex_core::ids::BufferId;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::pending::{Role, Task as _};
+use apex_replica::ids::BufferId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::pending::{Role, Task as _};
 
 use crate::app::workspace::Workspace;
 

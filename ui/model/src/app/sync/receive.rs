@@ -1,8 +1,8 @@
 //! Passes the daemon's messages to the client, and keeps the user's place while they take effect.
 
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::replica::client::ClientEvent;
-use apex_core::replica::windows::focus_view;
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::replica::client::ClientEvent;
+use apex_replica::replica::windows::focus_view;
 
 use crate::app::windows::placeholders::BareTerminals;
 use crate::app::workspace::Workspace;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{BufferId, Incarnation, NoticeId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ServerMessage};
-use apex_core::replica::client::ClientEvent;
-use apex_core::replica::node::marks::Divergence;
-use apex_core::replica::{private, windows};
+use apex_replica::ids::{BufferId, Incarnation, NoticeId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{AttachmentKind, BufferKind, MetaOp};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ServerMessage};
+use apex_replica::replica::client::ClientEvent;
+use apex_replica::replica::node::marks::Divergence;
+use apex_replica::replica::{private, windows};
 
 use super::closed::Closed;
 use super::sole_copies::SoleCopies;
@@ -162,7 +162,7 @@ impl Recovery {
     pub(crate) fn warning(&self) -> Option<String> {
         let unsaved = self.closed.iter().filter(|closed| closed.is_unsaved());
         let names: Vec<&str> = unsaved.map(Closed::name).collect();
-        let listed = apex_core::text::name::list(&names);
+        let listed = apex_replica::text::name::list(&names);
         (!names.is_empty())
             .then(|| format!("only this UI has the private text of {listed}; F2 restores it"))
     }

@@ -4,18 +4,18 @@
 //! the meantime, the copy goes to `+Recovered` instead. Copies that remain when the UI exits are
 //! saved as files.
 
-use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp};
-use apex_core::model::records;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ServerMessage};
-use apex_core::replica::buffers;
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::replica::windows::{self, Placement};
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Span, Text, diff};
+use apex_replica::ids::{BufferId, Shard, ViewId};
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp};
+use apex_replica::model::records;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ServerMessage};
+use apex_replica::replica::buffers;
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::replica::windows::{self, Placement};
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::{Span, Text, diff};
 
 use crate::app::workspace::Workspace;
 

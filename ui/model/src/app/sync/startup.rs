@@ -1,18 +1,20 @@
 //! Start-up: lists the working directory or opens the files on the command line,
 //! and recovers what earlier UIs left behind. Input is held back until its target is on the screen.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, ViewId, WindowId};
-use apex_core::limits::TRANSFER_MS;
-use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::comparison::command_for;
-use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::{Answer, ClientMessage};
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::replica::private::is_private_name;
-use apex_core::replica::windows::{self, Placement};
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{
+    AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, ViewId, WindowId,
+};
+use apex_replica::limits::TRANSFER_MS;
+use apex_replica::model::entry::{AttachmentKind, BufferKind};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::comparison::command_for;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::replica::windows::{self, Placement};
 
 use super::inheritance::Inheritance;
 use crate::app::events::Opening;

@@ -1,14 +1,14 @@
 //! The arguments that rows ask for, with their present values.
 
+use apex_commands::exec;
 use apex_config::actions::{Argument, Row as Listing};
-use apex_core::editing::BufferSettings;
-use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::language::Languages;
-use apex_core::exec;
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::format::{Eol, EolCounts, charset_of};
-use apex_core::text::charset::Charset;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::format::{Eol, EolCounts, charset_of};
+use apex_replica::settings::BufferSettings;
+use apex_replica::settings::indent::{self, Indent};
+use apex_replica::settings::language::Languages;
+use apex_replica::text::charset::Charset;
 
 use super::row::Row;
 use crate::app::workspace::Workspace;

@@ -1,8 +1,8 @@
 //! The rows of actions and of built-in commands.
 
+use apex_commands::exec;
 use apex_config::actions::{self, Place, Row as Listing, When};
-use apex_core::exec;
-use apex_core::model::state::State;
+use apex_replica::model::state::State;
 
 use super::row::{Row, capitalized};
 use crate::input::{Definition, Input};

@@ -1,11 +1,11 @@
 //! Decides whether a row applies to a window.
 
 use apex_config::actions::{Condition, When};
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::panel;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panel;
+use apex_replica::text::Span;
 
 use crate::app::tools::{self, segments};
 use crate::app::workspace::Workspace;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use apex_commands::exec;
+use apex_commands::exec::absence::{is_capitalized, is_starting, will_offer};
 use apex_config::actions::{self, Condition, Place, Row as Listing, When};
 use apex_config::commands::{self, Declaration};
-use apex_core::editing::roles::{self, Site};
-use apex_core::exec;
-use apex_core::exec::absence::{is_capitalized, is_starting, will_offer};
-use apex_core::model::records::{COMMAND, TOOL_ACTIONS, TOOL_WORDS};
-use apex_core::model::released_tools::{self, ReleasedTool};
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
+use apex_replica::model::records::{COMMAND, TOOL_ACTIONS, TOOL_WORDS};
+use apex_replica::model::released_tools::{self, ReleasedTool};
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::settings::roles::{self, Site};
 
 use super::row::{Row, capitalized};
 use crate::input::Input;

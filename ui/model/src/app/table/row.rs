@@ -1,7 +1,7 @@
 //! One thing that a user can do.
 
 use apex_config::actions::Row as Listing;
-use apex_core::ids::ViewId;
+use apex_replica::ids::ViewId;
 
 use super::conditions;
 use crate::app::workspace::Workspace;

@@ -3,10 +3,10 @@
 //! A window is marked while its terminal has alerts beyond those in its `SEEN_ALERTS` record. The
 //! leading UI updates that record for the terminal that the user is looking at.
 
-use apex_core::ids::{Shard, TermId, ViewId, WindowId};
-use apex_core::model::records::SEEN_ALERTS;
-use apex_core::model::term::Alert;
-use apex_core::replica::client::ClientEvent;
+use apex_replica::ids::{Shard, TermId, ViewId, WindowId};
+use apex_replica::model::records::SEEN_ALERTS;
+use apex_replica::model::term::Alert;
+use apex_replica::replica::client::ClientEvent;
 
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;

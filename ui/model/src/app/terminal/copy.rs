@@ -1,7 +1,7 @@
 //! The state of copy mode, in which a terminal's keys move through its output.
 
-use apex_core::ids::ViewId;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::text::Span;
 
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};

@@ -16,11 +16,11 @@ mod input;
 
 use std::collections::VecDeque;
 
-use apex_core::ids::{Millis, TermId};
-use apex_core::model::entry::TermLine;
-use apex_core::model::meta::Meta;
-use apex_core::model::term::{Term, mode};
-use apex_core::text::cluster;
+use apex_replica::ids::{Millis, TermId};
+use apex_replica::model::entry::TermLine;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::term::{Term, mode};
+use apex_replica::text::cluster;
 use unicode_width::UnicodeWidthChar as _;
 
 pub(super) use self::input::Edit;
@@ -373,7 +373,7 @@ fn cells(term: &Term, first: usize, count: usize) -> Vec<char> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::entry::{ApplyLimits, TermOp, TermRun};
+    use apex_replica::model::entry::{ApplyLimits, TermOp, TermRun};
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! Which programs can receive the mouse, and its motion while no button is down.
 
-use apex_core::ids::{TermId, ViewId};
-use apex_core::model::term::{Term, mode};
+use apex_replica::ids::{TermId, ViewId};
+use apex_replica::model::term::{Term, mode};
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::pan;

@@ -2,7 +2,7 @@
 //! reading of its keys.
 
 use apex_config::settings::truth;
-use apex_core::ids::ViewId;
+use apex_replica::ids::ViewId;
 
 use super::{attention, mouse};
 use crate::app::events::Effect;

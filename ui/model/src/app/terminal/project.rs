@@ -1,7 +1,7 @@
 //! The terminals that each project has in the panel.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{ViewId, WindowId};
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{ViewId, WindowId};
 
 use crate::app::failure::{Failure, Result};
 use crate::app::intent::Intent;

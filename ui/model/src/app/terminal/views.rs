@@ -1,11 +1,11 @@
 //! Keeps terminals and their windows in step: scrolling, size, focus reports and the bell.
 
-use apex_core::ids::{TermId, ViewId};
-use apex_core::model::buffer::View;
-use apex_core::model::term::{Term, mode};
-use apex_core::protocol::v2::ClientMessage;
-use apex_core::small_map::SmallMap;
-use apex_core::text::Span;
+use apex_replica::ids::{TermId, ViewId};
+use apex_replica::model::buffer::View;
+use apex_replica::model::term::{Term, mode};
+use apex_replica::protocol::v2::ClientMessage;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::Span;
 
 use super::attention;
 use crate::app::events::Effect;

@@ -1,8 +1,8 @@
 //! Keys in a `win` window that go directly to the program: passwords, Ctrl-C and Ctrl-D.
 
-use apex_core::ids::{RequestId, Shard, ViewId, WindowId};
-use apex_core::limits;
-use apex_core::protocol::v2::extension::Request;
+use apex_replica::ids::{RequestId, Shard, ViewId, WindowId};
+use apex_replica::limits;
+use apex_replica::protocol::v2::extension::Request;
 
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::workspace::Workspace;

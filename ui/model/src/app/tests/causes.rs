@@ -1,10 +1,10 @@
 //! Results reach the UI that asked, and nothing else takes the keyboard. The test plays the tool.
 
-use apex_core::ids::{AttachmentId, NoticeId, ProposalId};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::proposal::{Atomicity, Proposal};
-use apex_core::protocol::v2::extension::cause::Cause;
-use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::ids::{AttachmentId, NoticeId, ProposalId};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::proposal::{Atomicity, Proposal};
+use apex_replica::protocol::v2::extension::cause::Cause;
+use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
 
 use super::company::take_turn;
 use super::panes::{project, visible};
@@ -101,7 +101,7 @@ fn a_jump_that_nobody_asked_for_never_divides_typing() {
                 "{}",
                 rig.world.status(0)
             );
-            let logged = apex_core::replica::windows::focus_view(rig.world.authority.node());
+            let logged = apex_replica::replica::windows::focus_view(rig.world.authority.node());
             assert_eq!(logged, rig.world.uis[0].app.ws.focus);
         }
     }

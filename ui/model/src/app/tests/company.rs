@@ -1,6 +1,6 @@
 //! Several sharing UIs keep their own cursors, scroll positions, panes and output.
 
-use apex_core::limits::IDLE_MS;
+use apex_replica::limits::IDLE_MS;
 
 use super::panes::{project, screen, visible};
 use super::random::{Dice, seeds};

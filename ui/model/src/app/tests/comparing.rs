@@ -2,9 +2,9 @@
 
 mod generated;
 
-use apex_core::model::comparison::{Description, Mode};
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
-use apex_core::replica::windows::comparisons;
+use apex_replica::model::comparison::{Description, Mode};
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::replica::windows::comparisons;
 
 use super::panes::{screen, visible};
 use super::*;

@@ -5,9 +5,9 @@ mod folds;
 mod frames;
 mod random;
 
-use apex_core::model::decoration::{Item, Kind, Layer, LayerId, Severity};
-use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::text::Text;
+use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, Severity};
+use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::text::Text;
 
 use super::*;
 use crate::app::tools::channel::Received;

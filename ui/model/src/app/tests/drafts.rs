@@ -5,9 +5,9 @@ mod merging;
 mod random;
 mod together;
 
-use apex_core::limits::GRACE_UI_MS;
-use apex_core::model::decoration::{Item, Kind, Layer, LayerId};
-use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_replica::limits::GRACE_UI_MS;
+use apex_replica::model::decoration::{Item, Kind, Layer, LayerId};
+use apex_replica::protocol::v2::extension::channel::ToUi;
 
 use super::*;
 use crate::app::tools::channel::Received;

@@ -1,6 +1,6 @@
 //! Several selections of one text, as a user meets them.
 
-use apex_core::editing::Selections;
+use apex_replica::selection::Selections;
 
 use super::*;
 

@@ -1,13 +1,13 @@
 //! A remote UI, which gets hidden files and scrollback last.
 
-use apex_core::limits::GRACE_UI_MS;
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{TermLine, TermOp, TermRun};
-use apex_core::model::state::snapshot::Snapshot;
-use apex_core::protocol::v2::Welcome;
-use apex_core::protocol::v2::extension::feed::FeedRequest;
-use apex_core::protocol::wire;
-use apex_core::replica::feed::{Feed, NOT_ARRIVED};
+use apex_replica::limits::GRACE_UI_MS;
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{TermLine, TermOp, TermRun};
+use apex_replica::model::state::snapshot::Snapshot;
+use apex_replica::protocol::v2::Welcome;
+use apex_replica::protocol::v2::extension::feed::FeedRequest;
+use apex_replica::protocol::wire;
+use apex_replica::replica::feed::{Feed, NOT_ARRIVED};
 
 use super::*;
 use crate::input::key::Code;

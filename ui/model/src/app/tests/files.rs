@@ -1,6 +1,6 @@
 //! Putting, opening, looking up, renaming.
 
-use apex_core::limits::TRANSFER_MS;
+use apex_replica::limits::TRANSFER_MS;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! The help window, the palette's settings, and reloading `keys.toml`.
 
-use apex_core::model::records::{COMMAND, TOOL_KEYS};
+use apex_replica::model::records::{COMMAND, TOOL_KEYS};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! Two UIs on one session: watching, taking over, and typing that waits.
 
-use apex_core::limits::{MARK_LEN_MAX, TRANSFER_MS};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::replica::node::marks::hash_of;
+use apex_replica::limits::{MARK_LEN_MAX, TRANSFER_MS};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::replica::node::marks::hash_of;
 
 use super::*;
 use crate::input::Erase;

@@ -11,10 +11,10 @@ mod staples;
 
 use apex_config::actions::Place;
 use apex_config::commands::released_rows;
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS};
-use apex_core::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
-use apex_core::protocol::v2::extension::payload;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS};
+use apex_replica::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
+use apex_replica::protocol::v2::extension::payload;
 
 use super::panes::{project, screen};
 use super::*;

@@ -1,6 +1,6 @@
 //! What tools and the daemon say.
 
-use apex_core::model::entry::Annotation;
+use apex_replica::model::entry::Annotation;
 
 use super::*;
 use crate::theme::{Mark, Tone};
@@ -75,7 +75,7 @@ fn a_ui_that_comes_later_has_the_notices_of_before() {
     world.notify(1, "early");
     world.join(100, 24, Takeover::Watch);
     world.act(1, "key F2");
-    world.pass(apex_core::limits::TRANSFER_MS);
+    world.pass(apex_replica::limits::TRANSFER_MS);
     assert_eq!(world.status(1), "early");
 }
 

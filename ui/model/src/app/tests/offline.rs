@@ -1,12 +1,12 @@
 //! Connections that end: the user types on, and what needs the daemon says so.
 
-use apex_core::ids::{Place, Version};
-use apex_core::journal::{Checkpoint, Kept, Marks};
-use apex_core::limits::GRACE_UI_MS;
+use apex_replica::ids::{Place, Version};
+use apex_replica::journal::{Checkpoint, Kept, Marks};
+use apex_replica::limits::GRACE_UI_MS;
 
 use super::*;
 use crate::spool::Recording;
-use apex_core::exec::OFFLINE;
+use apex_commands::exec::OFFLINE;
 
 const CLOSED: &str = "the daemon closed the connection";
 

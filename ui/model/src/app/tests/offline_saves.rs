@@ -1,6 +1,6 @@
 //! Saves that wait for the connection.
 
-use apex_core::limits::GRACE_UI_MS;
+use apex_replica::limits::GRACE_UI_MS;
 
 use super::*;
 

@@ -3,9 +3,9 @@
 mod colours;
 mod hover;
 
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::extension::overlay::{
     self, Completion, CompletionRequest, Item, Location, Resolution, Update,
 };
 

@@ -1,10 +1,10 @@
 //! Tools' panels, and clicks in the gutter.
 
-use apex_core::ids::{AttachmentId, ProposalId, Version};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::panel::{Dock, Docking, Side};
-use apex_core::model::proposal::{Atomicity, Proposal};
-use apex_core::model::records::{COMMAND, GUTTER_CLICK, Setting};
+use apex_replica::ids::{AttachmentId, ProposalId, Version};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::panel::{Dock, Docking, Side};
+use apex_replica::model::proposal::{Atomicity, Proposal};
+use apex_replica::model::records::{COMMAND, GUTTER_CLICK, Setting};
 
 use super::company::take_turn;
 use super::panes::{project, screen, visible};

@@ -462,7 +462,7 @@ fn tags_are_repainted_when_the_project_becomes_known() {
         text.lines().nth(1).unwrap().to_owned()
     };
     assert!(tag(&mut world).starts_with("□ src/a"));
-    let record = &apex_core::model::records::USER_PROJECT;
+    let record = &apex_replica::model::records::USER_PROJECT;
     world.uis[0]
         .app
         .ws

@@ -210,7 +210,7 @@ fn exit_warns_once() {
 #[test]
 fn listing_notices_marks_them_as_read() {
     let (mut ws, _) = workspace("|");
-    let (mut notices, notice) = (Notices::default(), apex_core::ids::NoticeId::new(1));
+    let (mut notices, notice) = (Notices::default(), apex_replica::ids::NoticeId::new(1));
     notices.on_meta(
         &mut ws,
         &MetaOp::Notify {

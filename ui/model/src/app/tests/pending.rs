@@ -1,6 +1,6 @@
 //! The order and placement of input through start-up, loading, jobs and takeovers.
 
-use apex_core::limits::{GRACE_UI_MS, TRANSFER_MS};
+use apex_replica::limits::{GRACE_UI_MS, TRANSFER_MS};
 
 use super::random::Dice;
 use super::*;

@@ -1,10 +1,10 @@
 //! Other UIs' cursors and names, `Follow`, and the UI of a viewer.
 
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::extension::presence::PresenceRequest;
-use apex_core::replica::presence::{Roster, UPDATE_MS};
-use apex_core::replica::viewer::{READ_ONLY, Redactor};
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::presence::PresenceRequest;
+use apex_replica::replica::presence::{Roster, UPDATE_MS};
+use apex_replica::replica::viewer::{READ_ONLY, Redactor};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Output about private buffers, as viewers get it, and leaving with private edits.
 
-use apex_core::replica::viewer::Redactor;
+use apex_replica::replica::viewer::Redactor;
 
 use super::*;
 

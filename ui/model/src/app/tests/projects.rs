@@ -1,6 +1,6 @@
 //! Several projects in one session.
 
-use apex_core::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
 
 use super::panes::{project, screen, visible};
 use super::*;

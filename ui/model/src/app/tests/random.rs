@@ -259,7 +259,7 @@ fn random_line_edits_keep_line_endings_whole_and_can_be_undone() {
             world.uis[0].app.ws.set_focus(view);
             world.act(0, &format!("key {}", dice.of(&keys)));
             // Enter can split a comment in Markdown.
-            let refusal = apex_core::editing::PlanError::PartOfComment.to_string();
+            let refusal = apex_editing::PlanError::PartOfComment.to_string();
             let complaint = world.uis[0].app.complaint().filter(|it| *it != refusal);
             assert_eq!(complaint, None, "seed {seed}");
             let rest = text(&world)

@@ -1,6 +1,6 @@
 //! Long lines, guides, and the context around the cursor.
 
-use apex_core::model::records::WINDOWLESS;
+use apex_replica::model::records::WINDOWLESS;
 
 use super::random::Dice;
 use super::*;

@@ -1,6 +1,6 @@
 //! What a reload, or another rewrite of many lines, does to cursors and views.
 
-use apex_core::text::diff;
+use apex_replica::text::diff;
 
 use super::*;
 
@@ -19,7 +19,7 @@ impl World {
             content: base.next(),
             digest: [1; 32],
             path: FILE.into(),
-            cause: apex_core::model::entry::SaveCause::Load,
+            cause: apex_replica::model::entry::SaveCause::Load,
         };
         self.propose(vec![
             Change::Edit {
@@ -199,7 +199,7 @@ fn a_view_follows_a_file_that_grew_while_it_was_hidden_or_offline() {
             world.open("/t/g", "|");
         } else {
             world.cut(0);
-            world.pass(2 * apex_core::limits::GRACE_UI_MS);
+            world.pass(2 * apex_replica::limits::GRACE_UI_MS);
         }
         let text = format!("a\n{}", "more\n".repeat(60));
         world.reload(&text);

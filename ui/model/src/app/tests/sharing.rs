@@ -1,7 +1,7 @@
 //! Several sharing UIs: the lead and the leases follow the user who acts.
 
-use apex_core::ids::AttachmentId;
-use apex_core::limits::{IDLE_MS, TRANSFER_MS};
+use apex_replica::ids::AttachmentId;
+use apex_replica::limits::{IDLE_MS, TRANSFER_MS};
 
 use super::*;
 
@@ -52,7 +52,7 @@ impl World {
             "apex write".into(),
             Takeover::Watch,
         );
-        hello.kind = apex_core::model::entry::AttachmentKind::Tool;
+        hello.kind = apex_replica::model::entry::AttachmentKind::Tool;
         self.receive(connection, ClientMessage::Hello(hello));
         let author = self.authority.attachment_of(connection).unwrap();
         let state = self.authority.node().state();
@@ -64,12 +64,12 @@ impl World {
                 splices: vec![Splice::new(Span::at(0), text)],
             }
         };
-        let proposal = apex_core::model::proposal::Proposal {
+        let proposal = apex_replica::model::proposal::Proposal {
             author,
-            id: apex_core::ids::ProposalId::new(
-                author.raw() << apex_core::limits::COUNTER_BITS | 1,
+            id: apex_replica::ids::ProposalId::new(
+                author.raw() << apex_replica::limits::COUNTER_BITS | 1,
             ),
-            atomicity: apex_core::model::proposal::Atomicity::All,
+            atomicity: apex_replica::model::proposal::Atomicity::All,
             changes: names.iter().map(edit).collect(),
         };
         self.receive(connection, ClientMessage::Propose(proposal));

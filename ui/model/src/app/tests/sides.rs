@@ -1,11 +1,11 @@
 //! Opening and closing comparisons, and the daemon's part in that.
 
-use apex_core::ids::{SERVER, Shard, ViewId};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content};
-use apex_core::replica::windows::comparisons;
+use apex_replica::ids::{SERVER, Shard, ViewId};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content};
+use apex_replica::replica::windows::comparisons;
 
 use super::World;
 

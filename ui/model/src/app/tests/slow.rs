@@ -1,9 +1,9 @@
 //! Slow links and slow tools give the usual results later, or an error.
 
-use apex_core::limits::{IDLE_MS, TRANSFER_MS};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::plumb::{ANSWER_MS, CLAIM_MS, DECLINED_MS};
-use apex_core::model::records::{ANSWERS_OFFERS, CLAIM};
+use apex_replica::limits::{IDLE_MS, TRANSFER_MS};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::plumb::{ANSWER_MS, CLAIM_MS, DECLINED_MS};
+use apex_replica::model::records::{ANSWERS_OFFERS, CLAIM};
 
 use super::*;
 

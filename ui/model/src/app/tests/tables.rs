@@ -1,6 +1,6 @@
 //! Rows with parts: check boxes, several selected rows, and dragging. Also the keys of all lists.
 
-use apex_core::model::panel::Side;
+use apex_replica::model::panel::Side;
 
 use super::panels::{TREE, Tool, commands, docking, with_tree};
 use super::panes::{project, screen, visible};

@@ -1,12 +1,12 @@
 //! Terminals whose programs the test plays: titles, marks, the mouse and restarts.
 
-use apex_core::ids::TermId;
-use apex_core::model::entry::{TermLine, TermOp, TermRun};
-use apex_core::model::records::AWAITED;
-use apex_core::model::term::{Frame, mode};
-use apex_core::protocol::event;
-use apex_core::protocol::v2::SessionInfo;
-use apex_core::protocol::v2::extension::terminal::Activity;
+use apex_replica::ids::TermId;
+use apex_replica::model::entry::{TermLine, TermOp, TermRun};
+use apex_replica::model::records::AWAITED;
+use apex_replica::model::term::{Frame, mode};
+use apex_replica::protocol::event;
+use apex_replica::protocol::v2::SessionInfo;
+use apex_replica::protocol::v2::extension::terminal::Activity;
 
 use super::*;
 use crate::app::terminal::attention;
@@ -223,7 +223,7 @@ fn the_outer_title_follows_the_focus_and_has_no_control_characters() {
     rig.world.open("/t/a\x07\x1b[2J\u{9c}b", "|");
     rig.apply(TermOp::Bell);
     assert_eq!(title(&rig), "! a[2Jb - shop [main]");
-    let off = apex_core::model::records::Setting::new("title", Some("off".into()));
+    let off = apex_replica::model::records::Setting::new("title", Some("off".into()));
     rig.world
         .authority
         .node_mut()
@@ -489,8 +489,8 @@ impl Rig {
 
 #[test]
 fn a_tools_f_keys_apply_only_in_its_own_terminal() {
-    use apex_core::model::keymap::{Binding, Keymap, Scope};
-    use apex_core::model::records::{COMMAND, TOOL_KEYMAP, TOOL_TERMINALS};
+    use apex_replica::model::keymap::{Binding, Keymap, Scope};
+    use apex_replica::model::records::{COMMAND, TOOL_KEYMAP, TOOL_TERMINALS};
 
     for (is_own, keys, sent, count) in [
         (true, "F10", "", 1),
@@ -549,7 +549,7 @@ fn one_key_shows_and_hides_the_projects_terminal() {
 #[test]
 fn the_stored_record_of_a_projects_terminal_is_read() {
     let mut rig = Rig::new("/bin/sh");
-    let record = apex_core::model::records::Setting::new("terminal.project", Some("/t/".into()));
+    let record = apex_replica::model::records::Setting::new("terminal.project", Some("/t/".into()));
     let ws = &mut rig.world.uis[0].app.ws;
     ws.node_mut()
         .append_window(rig.window, record.into())

@@ -12,15 +12,15 @@ mod segments;
 mod stranded;
 
 use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};
-use apex_core::editing::{Selection, Selections};
-use apex_core::ids::{AttachmentId, ProposalId, Version};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::keymap::{Binding, Keymap, Scope};
-use apex_core::model::proposal::{Atomicity, Proposal};
-use apex_core::model::records::{COMMAND, Setting, TOOL_KEYMAP, TOOL_KEYS, WIN_INPUT, WinInput};
-use apex_core::protocol::v2::extension::call::{Origin, SelectionList, Step};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{Completion, Event as Overlay, Update};
+use apex_replica::ids::{AttachmentId, ProposalId, Version};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::keymap::{Binding, Keymap, Scope};
+use apex_replica::model::proposal::{Atomicity, Proposal};
+use apex_replica::model::records::{COMMAND, Setting, TOOL_KEYMAP, TOOL_KEYS, WIN_INPUT, WinInput};
+use apex_replica::protocol::v2::extension::call::{Origin, SelectionList, Step};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::extension::overlay::{Completion, Event as Overlay, Update};
+use apex_replica::selection::{Selection, Selections};
 
 use super::*;
 use crate::app::tools::channel::Received;
@@ -186,7 +186,7 @@ fn a_bundled_tool_keeps_a_key_that_another_has_too() {
     let mut rig = Rig::new("|");
     rig.set(COMMAND.at("Other").set(("a", "")));
     rig.set(TOOL_KEYS.at("a").set(vec![("F12", "Other")]));
-    rig.set(apex_core::model::records::BUNDLED_TOOL.at("t").set("on"));
+    rig.set(apex_replica::model::records::BUNDLED_TOOL.at("t").set("on"));
     rig.keys("F12");
     assert_eq!(rig.commands(), ["Go"]);
 }
@@ -398,7 +398,7 @@ fn vims_command_line_reaches_tools_but_not_the_shell_behind_a_silent_one() {
     rig.finish();
     let window = rig.world.uis[0].app.ws.last_window.unwrap();
     rig.set(
-        apex_core::model::records::CLAIM
+        apex_replica::model::records::CLAIM
             .at(window)
             .set(("t", "port")),
     );

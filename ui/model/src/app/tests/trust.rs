@@ -1,10 +1,10 @@
 //! Commands that a tool cannot run yet, with the test playing the tools and the daemon's answers.
 
-use apex_core::model::records::{PathDigest, Question, TRUST_QUESTION};
-use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::{Obstacle, Update};
-use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::protocol::v2::{Query, ToolInfo};
+use apex_replica::model::records::{PathDigest, Question, TRUST_QUESTION};
+use apex_replica::protocol::v2::extension::channel::ToUi;
+use apex_replica::protocol::v2::extension::overlay::{Obstacle, Update};
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::v2::{Query, ToolInfo};
 
 use super::*;
 use crate::app::tools::channel::Received;

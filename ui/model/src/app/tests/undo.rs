@@ -1,6 +1,6 @@
 //! Undo and Redo when two UIs edit one file.
 
-use apex_core::limits::IDLE_MS;
+use apex_replica::limits::IDLE_MS;
 
 use super::*;
 

@@ -1,10 +1,10 @@
 //! This UI's subscription to the channel that connects it to tools.
 
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::replica::client::ClientEvent;
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::replica::client::ClientEvent;
 
 use crate::app::connection::Connection;
 use crate::app::events::Effect;

@@ -1,12 +1,12 @@
 //! Keys in a console. Its field is edited like any text, so only sending is special.
 
 use apex_config::commands;
-use apex_core::editing::Plan;
-use apex_core::ids::ViewId;
-use apex_core::model::console;
-use apex_core::small_map::SmallMap;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::ViewId;
+use apex_replica::model::console;
+use apex_replica::plan::Plan;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::rows;
 use crate::app::failure::{Failure, Result, fail};

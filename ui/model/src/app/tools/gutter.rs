@@ -1,10 +1,10 @@
 //! Clicks in the gutter of a file, for the tools that have asked for them.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::GUTTER_CLICK;
-use apex_core::text::wildcard;
+use apex_commands::exec::Invocation;
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::GUTTER_CLICK;
+use apex_replica::text::wildcard;
 
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::editing::BufferSettings;
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::model::records;
-use apex_core::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
-use apex_core::protocol::v2::extension::overlay::Event;
-use apex_core::text::Span;
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::model::records;
+use apex_replica::protocol::v2::extension::highlight::{CodeBlock, Source, StyledSpan};
+use apex_replica::protocol::v2::extension::overlay::Event;
+use apex_replica::settings::BufferSettings;
+use apex_replica::text::Span;
 
 use crate::app::tools;
 use crate::app::workspace::Workspace;

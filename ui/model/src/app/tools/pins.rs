@@ -1,7 +1,7 @@
 //! Clicks on pinned rows.
 
-use apex_core::ids::ViewId;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::text::Span;
 
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;

@@ -1,19 +1,19 @@
 //! The `+Grants` and `+Trust` windows, which list the session's unanswered questions. They open by
 //! themselves only with the acme preset.
 
-use apex_core::exec::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
-use apex_core::model::access::Access;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::meta::Grant;
-use apex_core::model::records::{
+use apex_commands::exec::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
+use apex_replica::model::access::Access;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::meta::Grant;
+use apex_replica::model::records::{
     ACCESS_QUESTION, FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
 };
-use apex_core::model::reserved::GRANTS_WINDOW;
-use apex_core::protocol::v2::wording::is_optional_permission;
-use apex_core::replica::node::NodeError;
-use apex_core::replica::rewriting;
-use apex_core::replica::windows::{self, Placement};
-use apex_core::text::name::one_line;
+use apex_replica::model::reserved::GRANTS_WINDOW;
+use apex_replica::protocol::v2::wording::is_optional_permission;
+use apex_replica::replica::node::NodeError;
+use apex_replica::replica::rewriting;
+use apex_replica::replica::windows::{self, Placement};
+use apex_replica::text::name::one_line;
 
 use crate::app::failure::Result;
 use crate::app::windows::home;

@@ -7,8 +7,8 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
 
 use crate::app::intent::{Intent, built_in};
 use crate::app::workspace::Workspace;

@@ -3,9 +3,9 @@
 //! The current row is always among the marked ones. When it leaves them, or the focus leaves the
 //! panel, it is the only selected row again, so a command never acts on rows that were forgotten.
 
-use apex_core::ids::ViewId;
-use apex_core::model::panel;
-use apex_core::protocol::v2::extension::call::SELECTION_COUNT_MAX;
+use apex_replica::ids::ViewId;
+use apex_replica::model::panel;
+use apex_replica::protocol::v2::extension::call::SELECTION_COUNT_MAX;
 
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{Millis, Version, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::panel::{self, Check, Expander, INDENT_WIDTH};
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{Millis, Version, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::panel::{self, Check, Expander, INDENT_WIDTH};
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::text::{Span, Text};
 
 use super::row_focus::RowFocus;
 use super::row_marks;

@@ -1,9 +1,9 @@
 //! The texts that tools show in the status.
 
-use apex_core::editing::roles::{self, Site};
-use apex_core::ids::{AttachmentId, ViewId};
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::ids::{AttachmentId, ViewId};
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::v2::extension::channel::StatusSegment;
+use apex_replica::settings::roles::{self, Site};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::questions::is_library;

@@ -1,7 +1,7 @@
 //! Esc dismisses the ghost text at the cursor, which a tool has suggested without being asked.
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::decoration::{Item, Kind, Layer};
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::decoration::{Item, Kind, Layer};
 
 use crate::app::intent::Intent;
 use crate::app::tools;

@@ -1,8 +1,8 @@
 //! Tells tools which text this UI shows.
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
-use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
+use apex_replica::protocol::v2::extension::channel::ToTool;
 
 use super::channel;
 use crate::app::windows::sides::Sides;

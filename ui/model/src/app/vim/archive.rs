@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::ids::{Millis, Shard, ViewId};
-use apex_core::limits::NAME_LEN_MAX;
-use apex_core::model::records::VIM_MEMORY;
-use apex_core::sort::Gather;
+use apex_editing::clip::{Clip, Shape};
+use apex_replica::ids::{Millis, Shard, ViewId};
+use apex_replica::limits::NAME_LEN_MAX;
+use apex_replica::model::records::VIM_MEMORY;
+use apex_replica::sort::Gather;
 use serde::{Deserialize, Serialize};
 
 use super::marks::FileMark;
@@ -234,7 +234,7 @@ fn latest(history: &History) -> Vec<String> {
     let lines = history.lines();
     let recent = lines[lines.len().saturating_sub(LINE_COUNT_MAX)..].iter();
     recent
-        .filter(|it| it.len() <= LINE_LEN_MAX && !apex_core::exec::sets_variables(it))
+        .filter(|it| it.len() <= LINE_LEN_MAX && !apex_commands::exec::sets_variables(it))
         .cloned()
         .collect()
 }

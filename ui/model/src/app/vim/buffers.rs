@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
 
 use crate::app::workspace::Workspace;
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::Plan;
-use apex_core::editing::vi::lines;
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_editing::vi::lines;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;

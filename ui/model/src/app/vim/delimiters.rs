@@ -1,6 +1,6 @@
 //! The keys that name delimiters after `ys`, `cs` and `ds`.
 
-use apex_core::editing::vi::object::{self, Object};
+use apex_editing::vi::object::{self, Object};
 
 /// The two brackets, their other name, and their object.
 const BRACKETS: [([char; 3], Object); 4] = [

@@ -6,8 +6,8 @@
 //!    gate's refusal therefore begins only with the first change.
 //! 3. Commands are recognized by what they do in vim, whether or not apex has them.
 
-use apex_core::exec::Kind;
-use apex_core::ids::BufferId;
+use apex_commands::exec::Kind;
+use apex_replica::ids::BufferId;
 
 use crate::app::failure::{Failure, Result};
 use crate::app::target::Target;

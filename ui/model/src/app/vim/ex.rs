@@ -19,11 +19,11 @@ mod sort;
 mod substitute;
 mod windows;
 
+use apex_commands::exec;
 use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
-use apex_core::editing::vi::lines::{last, number};
-use apex_core::exec;
-use apex_core::replica::feed::NOT_ARRIVED;
-use apex_core::sort::Sort;
+use apex_editing::vi::lines::{last, number};
+use apex_replica::replica::feed::NOT_ARRIVED;
+use apex_replica::sort::Sort;
 
 use self::call::{Call, apex, ex, play};
 use self::form::{

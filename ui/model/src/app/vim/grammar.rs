@@ -2,7 +2,7 @@
 //!
 //! It reads no text, so a command is complete before anything has to wait.
 
-use apex_core::editing::clip::Shape;
+use apex_editing::clip::Shape;
 
 use super::delimiters::{self, Reading};
 use crate::input::vim::command::{Act, Command, Move, Operator, Target, Textual, Typing, Verb};

@@ -1,17 +1,19 @@
 //! Insert and Replace mode. The editor does the typing; this begins, repeats and ends it.
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion::{self, Purpose, Request};
-use apex_core::editing::vi::operator::Side;
-use apex_core::editing::vi::region::END_OF_LINE;
-use apex_core::editing::{Context, Plan, Selection, Selections, typing};
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::anchor::Gravity;
-use apex_core::text::Span;
-use apex_core::text::edit::{Bias, Splice};
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::vi::lines;
+use apex_editing::vi::motion::{self, Purpose, Request};
+use apex_editing::vi::operator::Side;
+use apex_editing::vi::region::END_OF_LINE;
+use apex_editing::{Context, typing};
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::Gravity;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
+use apex_replica::text::edit::{Bias, Splice};
 
 use super::mode::{Afterwards, Insertion, State};
 use super::scene::{Next, Scene};
@@ -225,7 +227,7 @@ fn outdent(scene: &mut Scene<'_>) -> Result {
         matches!(last, Some(Step::Input(Input::Edit(Edit::Type(it)))) if it == "0" || it == "^");
     let cx = scene.cx()?;
     if !is_total {
-        return scene.edit(apex_core::editing::lines::outdent(&cx));
+        return scene.edit(apex_editing::lines::outdent(&cx));
     }
     let text = cx.text();
     let mut spans: Vec<Span> = cx

@@ -1,11 +1,11 @@
 //! Routes the inputs of vim keys, and the steps that their commands lead to.
 
-use apex_core::editing::vi::motion;
-use apex_core::editing::word::is_word;
-use apex_core::exec::Engine;
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
+use apex_commands::exec::Engine;
+use apex_editing::vi::motion;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::word::is_word;
 
 use super::departure::Harm;
 use super::grammar::Parsed;

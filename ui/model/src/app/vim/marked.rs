@@ -5,10 +5,10 @@
 
 use std::ops::Range;
 
-use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::replica::node::Node;
-use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias, Splices};
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::replica::node::Node;
+use apex_replica::text::Span;
+use apex_replica::text::edit::{self, Bias, Splices};
 
 const ANCHORED_COUNT_MAX: usize = 8;
 
@@ -133,10 +133,10 @@ fn untouched(span: Span, edits: &[Splices]) -> Option<Span> {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{AttachmentId, GroupId};
-    use apex_core::model::entry::{BufferKind, BufferOp};
-    use apex_core::model::state::State;
-    use apex_core::text::edit::Splice;
+    use apex_replica::ids::{AttachmentId, GroupId};
+    use apex_replica::model::entry::{BufferKind, BufferOp};
+    use apex_replica::model::state::State;
+    use apex_replica::text::edit::Splice;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{BufferId, ViewId};
+use apex_replica::ids::{BufferId, ViewId};
 
 use super::spot::Spot;
 use crate::app::failure::{Result, miss};

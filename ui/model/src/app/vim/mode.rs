@@ -1,12 +1,13 @@
 //! The current mode, and the state that lasts only as long as it does.
 
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::region::Region;
-use apex_core::editing::{Context, Selection, Selections};
-use apex_core::ids::ViewId;
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::clip::Shape;
+use apex_editing::vi::lines;
+use apex_editing::vi::region::Region;
+use apex_replica::ids::ViewId;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 use super::window;
 use crate::app::input::queue::Step;

@@ -1,13 +1,14 @@
 //! Finds the destinations of motions and the extents of objects, at every cursor.
 
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion::{self, Landing, Motion, Purpose, Request};
-use apex_core::editing::vi::object::{self, Extent};
-use apex_core::editing::vi::region::{Reach, Region};
-use apex_core::editing::{Context, Selection, Selections};
-use apex_core::sort::Sort;
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::clip::Shape;
+use apex_editing::vi::lines;
+use apex_editing::vi::motion::{self, Landing, Motion, Purpose, Request};
+use apex_editing::vi::object::{self, Extent};
+use apex_editing::vi::region::{Reach, Region};
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::sort::Sort;
+use apex_replica::text::Span;
 
 use super::scene::{Next, Scene, context};
 use super::{marks, window};

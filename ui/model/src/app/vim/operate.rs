@@ -1,13 +1,13 @@
 //! Carries out operators.
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::vi::operator::{self, Put, Regions, Side};
-use apex_core::editing::vi::region::Region;
-use apex_core::editing::vi::{lines, motion};
-use apex_core::editing::{
-    Context, Plan, PlanError, Selection, Selections, comment, reflow, typing,
-};
-use apex_core::text::Span;
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::vi::operator::{self, Put, Regions, Side};
+use apex_editing::vi::region::Region;
+use apex_editing::vi::{lines, motion};
+use apex_editing::{Context, PlanError, comment, reflow, typing};
+use apex_replica::plan::Plan;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 use super::mode::Afterwards;
 use super::registers::{self, Cause, UNNAMED};

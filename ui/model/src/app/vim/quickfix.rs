@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use apex_core::ids::{BufferId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::anchor::Revision;
-use apex_core::text::Text;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{BufferId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::replica::anchor::Revision;
+use apex_replica::text::Text;
+use apex_replica::text::edit::Splice;
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::moved_lines;

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::small_map::SmallMap;
+use apex_editing::clip::{Clip, Shape};
+use apex_replica::small_map::SmallMap;
 
 use super::registers::Registers;
 use crate::app::failure::{Result, fail};

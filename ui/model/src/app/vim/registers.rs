@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::app::failure::Result;
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::ids::BufferId;
-use apex_core::model::state::State;
-use apex_core::small_map::SmallMap;
+use apex_editing::clip::{Clip, Shape};
+use apex_replica::ids::BufferId;
+use apex_replica::model::state::State;
+use apex_replica::small_map::SmallMap;
 
 pub(super) const UNNAMED: char = '"';
 const BLACK_HOLE: char = '_';

@@ -3,16 +3,18 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion::Motion;
-use apex_core::editing::vi::region::Reach;
-use apex_core::editing::{Context, Plan, Selection, Selections};
-use apex_core::ids::{BufferId, GroupId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::anchor::Anchor;
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::vi::lines;
+use apex_editing::vi::motion::Motion;
+use apex_editing::vi::region::Reach;
+use apex_replica::ids::{BufferId, GroupId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::Anchor;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 use super::buffers::Buffers;
 use super::changes::Changes;

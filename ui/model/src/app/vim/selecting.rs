@@ -1,10 +1,10 @@
 //! Entering, reshaping and leaving Visual mode.
 
-use apex_core::editing::Selection;
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion::{self, Purpose, Request};
-use apex_core::text::Span;
+use apex_editing::clip::Shape;
+use apex_editing::vi::lines;
+use apex_editing::vi::motion::{self, Purpose, Request};
+use apex_replica::selection::Selection;
+use apex_replica::text::Span;
 
 use super::marks;
 use super::scene::Scene;

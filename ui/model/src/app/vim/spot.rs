@@ -3,11 +3,11 @@
 //! An anchor in replaced text goes to an end of the new text. `gv` after `U`, a filter or an undone
 //! deletion would then select lines that the user never chose.
 
-use apex_core::editing::vi::lines;
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::text::{Span, Text};
+use apex_editing::vi::lines;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::text::{Span, Text};
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::moved_lines::{self, MovedLines};

@@ -1,14 +1,17 @@
 //! Adds, changes and deletes the delimiters around text, as the surround plugin does.
 
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::object::{self, Object, Request};
-use apex_core::editing::vi::operator::Regions;
-use apex_core::editing::vi::region::Region;
-use apex_core::editing::{BufferSettings, Context, Plan, Selection, Selections, indent};
-use apex_core::sort::Sort;
-use apex_core::text::edit::{Bias, Splice};
-use apex_core::text::{Span, Text};
+use apex_editing::Context;
+use apex_editing::clip::Shape;
+use apex_editing::vi::lines;
+use apex_editing::vi::object::{self, Object, Request};
+use apex_editing::vi::operator::Regions;
+use apex_editing::vi::region::Region;
+use apex_replica::plan::Plan;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::settings::{BufferSettings, indent};
+use apex_replica::sort::Sort;
+use apex_replica::text::edit::{Bias, Splice};
+use apex_replica::text::{Span, Text};
 
 use super::delimiters;
 use super::scene::Scene;

@@ -1,6 +1,6 @@
 //! The stand-in for vim's tab pages: the windows that `:tabedit` has left, in their order.
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 
 use crate::app::workspace::Workspace;
 

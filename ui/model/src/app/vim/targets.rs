@@ -1,12 +1,13 @@
 //! Finds the regions that an operator acts on.
 
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::motion::{self, Purpose, Request};
-use apex_core::editing::vi::operator::Regions;
-use apex_core::editing::vi::region::{END_OF_LINE, Reach, Region};
-use apex_core::editing::{Context, Selection, Selections};
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::clip::Shape;
+use apex_editing::vi::lines;
+use apex_editing::vi::motion::{self, Purpose, Request};
+use apex_editing::vi::operator::Regions;
+use apex_editing::vi::region::{END_OF_LINE, Reach, Region};
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 use super::scene::Scene;
 use super::{moves, window};

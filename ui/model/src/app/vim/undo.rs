@@ -3,7 +3,7 @@
 //! A buffer's history has no such steps. Without them, the `u` that is meant for that command would
 //! undo the one before it.
 
-use apex_core::ids::{BufferId, GroupId, ViewId};
+use apex_replica::ids::{BufferId, GroupId, ViewId};
 
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::Way;

@@ -1,9 +1,10 @@
 //! The commands that depend on what the window shows: scrolling, `H`, `M` and `L`, and folds.
 
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::region::Region;
-use apex_core::editing::{Context, Selection};
-use apex_core::ids::ViewId;
+use apex_editing::Context;
+use apex_editing::vi::lines;
+use apex_editing::vi::region::Region;
+use apex_replica::ids::ViewId;
+use apex_replica::selection::Selection;
 
 use crate::app::windows::scroll::{self, Reveal};
 use crate::app::workspace::Workspace;

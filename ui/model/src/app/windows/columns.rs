@@ -1,7 +1,7 @@
 //! The user's actions in `layout = "columns"`: resizing and moving windows, and moving among them.
 
-use apex_core::ids::{ColumnId, ViewId, WindowId};
-use apex_core::model::entry::LayoutOp;
+use apex_replica::ids::{ColumnId, ViewId, WindowId};
+use apex_replica::model::entry::LayoutOp;
 
 use super::placement;
 use super::weights::{CELL_WEIGHT, change_layout, set_heights, set_weights, weight};

@@ -1,8 +1,8 @@
 //! Explains the keys that do something else in other editors.
 
-use apex_core::ids::Version;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
+use apex_replica::ids::Version;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
 
 use crate::app::workspace::Workspace;
 use crate::input::{Direction, Edit, Erase, Input};

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::records::{PROJECT_PANES, PathDigest, USER_DIRECTORY, USER_PROJECT};
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::records::{PROJECT_PANES, PathDigest, USER_DIRECTORY, USER_PROJECT};
 
 use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::geometry::projects::{Projects, Visit};

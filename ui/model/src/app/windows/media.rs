@@ -12,15 +12,15 @@ mod rendered;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apex_core::exec::Invocation;
-use apex_core::exec::path::directory_of;
-use apex_core::ids::{BufferId, RequestId, Version, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::node::NodeError;
-use apex_core::replica::rewriting;
-use apex_core::replica::windows::{self, Placement};
-use apex_core::text::name::one_line;
+use apex_commands::exec::Invocation;
+use apex_commands::exec::path::directory_of;
+use apex_replica::ids::{BufferId, RequestId, Version, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::replica::node::NodeError;
+use apex_replica::replica::rewriting;
+use apex_replica::replica::windows::{self, Placement};
+use apex_replica::text::name::one_line;
 
 use self::formats::{PICTURE_LEN_MAX, is_markdown, is_previewable, picture_type};
 use self::linked::LinkedPictures;

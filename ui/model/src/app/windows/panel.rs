@@ -7,14 +7,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::exec::causes::Writer;
-use apex_core::ids::{ProcessId, TermId, Version, ViewId, WindowId};
-use apex_core::model::buffer::{Buffer, is_errors_name, is_recovered_name};
-use apex_core::model::entry::MetaOp;
-use apex_core::model::panel::Side;
-use apex_core::replica::sharing;
-use apex_core::sort::Gather;
-use apex_core::text::Span;
+use apex_commands::exec::causes::Writer;
+use apex_replica::ids::{ProcessId, TermId, Version, ViewId, WindowId};
+use apex_replica::model::buffer::{Buffer, is_errors_name, is_recovered_name};
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::panel::Side;
+use apex_replica::replica::sharing;
+use apex_replica::sort::Gather;
+use apex_replica::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{panes, scroll};

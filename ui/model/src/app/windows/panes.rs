@@ -1,10 +1,10 @@
 //! The user's actions on panes: splitting, closing, resizing, zooming and moving among them.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::panel::Side;
-use apex_core::model::records::{PANEL_WIDTHS, PANES};
-use apex_core::replica::windows;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panel::Side;
+use apex_replica::model::records::{PANEL_WIDTHS, PANES};
+use apex_replica::replica::windows;
 
 use super::{habits, home};
 use crate::app::failure::{Failure, Result, fail, miss};

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use apex_core::exec::is_being_read;
-use apex_core::ids::{BufferId, Shard, ViewId};
-use apex_core::model::buffer::View;
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::feed::DELIVERY;
-use apex_core::text::Span;
+use apex_commands::exec::is_being_read;
+use apex_replica::ids::{BufferId, Shard, ViewId};
+use apex_replica::model::buffer::View;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::ServerMessage;
+use apex_replica::protocol::v2::extension::feed::DELIVERY;
+use apex_replica::text::Span;
 
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;

@@ -7,7 +7,7 @@
 mod columns;
 mod measure;
 
-use apex_core::ids::{Shard, ViewId, WindowId};
+use apex_replica::ids::{Shard, ViewId, WindowId};
 
 use self::measure::{content, panes};
 use super::weights::set_heights;

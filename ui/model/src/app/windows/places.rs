@@ -2,10 +2,10 @@
 //!
 //! The command that opens the file restores the cursor, because later keys must wait for that.
 
-use apex_core::exec::is_being_read;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::place::Place;
-use apex_core::model::records::{FILE_PLACE, PathDigest};
+use apex_commands::exec::is_being_read;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::place::Place;
+use apex_replica::model::records::{FILE_PLACE, PathDigest};
 
 use crate::app::workspace::Workspace;
 use crate::layout::folds::Fold;

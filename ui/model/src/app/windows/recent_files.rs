@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::place::Place;
-use apex_core::model::records::RECENT_FILES;
-use apex_core::protocol::v2::extension::overlay::{Item, Location};
-use apex_core::replica::private::is_private_name;
-use apex_core::sort::Sort;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::place::Place;
+use apex_replica::model::records::RECENT_FILES;
+use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::sort::Sort;
 
 use super::places;
 use crate::app::part::Part;

@@ -4,11 +4,11 @@ pub(crate) mod sideways;
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{Version, ViewId, WindowId};
-use apex_core::model::decoration::{Kind, Layer, LayerId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::CONSOLE_TRANSCRIPT;
-use apex_core::text::Span;
+use apex_replica::ids::{Version, ViewId, WindowId};
+use apex_replica::model::decoration::{Kind, Layer, LayerId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::CONSOLE_TRANSCRIPT;
+use apex_replica::text::Span;
 
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;

@@ -1,7 +1,7 @@
 //! Reads the shown comparison together with its windows.
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::text::Span;
 
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::WindowId;
-use apex_core::model::entry::LayoutOp;
-use apex_core::sort::Gather;
+use apex_replica::ids::WindowId;
+use apex_replica::model::entry::LayoutOp;
+use apex_replica::sort::Gather;
 
 use crate::app::workspace::Workspace;
 

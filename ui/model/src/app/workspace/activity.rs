@@ -1,11 +1,11 @@
 //! The daemon's reports on terminals that are not part of the session: the commands that they are
 //! running, their notifications, and who typed in them last.
 
-use apex_core::ids::{AttachmentId, RequestId, TermId};
-use apex_core::protocol::v2::extension::terminal::Activity;
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::replica::client::ClientEvent;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{AttachmentId, RequestId, TermId};
+use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::replica::client::ClientEvent;
+use apex_replica::small_map::SmallMap;
 
 use super::session::Session;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::Span;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::text::Span;
 
 /// As for git, a file is binary if it has a NUL among this many characters.
 const HEAD_COUNT: u64 = 8000;

@@ -1,9 +1,9 @@
 //! Where the focus returns once the files that a program waits for are closed, which is usually the
 //! program's terminal.
 
-use apex_core::ids::{AttachmentId, BufferId, ViewId, WindowId};
-use apex_core::model::records::AWAITED;
-use apex_core::model::state::State;
+use apex_replica::ids::{AttachmentId, BufferId, ViewId, WindowId};
+use apex_replica::model::records::AWAITED;
+use apex_replica::model::state::State;
 
 use super::geometry::recent::RecentWindows;
 

@@ -1,15 +1,15 @@
 //! The session's comparisons as this UI sees them: which one is shown, and how its texts differ.
 
-use apex_core::exec::is_being_read;
-use apex_core::ids::{BufferId, SERVER, Seq, Shard, ViewId, WindowId};
-use apex_core::model::comparison::{Comparison, Mode};
-use apex_core::model::decoration::Layer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::node::Node;
-use apex_core::sort::Sort;
-use apex_core::text::Span;
+use apex_commands::exec::is_being_read;
+use apex_replica::ids::{BufferId, SERVER, Seq, Shard, ViewId, WindowId};
+use apex_replica::model::comparison::{Comparison, Mode};
+use apex_replica::model::decoration::Layer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::node::Node;
+use apex_replica::sort::Sort;
+use apex_replica::text::Span;
 
 use super::geometry::catalog::is_document;
 use super::moved_lines::edit_since;

@@ -4,14 +4,14 @@
 
 mod direct;
 
-use apex_core::ids::{Millis, RequestId, TermId};
-use apex_core::limits;
-use apex_core::model::term::Term;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::terminal::{Input, Position};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
-use apex_core::replica::client::Client;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{Millis, RequestId, TermId};
+use apex_replica::limits;
+use apex_replica::model::term::Term;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::terminal::{Input, Position};
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use apex_replica::replica::client::Client;
+use apex_replica::small_map::SmallMap;
 
 use self::direct::DirectInput;
 

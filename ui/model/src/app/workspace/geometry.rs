@@ -12,8 +12,8 @@ mod sets;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use apex_core::ids::{Seq, Shard, ViewId, WindowId};
-use apex_core::model::state::State;
+use apex_replica::ids::{Seq, Shard, ViewId, WindowId};
+use apex_replica::model::state::State;
 
 use self::panes::Panes;
 use crate::layout::docks::SCREEN_WIDTH_MIN;

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
-use apex_core::replica::anchor::Revision;
-use apex_core::text::Text;
+use apex_replica::model::panel::{self, Expander, INDENT_WIDTH};
+use apex_replica::replica::anchor::Revision;
+use apex_replica::text::Text;
 
 /// The most panels whose hierarchies are kept.
 const KEPT_COUNT_MAX: usize = 8;

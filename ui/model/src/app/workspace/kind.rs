@@ -1,7 +1,7 @@
 //! The kinds of window.
 
-use apex_core::ids::ViewId;
-use apex_core::model::state::State;
+use apex_replica::ids::ViewId;
+use apex_replica::model::state::State;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WindowKind {

@@ -1,11 +1,11 @@
 //! The rows of a panel that the user has selected together. No other UI sees them.
 
-use apex_core::editing::{Selection, Selections};
-use apex_core::ids::ViewId;
-use apex_core::model::panel;
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::replica::node::Node;
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::model::panel;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::replica::node::Node;
+use apex_replica::selection::{Selection, Selections};
+use apex_replica::text::Span;
 
 #[derive(Debug, Default)]
 pub(crate) struct MarkedRows {

@@ -7,10 +7,10 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::node::Node;
-use apex_core::text::edit::{self, Bias, Mapping, Splice};
-use apex_core::text::{Span, Text, diff};
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::node::Node;
+use apex_replica::text::edit::{self, Bias, Mapping, Splice};
+use apex_replica::text::{Span, Text, diff};
 
 /// The most changed lines that are compared, and the most characters in them.
 const LINE_COUNT_MAX: usize = 1 << 17;

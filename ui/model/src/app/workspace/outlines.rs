@@ -3,15 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::Selections;
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::{Kind, Layer, Mapping};
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::node::Node;
-use apex_core::replica::node::decorations::Store;
-use apex_core::text::edit::{self, Bias, Splice};
-use apex_core::text::{Span, Text, diff};
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::{Kind, Layer, Mapping};
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::node::Node;
+use apex_replica::replica::node::decorations::Store;
+use apex_replica::selection::Selections;
+use apex_replica::text::edit::{self, Bias, Splice};
+use apex_replica::text::{Span, Text, diff};
 
 use super::moved_lines::{self, MovedLines};
 use crate::layout::folds::{Closed, Fold, line_at};

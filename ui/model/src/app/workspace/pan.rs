@@ -1,7 +1,7 @@
 //! The part of a terminal's screen that a smaller window shows. The screen has the size that
 //! another UI has given it, and the window keeps the cursor in view.
 
-use apex_core::model::term::{Term, mode};
+use apex_replica::model::term::{Term, mode};
 
 /// Returns the first row of the screen that a window of this height shows.
 pub(crate) fn top(term: &Term, height: u16) -> u16 {

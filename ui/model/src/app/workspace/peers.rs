@@ -1,11 +1,11 @@
 //! The session's other UIs, as the daemon last listed them.
 
-use apex_core::ids::{AttachmentId, RequestId, WindowId};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::presence::{Participant, Position, PresenceRequest};
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::replica::client::ClientEvent;
-use apex_core::replica::node::Node;
+use apex_replica::ids::{AttachmentId, RequestId, WindowId};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::presence::{Participant, Position, PresenceRequest};
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::replica::client::ClientEvent;
+use apex_replica::replica::node::Node;
 
 use super::session::Session;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{ColumnId, Seq, WindowId};
-use apex_core::model::proposal::Change;
-use apex_core::model::state::Bookmark;
-use apex_core::protocol::v2::ServerMessage;
+use apex_replica::ids::{ColumnId, Seq, WindowId};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::state::Bookmark;
+use apex_replica::protocol::v2::ServerMessage;
 
 use crate::layout::Size;
 use crate::layout::share::Content;

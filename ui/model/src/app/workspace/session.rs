@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
-use apex_core::model::entry::MetaOp;
-use apex_core::model::records::{RETURNED_AS, SUCCESSOR};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{ClientMessage, Hello, Query, Takeover};
-use apex_core::replica::client::Client;
-use apex_core::replica::node::Node;
-use apex_core::replica::sharing;
-use apex_core::replica::viewer::READ_ONLY;
+use apex_replica::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::records::{RETURNED_AS, SUCCESSOR};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::{ClientMessage, Hello, Query, Takeover};
+use apex_replica::replica::client::Client;
+use apex_replica::replica::node::Node;
+use apex_replica::replica::sharing;
+use apex_replica::replica::viewer::READ_ONLY;
 
 use super::delivery::{Delivery, Outgoing};
 use crate::progress::Progress;
@@ -133,7 +133,7 @@ impl Session {
     pub(crate) fn is_acme(&self) -> bool {
         self.client
             .node()
-            .is_some_and(|node| apex_core::model::preset::is_acme(node.state()))
+            .is_some_and(|node| apex_replica::model::preset::is_acme(node.state()))
     }
 
     pub(crate) fn setting(&self, key: &str) -> Option<&str> {
@@ -148,7 +148,9 @@ impl Session {
 
     /// Returns whether a switch that is off by default is on.
     pub(crate) fn is_on(&self, key: &str) -> bool {
-        self.setting(key).and_then(apex_core::model::switch::truth) == Some(true)
+        self.setting(key)
+            .and_then(apex_replica::model::switch::truth)
+            == Some(true)
     }
 
     /// Queues a message after the entries appended so far. Does nothing while offline.

@@ -1,10 +1,10 @@
 //! The input that can wait in the queue of pending input.
 
-use apex_core::exec::{Invocation, Ticket};
-use apex_core::ids::WindowId;
-use apex_core::replica::anchor::Anchor;
-use apex_core::replica::pending::{self, Role};
-use apex_core::text::{Span, cluster};
+use apex_commands::exec::{Invocation, Ticket};
+use apex_replica::ids::WindowId;
+use apex_replica::replica::anchor::Anchor;
+use apex_replica::replica::pending::{self, Role};
+use apex_replica::text::{Span, cluster};
 
 use crate::input::vim::command::Command;
 use crate::input::{Edit, Erase};

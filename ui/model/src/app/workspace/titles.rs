@@ -1,8 +1,8 @@
 //! The titles of the windows that do not show a file, and the tabs of each side of the screen.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::panel::Side;
-use apex_core::model::state::State;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::panel::Side;
+use apex_replica::model::state::State;
 
 use super::geometry::names;
 use super::geometry::panes::Panes;

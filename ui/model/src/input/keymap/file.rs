@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use apex_commands::exec;
 use apex_config::settings::{KEYMAPS, KEYS, VIM_KEYS};
 use apex_config::spelling;
 use apex_config::statements::{self, Statement};
-use apex_core::editing::vi::{motion, object};
-use apex_core::exec;
-use apex_core::small_map::SmallMap;
-use apex_core::sort::Sort;
+use apex_editing::vi::{motion, object};
+use apex_replica::small_map::SmallMap;
+use apex_replica::sort::Sort;
 use toml::Value;
 
 use super::layer::{Binding, Layer, Lookup, Mode, Switch, Target};

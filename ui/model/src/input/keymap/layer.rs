@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::AttachmentId;
+use apex_replica::ids::AttachmentId;
 
 use crate::input::action::Input;
 use crate::input::key::{Code, Key, Sequence};

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use apex_core::small_map::SmallMap;
+use apex_replica::small_map::SmallMap;
 
 use super::layer::{Binding, Layer, Target};
 use crate::input::action::{Definition, Input};

@@ -1,11 +1,11 @@
 //! Complete commands, such as `"a2dw`. They are values, so they can wait and be repeated.
 
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::motion::{self, Motion};
-use apex_core::editing::vi::object::Object;
-use apex_core::editing::vi::operator::{Case, Side};
-use apex_core::ids::WindowId;
-use apex_core::text::Span;
+use apex_editing::clip::Shape;
+use apex_editing::vi::motion::{self, Motion};
+use apex_editing::vi::object::Object;
+use apex_editing::vi::operator::{Case, Side};
+use apex_replica::ids::WindowId;
+use apex_replica::text::Span;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Command {

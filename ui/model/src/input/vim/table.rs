@@ -3,11 +3,11 @@
 use std::sync::LazyLock;
 
 use apex_config::presets::{VIM_KEYS, VimKey};
-use apex_core::editing::clip::Shape;
-use apex_core::editing::vi::motion::{self as m, Motion};
-use apex_core::editing::vi::object::{self, Object};
-use apex_core::editing::vi::operator::Case;
-use apex_core::editing::vi::operator::Side::{After, Before};
+use apex_editing::clip::Shape;
+use apex_editing::vi::motion::{self as m, Motion};
+use apex_editing::vi::object::{self, Object};
+use apex_editing::vi::operator::Case;
+use apex_editing::vi::operator::Side::{After, Before};
 
 use super::command::Way::{Back, Forward};
 use super::command::{

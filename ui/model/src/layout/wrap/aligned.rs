@@ -7,8 +7,8 @@
 
 use std::ops::Range;
 
-use apex_core::model::decoration::Kind;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::Kind;
+use apex_replica::text::{Span, Text};
 
 use super::decor::{Compared, Decor, Virtual};
 use super::flow::{Flow, Wrap};

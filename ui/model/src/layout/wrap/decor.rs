@@ -2,11 +2,11 @@
 //!
 //! Every query is a binary search, so a row costs the same in a layer of any size.
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::decoration::{Item, Kind, Layer};
-use apex_core::replica::node::decorations::Store;
-use apex_core::sort::Sort;
-use apex_core::text::Span;
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::decoration::{Item, Kind, Layer};
+use apex_replica::replica::node::decorations::Store;
+use apex_replica::sort::Sort;
+use apex_replica::text::Span;
 
 use crate::layout::differences::Differences;
 use crate::layout::folds::hides;

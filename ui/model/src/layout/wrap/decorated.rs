@@ -2,7 +2,7 @@
 
 use std::ops::{Deref, DerefMut};
 
-use apex_core::text::Span;
+use apex_replica::text::Span;
 
 use super::decor::Inlay;
 use super::ghost::Spill;

@@ -1,7 +1,7 @@
 //! Walks and scrolls visual rows, which may be wrapped, indented, cut, elided or folded.
 
-use apex_core::model::term::Term;
-use apex_core::text::{Span, Text};
+use apex_replica::model::term::Term;
+use apex_replica::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::decor::{Decor, is_in_any};

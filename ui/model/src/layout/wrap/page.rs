@@ -3,8 +3,8 @@
 //! A row of text and the virtual lines next to it form a block. A block can be taller than the
 //! view, so a position in the text does not say where the view is scrolled to; a [`Top`] does.
 
-use apex_core::model::decoration::Kind;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::Kind;
+use apex_replica::text::{Span, Text};
 
 use super::aligned::{Aligned, Gap};
 use super::decor::Virtual;

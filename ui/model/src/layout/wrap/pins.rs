@@ -2,9 +2,9 @@
 //!
 //! They cover rows instead of moving them, so the text stays in place when their number changes.
 
-use apex_core::model::decoration::Kind;
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text};
+use apex_replica::model::decoration::Kind;
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text};
 
 use super::decor::Virtual;
 use super::flow::Flow;

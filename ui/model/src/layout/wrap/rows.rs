@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use apex_core::model::decoration::Kind;
-use apex_core::text::lines::BOM;
-use apex_core::text::{Span, Text, cluster, escaped_byte};
+use apex_replica::model::decoration::Kind;
+use apex_replica::text::lines::BOM;
+use apex_replica::text::{Span, Text, cluster, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthChar;
 

@@ -6,9 +6,9 @@
 
 use std::rc::Rc;
 
-use apex_core::model::entry::TermLine;
-use apex_core::model::term::Term;
-use apex_core::text::cluster;
+use apex_replica::model::entry::TermLine;
+use apex_replica::model::term::Term;
+use apex_replica::text::cluster;
 
 use super::decorated::DecoratedRow;
 use super::rows::{Glyph, Row, Shown};

@@ -1,6 +1,6 @@
 //! Rows, widths and positions, on texts that have hurt other editors.
 
-use apex_core::text::cluster;
+use apex_replica::text::cluster;
 
 use super::*;
 

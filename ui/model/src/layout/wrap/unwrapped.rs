@@ -7,7 +7,7 @@
 //!    special case, and no wide character is ever painted in half.
 //! 3. Inline text takes columns, which belong to the cluster after it.
 
-use apex_core::text::{Span, Text, cluster};
+use apex_replica::text::{Span, Text, cluster};
 
 use super::decor::{Decor, width_of};
 use super::decorated::DecoratedRow;

@@ -1,7 +1,7 @@
 //! Boxes next to the cursor: popups, the completion menu and its documentation.
 
-use apex_core::protocol::v2::extension::highlight::StyledSpan;
-use apex_core::text::Span;
+use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::{Row, Styles, cells, column_widths, frame, line, list, sign, width_of, write_styled};

@@ -1,14 +1,14 @@
 //! Invalid input closes the sender's connection at most, and affects no other client.
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{Epoch, Seq, Shard};
-use apex_core::limits;
-use apex_core::model::entry::{BufferOp, Entry, LayoutOp, Op};
-use apex_core::protocol::features::HEARTBEAT;
-use apex_core::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
-use apex_core::protocol::wire::{self, Preamble};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{Epoch, Seq, Shard};
+use apex_replica::limits;
+use apex_replica::model::entry::{BufferOp, Entry, LayoutOp, Op};
+use apex_replica::protocol::features::HEARTBEAT;
+use apex_replica::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_replica::protocol::wire::{self, Preamble};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::harness::{TestDaemon, query};
 use crate::storage::disk::testing::assert_fails;

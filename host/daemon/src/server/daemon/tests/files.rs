@@ -3,17 +3,17 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use apex_core::ids::{Seq, Shard};
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::comparison::{Description, Mode};
-use apex_core::model::entry::SaveCause;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ServerMessage};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{Seq, Shard};
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::comparison::{Description, Mode};
+use apex_replica::model::entry::SaveCause;
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, ServerMessage};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::harness::{Attachment, Editor, TestDaemon, query};
 use crate::config::OUTLET_LEN_MAX;

@@ -1,8 +1,8 @@
 //! Opening, editing and saving files in every line ending and several encodings.
 
-use apex_core::model::format::{Eol, FormatError, Reformat};
-use apex_core::protocol::v2::Query;
-use apex_core::text::Span;
+use apex_replica::model::format::{Eol, FormatError, Reformat};
+use apex_replica::protocol::v2::Query;
+use apex_replica::text::Span;
 
 use super::harness::{Editor, TestDaemon};
 use crate::storage::disk::testing::assert_fails;

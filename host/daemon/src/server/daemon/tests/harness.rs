@@ -3,21 +3,21 @@
 use std::fs;
 use std::time::Duration;
 
-use apex_core::ids::{BufferId, Epoch, RequestId, Shard, Version, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{AttachmentKind, SaveCause};
-use apex_core::model::state::State;
-use apex_core::protocol::features::Features;
-use apex_core::protocol::v2::extension::{ClientFrame, Request};
-use apex_core::protocol::v2::{
+use apex_replica::ids::{BufferId, Epoch, RequestId, Shard, Version, ViewId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{AttachmentKind, SaveCause};
+use apex_replica::model::state::State;
+use apex_replica::protocol::features::Features;
+use apex_replica::protocol::v2::extension::{ClientFrame, Request};
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Hello, Query, Run, ServerMessage, SessionName, Takeover,
 };
-use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader};
-use apex_core::replica::client::{Client, ClientEvent};
-use apex_core::replica::node::Node;
-use apex_core::replica::node::windows::Placement;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader};
+use apex_replica::replica::client::{Client, ClientEvent};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::node::windows::Placement;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::sync::oneshot;

@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use apex_core::model::entry::BufferOp;
+use apex_replica::model::entry::BufferOp;
 
 use super::harness::TestDaemon;
 use crate::storage::disk::testing::assert_fails;

@@ -1,11 +1,11 @@
 //! Commands that read part of a buffer or return their output, and files used without a window.
 
-use apex_core::ids::{ProcessId, RequestId, Version};
-use apex_core::limits::YIELD_LEN_MAX;
-use apex_core::protocol::v2::{
+use apex_replica::ids::{ProcessId, RequestId, Version};
+use apex_replica::limits::YIELD_LEN_MAX;
+use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput,
 };
-use apex_core::text::Span;
+use apex_replica::text::Span;
 
 use super::harness::Editor;
 use crate::storage::disk::testing::assert_fails;

@@ -3,14 +3,14 @@
 mod requests;
 mod secrets;
 
-use apex_core::ids::{RequestId, Shard};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::extension::presence::{Participant, PresenceRequest};
-use apex_core::protocol::v2::extension::{Request, payload};
-use apex_core::protocol::v2::{
+use apex_replica::ids::{RequestId, Shard};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::v2::extension::presence::{Participant, PresenceRequest};
+use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::{
     ClientMessage, ErrorCode, Hello, Query, Resume, ServerMessage, SessionName, Takeover,
 };
-use apex_core::replica::client::{Client, ui_hello};
+use apex_replica::replica::client::{Client, ui_hello};
 
 use super::harness::{Attachment, Editor, Peer, TestDaemon, query};
 use crate::config::VIEWER_COUNT_MAX;

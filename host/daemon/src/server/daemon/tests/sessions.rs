@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use apex_core::ids::{RequestId, Shard};
-use apex_core::model::entry::AttachmentKind;
-use apex_core::model::records::Setting;
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, SessionName, Takeover};
-use apex_core::replica::client::ui_hello;
+use apex_replica::ids::{RequestId, Shard};
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::records::Setting;
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query, SessionName, Takeover};
+use apex_replica::replica::client::ui_hello;
 
 use super::harness::{Attachment, Editor, HANG, Peer, TestDaemon, query};
 use crate::storage::disk::testing::{assert_fails, make_fifo};

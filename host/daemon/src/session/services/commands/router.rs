@@ -6,23 +6,23 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::exec::absence::{Absence, after_removal};
-use apex_core::exec::{absent_tool, is_tool_command, sets_variables};
-use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
-use apex_core::model::proposal::Change;
-use apex_core::model::role::Role;
-use apex_core::model::state::State;
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::request::CommandRequest;
-use apex_core::protocol::v2::extension::cause::{Cause, Subject};
-use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::timeouts::Deadline;
+use apex_commands::exec::absence::{Absence, after_removal};
+use apex_commands::exec::{absent_tool, is_tool_command, sets_variables};
+use apex_replica::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{AttachmentKind, Exec, MetaOp};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::role::Role;
+use apex_replica::model::state::State;
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::v2::extension::cause::{Cause, Subject};
+use apex_replica::protocol::v2::extension::exec::{Mode, Report, Submission};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::timeouts::Deadline;
 
 use super::tool_calls::{Attempts, Call, ToolCalls};
 use crate::channels::reply::{Reply, Response};

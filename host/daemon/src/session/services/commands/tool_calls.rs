@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use apex_commands::exec;
 use apex_config::fallbacks;
-use apex_core::editing::claims;
-use apex_core::exec;
-use apex_core::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
-use apex_core::model::state::State;
-use apex_core::model::tool::ToolRole;
-use apex_core::protocol::event::Event;
-use apex_core::protocol::request::CommandRequest;
-use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, adapter, extension};
+use apex_replica::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
+use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_replica::protocol::event::Event;
+use apex_replica::protocol::request::CommandRequest;
+use apex_replica::protocol::v2::extension::exec::{Mode, Report, Submission};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, adapter, extension};
+use apex_replica::settings::claims;
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

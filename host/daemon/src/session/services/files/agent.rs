@@ -7,18 +7,18 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
 
-use apex_core::ids::BufferId;
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::agent::{
+use apex_replica::ids::BufferId;
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::agent::{
     self, AgentRequest, Content, File, Match, OnDisk, Root,
 };
-use apex_core::protocol::v2::extension::{self, payload};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::replica::private::is_private_name;
-use apex_core::sort::Sort;
+use apex_replica::protocol::v2::extension::{self, payload};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::sort::Sort;
 
 use super::tracker::Tracker;
 use super::{lookup, merge_mark};

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
-use apex_core::ids::{ProcessId, TermId};
-use apex_core::small_map::SmallMap;
 use apex_history::model::ids::SnapshotId;
 use apex_history::timeline::commands::OWNING_TIME_MAX;
+use apex_replica::ids::{ProcessId, TermId};
+use apex_replica::small_map::SmallMap;
 use tokio::time::Instant;
 
 use crate::lock::lock;

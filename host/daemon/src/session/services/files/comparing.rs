@@ -5,12 +5,12 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::model::comparison::{Row, TEXT_LEN_MAX};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::comparison::{Content, NO_FILE, Pairing, Show};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::replica::private::is_private_name;
-use apex_core::text::name::quote;
+use apex_replica::model::comparison::{Row, TEXT_LEN_MAX};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::comparison::{Content, NO_FILE, Pairing, Show};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::text::name::quote;
 
 use crate::project::buffers::Buffers;
 use crate::storage::disk::DiskError;

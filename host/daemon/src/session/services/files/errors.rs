@@ -4,10 +4,10 @@
 //! command subscribes to [`Topic::FileError`] to receive the error too. Success needs no event: it
 //! is the `Saved` entry in the buffer's log.
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::protocol::v2::ErrorMessage;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::v2::ErrorMessage;
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

@@ -6,11 +6,6 @@ use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::model::format::charset_of;
-use apex_core::model::proposal::Change;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::ErrorMessage;
 use apex_history::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};
 use apex_history::error::{HistoryError, Result};
 use apex_history::model::ids::SnapshotId;
@@ -18,6 +13,11 @@ use apex_history::model::stamp::MODE_MASK;
 use apex_history::model::tree::Tree;
 use apex_history::service::Timeline;
 use apex_history::timeline::{Project, Scope};
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::model::format::charset_of;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::ErrorMessage;
 
 use super::saving::job::wait_for_turn;
 use super::worker::Session;

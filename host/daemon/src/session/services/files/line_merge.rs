@@ -1,7 +1,7 @@
 //! Merges two versions of a text by whole lines, and puts markers around the conflicts.
 
-use apex_core::text::diff::three_way::{Resolution, chunks};
-use apex_core::text::diff::{ChangedLines, changed_lines};
+use apex_replica::text::diff::three_way::{Resolution, chunks};
+use apex_replica::text::diff::{ChangedLines, changed_lines};
 
 #[derive(Debug, Default)]
 pub(super) struct Merged {

@@ -6,15 +6,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_core::exec::path::directory_of;
-use apex_core::ids::{BufferId, Shard, Version};
-use apex_core::limits;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
-use apex_core::model::format::{EOL, EolCounts};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::replica::buffers;
+use apex_commands::exec::path::directory_of;
+use apex_replica::ids::{BufferId, Shard, Version};
+use apex_replica::limits;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
+use apex_replica::model::format::{EOL, EolCounts};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::replica::buffers;
 use tokio::sync::oneshot;
 
 use super::errors;

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::format::{ENCODING, EOL};
-use apex_core::model::records::{EDITORCONFIG, OPENED_PATH, UNWRITABLE};
-use apex_core::model::state::State;
-use apex_core::text::charset::Charset;
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::format::{ENCODING, EOL};
+use apex_replica::model::records::{EDITORCONFIG, OPENED_PATH, UNWRITABLE};
+use apex_replica::model::state::State;
+use apex_replica::text::charset::Charset;
 use apex_sys::case;
 
 use crate::storage::disk::{DiskError, sudo};

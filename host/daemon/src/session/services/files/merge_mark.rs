@@ -2,10 +2,10 @@
 //!
 //! A merge gives two buffer settings the same value, and Undo restores only one of them.
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{LATEST_MERGE, MERGE};
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{LATEST_MERGE, MERGE};
 
 /// Returns the changes to propose with a merge's edit.
 pub(super) fn changes(buffer: BufferId, base: Version) -> [Change; 2] {

@@ -7,15 +7,15 @@ mod windowless;
 
 use std::collections::BTreeMap;
 
-use apex_core::exec::path::directory_of;
-use apex_core::ids::{BufferId, ProposalId, Shard, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::adapter::NO_REPLY;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::replica::node::NodeError;
-use apex_core::replica::{buffers, windows};
+use apex_commands::exec::path::directory_of;
+use apex_replica::ids::{BufferId, ProposalId, Shard, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::v2::adapter::NO_REPLY;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::node::NodeError;
+use apex_replica::replica::{buffers, windows};
 
 use self::windowless::Windowless;
 use super::loading::{self, Loader, first_piece};
@@ -300,7 +300,7 @@ fn create_buffer(
             tracker.set_listing(ctx.state(), buffer, listing);
         }
         Contents::Missing { has_bom: true } => {
-            let text = apex_core::text::lines::BOM.into();
+            let text = apex_replica::text::lines::BOM.into();
             node.append_buffer(buffer, BufferOp::Load { text })?;
         }
         Contents::Missing { has_bom: false } => {}

@@ -8,11 +8,11 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::model::state::State;
-use apex_core::protocol::request::LineEdit;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_history::service::History;
 use apex_history::timeline::{FileAction, Scope};
+use apex_replica::model::state::State;
+use apex_replica::protocol::request::LineEdit;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::case;
 
 use super::history_host::with_project;

@@ -4,10 +4,12 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::replica::private::is_private_name;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::overlay::{
+    PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
+};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::private::is_private_name;
 
 use crate::project::buffers::Buffers;
 use crate::storage::files::paths;

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::BufferId;
-use apex_core::limits::{PIECE_LEN_MAX, YIELD_LEN_MAX};
-use apex_core::model::format;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::text::charset::Charset;
-use apex_core::text::lines::BOM;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::BufferId;
+use apex_replica::limits::{PIECE_LEN_MAX, YIELD_LEN_MAX};
+use apex_replica::model::format;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::text::charset::Charset;
+use apex_replica::text::lines::BOM;
 
 use super::loading::Loader;
 use crate::channels::reply::Reply;

@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{BufferId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{SaveCause, Saved};
-use apex_core::model::proposal::{Change, Landed};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::ErrorMessage;
 use apex_history::error::{Conflict, HistoryError};
+use apex_replica::ids::{BufferId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{SaveCause, Saved};
+use apex_replica::model::proposal::{Change, Landed};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::ErrorMessage;
 
 use super::loading::NO_CONTENT;
 use super::worker::Session;

@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{FILE_PLACE, PathDigest, RECENT_FILES, Setting};
-use apex_core::model::state::State;
-use apex_core::replica::private::is_private_name;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{FILE_PLACE, PathDigest, RECENT_FILES, Setting};
+use apex_replica::model::state::State;
+use apex_replica::replica::private::is_private_name;
 
 use crate::channels::session::Move;
 use crate::storage::files::{name_of, path_of, paths};

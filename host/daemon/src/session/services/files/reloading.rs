@@ -13,13 +13,13 @@ mod merging;
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, ProposalId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, SaveCause, Saved};
-use apex_core::model::format::ENCODING;
-use apex_core::model::proposal::{Change, Outcome, Refusal};
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::ids::{BufferId, ProposalId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, SaveCause, Saved};
+use apex_replica::model::format::ENCODING;
+use apex_replica::model::proposal::{Change, Outcome, Refusal};
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use self::compare::{Difference, Goal, compare};
 use super::loading::NO_CONTENT;

@@ -10,17 +10,17 @@ mod prepared;
 use std::collections::{BTreeSet, VecDeque};
 use std::path::PathBuf;
 
-use apex_core::ids::{BufferId, Millis, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause, Saved};
-use apex_core::model::format::Eol;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
-use apex_core::model::state::State;
-use apex_core::protocol::request::Save;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_history::service::History;
+use apex_replica::ids::{BufferId, Millis, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause, Saved};
+use apex_replica::model::format::Eol;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
+use apex_replica::model::state::State;
+use apex_replica::protocol::request::Save;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use self::hooks::Hooks;
 use self::job::{Done, Job};

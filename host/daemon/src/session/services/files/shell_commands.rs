@@ -15,11 +15,11 @@ use std::time::Duration;
 
 use apex_config::history::{COMMANDS, SWITCH};
 use apex_config::settings::truth;
-use apex_core::ids::{ProcessId, TermId};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::Answer;
 use apex_history::error::{HistoryError, Result};
 use apex_history::timeline::Served;
+use apex_replica::ids::{ProcessId, TermId};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::Answer;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 

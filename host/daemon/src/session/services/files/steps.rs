@@ -1,10 +1,10 @@
 //! Reconstructs earlier texts of a buffer from its undo history.
 
-use apex_core::ids::{GroupId, Version};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::Text;
-use apex_core::text::edit::{self, Splice};
+use apex_replica::ids::{GroupId, Version};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::text::Text;
+use apex_replica::text::edit::{self, Splice};
 
 use crate::diff::TEXT_LEN_MAX;
 

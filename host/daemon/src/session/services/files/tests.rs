@@ -2,14 +2,14 @@
 
 mod own_saves;
 
-use apex_core::ids::Shard;
-use apex_core::limits::GRACE_UI_MS;
-use apex_core::model::entry::{AttachmentKind, BufferOp, SaveCause};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::request::Save;
-use apex_core::replica::authority::Output;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::Shard;
+use apex_replica::limits::GRACE_UI_MS;
+use apex_replica::model::entry::{AttachmentKind, BufferOp, SaveCause};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::request::Save;
+use apex_replica::replica::authority::Output;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use tokio::sync::mpsc::UnboundedReceiver;
 
 use super::*;
@@ -177,7 +177,7 @@ fn open(path: &str) -> FileRequest {
 
 #[test]
 fn a_piece_keeps_code_points_whole() {
-    let start = "a".repeat(apex_core::limits::PIECE_LEN_MAX - 1);
+    let start = "a".repeat(apex_replica::limits::PIECE_LEN_MAX - 1);
     assert_eq!(first_piece(&format!("{start}é")), start);
     assert_eq!(first_piece("aé"), "aé");
 }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
-use apex_core::model::state::State;
-use apex_core::text::Text;
+use apex_replica::ids::{BufferId, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op};
+use apex_replica::model::state::State;
+use apex_replica::text::Text;
 
 use super::loading::{self, Loader};
 use crate::diff::TEXT_LEN_MAX;

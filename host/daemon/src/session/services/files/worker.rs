@@ -6,13 +6,13 @@ use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::mpsc::{self, Sender};
 
-use apex_core::ids::{AttachmentId, BufferId, ProposalId};
-use apex_core::model::proposal::{Change, Landed, Outcome};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::Text;
 use apex_history::service::History;
 use apex_history::timeline::Served;
+use apex_replica::ids::{AttachmentId, BufferId, ProposalId};
+use apex_replica::model::proposal::{Change, Landed, Outcome};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::text::Text;
 
 use super::baselines::Baselines;
 use super::tracker::Tracker;

@@ -1,11 +1,11 @@
 //! Sends a session's journal files as fast as the client reads them. They are verified first, and
 //! rewritten from memory if they are damaged.
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{Place, SessionId};
-use apex_core::journal::{Export, salvage};
-use apex_core::protocol::v2::Answer;
-use apex_core::replica::replay::replay;
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{Place, SessionId};
+use apex_replica::journal::{Export, salvage};
+use apex_replica::protocol::v2::Answer;
+use apex_replica::replica::replay::replay;
 use tokio::sync::oneshot;
 
 use crate::channels::reply::Reply;

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::model::proposal::Change;
-use apex_core::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Run};
 
 use super::packages;
 use crate::channels::reply::Reply;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_core::text::name::quote;
+use apex_replica::text::name::quote;
 
 use crate::storage::files::name_of;
 

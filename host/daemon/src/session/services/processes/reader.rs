@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use apex_core::ids::ProcessId;
-use apex_core::protocol::v2::ToolLoad;
+use apex_replica::ids::ProcessId;
+use apex_replica::protocol::v2::ToolLoad;
 use tokio::sync::{Notify, oneshot};
 
 use crate::channels::tool_host::ToolHandle;

@@ -1,7 +1,7 @@
 //! Drives the process service with real shell commands.
 
-use apex_core::model::entry::AttachmentKind;
-use apex_core::replica::authority::Output;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::replica::authority::Output;
 use tokio::sync::mpsc::UnboundedReceiver;
 
 use super::*;

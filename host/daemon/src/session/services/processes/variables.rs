@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::process::Stdio;
 use std::time::Duration;
 
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run};
 
 use crate::channels::reply::Response;
 use crate::environment::{Environment, Environments};

@@ -1,7 +1,7 @@
 //! Which clients may type into programs.
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::entry::AttachmentKind;
+use apex_replica::ids::AttachmentId;
+use apex_replica::model::entry::AttachmentKind;
 
 use crate::session::context::Context;
 

@@ -1,10 +1,10 @@
 //! Passes the activity of terminals to subscribers, and remembers what a later one needs.
 
-use apex_core::ids::{AttachmentId, TermId};
-use apex_core::model::state::State;
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::protocol::v2::extension::terminal::Activity;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{AttachmentId, TermId};
+use apex_replica::model::state::State;
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::small_map::SmallMap;
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

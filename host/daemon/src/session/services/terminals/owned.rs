@@ -1,11 +1,11 @@
 //! The terminals that tools have opened. Nothing in one outlives its first program, its last window
 //! or the tool's instance.
 
-use apex_core::ids::{AttachmentId, TermId, ViewId};
-use apex_core::model::proposal::Change;
-use apex_core::protocol::request::ToolTerminalReply;
-use apex_core::protocol::v2::extension::payload;
-use apex_core::small_map::SmallMap;
+use apex_replica::ids::{AttachmentId, TermId, ViewId};
+use apex_replica::model::proposal::Change;
+use apex_replica::protocol::request::ToolTerminalReply;
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::small_map::SmallMap;
 use rustix::process::Pid;
 
 use crate::channels::reply::Reply;

@@ -1,9 +1,9 @@
 //! Routes keys from a UI to the client that runs a window's program. They are never logged.
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::WindowId;
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::WindowId;
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use super::access::{is_ui, may_type};
 use crate::channels::reply::{Reply, Response};

@@ -1,10 +1,10 @@
 //! Describes the terminal that takes the place of one whose shell has exited.
 
-use apex_core::ids::TermId;
-use apex_core::model::entry::TermLine;
-use apex_core::model::state::State;
-use apex_core::model::term::Frame;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
+use apex_replica::ids::TermId;
+use apex_replica::model::entry::TermLine;
+use apex_replica::model::state::State;
+use apex_replica::model::term::Frame;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Run};
 
 use crate::storage::files::{name_of, path_of};
 

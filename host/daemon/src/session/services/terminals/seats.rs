@@ -3,7 +3,7 @@
 //! Each UI reports the size of its window once, and again when that changes. The terminal has the
 //! size of the UI that typed last, among those that are present.
 
-use apex_core::ids::AttachmentId;
+use apex_replica::ids::AttachmentId;
 
 /// Columns, then rows.
 type Size = (u16, u16);

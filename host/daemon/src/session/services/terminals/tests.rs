@@ -1,8 +1,8 @@
 //! Drives the terminal service with real programs, without holders.
 
-use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::event::Event as ClientEvent;
-use apex_core::protocol::v2::adapter;
+use apex_replica::model::entry::AttachmentKind;
+use apex_replica::protocol::event::Event as ClientEvent;
+use apex_replica::protocol::v2::adapter;
 
 use super::*;
 
@@ -126,7 +126,7 @@ fn a_window_has_one_subscriber_for_its_keys() {
         ctx.attach(2, AttachmentKind::Tool),
     );
     let window = ctx.state().windows().next().unwrap().0;
-    let keys = apex_core::bytes::Bytes::from(b"a".to_vec());
+    let keys = apex_replica::bytes::Bytes::from(b"a".to_vec());
     assert!(relay::forward(&mut ctx, &ui, window, keys.clone()).is_err());
     subscribe(&mut ctx, &program, window);
     subscribe(&mut ctx, &ui, window);

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::replica::node::Node;
-use apex_core::replica::node::decorations::Store;
-use apex_core::text::Span;
-use apex_core::text::edit::{self, Bias};
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::node::Node;
+use apex_replica::replica::node::decorations::Store;
+use apex_replica::text::Span;
+use apex_replica::text::edit::{self, Bias};
 
 use crate::channels::decorations::{
     Change, Exchange, ITEM_COUNT_MAX, LAYER_LEN_MAX, TOOL_LEN_MAX, Update,

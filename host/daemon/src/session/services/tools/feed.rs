@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::{Seq, Shard};
-use apex_core::log::SharedRecord;
-use apex_core::replica::authority::Authority;
-use apex_core::replica::private::PrivateShards;
+use apex_replica::ids::{Seq, Shard};
+use apex_replica::log::SharedRecord;
+use apex_replica::replica::authority::Authority;
+use apex_replica::replica::private::PrivateShards;
 use tokio::sync::Semaphore;
 
 use crate::channels::shared_buffers::SharedBuffers;
@@ -117,8 +117,8 @@ fn permits(record_count: usize) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::model::entry::MetaOp;
-    use apex_core::replica::authority::Output;
+    use apex_replica::model::entry::MetaOp;
+    use apex_replica::replica::authority::Output;
 
     use super::*;
     use crate::session::context::Context;

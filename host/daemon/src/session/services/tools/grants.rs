@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::SERVER;
-use apex_core::model::entry::MetaOp;
-use apex_core::model::meta::Meta;
-use apex_core::model::records::{self, Codec, Family, Setting};
+use apex_replica::ids::SERVER;
+use apex_replica::model::entry::MetaOp;
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::{self, Codec, Family, Setting};
 
 use crate::channels::tool_host::ToolHandle;
 use crate::session::context::{Context, Level};

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp};
-use apex_core::model::records::{PROJECT_MARKERS, PathDigest, TOOL_ROLE, USER_DIRECTORY};
-use apex_core::model::state::State;
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, TermOp};
+use apex_replica::model::records::{PROJECT_MARKERS, PathDigest, TOOL_ROLE, USER_DIRECTORY};
+use apex_replica::model::state::State;
 use tokio::task::JoinSet;
 
 use crate::mailbox::Mailbox;

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
 
-use apex_core::ids::ViewId;
-use apex_core::limits::NAME_LEN_MAX;
-use apex_core::model::access::{Access, AccessKind};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
 use apex_daemon::project;
 use apex_daemon::project::buffers::Buffers;
 use apex_daemon::storage::files::{name_of, path_of, paths};
+use apex_replica::ids::ViewId;
+use apex_replica::limits::NAME_LEN_MAX;
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
 
 use crate::permissions::capability::{Cap, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use crate::permissions::trust_gate::{self, Need};

@@ -4,9 +4,9 @@ use std::fs::{self, DirEntry};
 use std::io::ErrorKind;
 use std::path::Path;
 
-use apex_core::protocol::request::FileRequest;
 use apex_daemon::project::is_vcs_metadata;
 use apex_daemon::storage::files::name_of;
+use apex_replica::protocol::request::FileRequest;
 
 use super::jobs::Work;
 use super::{access, directory, operate, readable, recorded, start, writable};

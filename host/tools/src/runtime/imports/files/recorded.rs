@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::{USER_DIRECTORY, USER_PROJECT};
-use apex_core::model::state::State;
 use apex_daemon::project::search::Search;
 use apex_daemon::storage::files::{name_of, path_of};
 use apex_daemon::tasks;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::{USER_DIRECTORY, USER_PROJECT};
+use apex_replica::model::state::State;
 
 use super::jobs::{Work, line_match};
 use crate::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};

@@ -131,7 +131,7 @@ impl Sign {
 mod tests {
     use std::fs;
 
-    use apex_core::editing::language;
+    use apex_replica::settings::language;
 
     use super::*;
     use crate::testing::TempDir;

@@ -3,12 +3,12 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use apex_core::protocol::request::{Request, TerminalRequest, ToolTerminal, ToolTerminalReply};
-use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::{Answer, Run};
 use apex_daemon::channels::reply::Response;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_daemon::storage::files::name_of;
+use apex_replica::protocol::request::{Request, TerminalRequest, ToolTerminal, ToolTerminalReply};
+use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::{Answer, Run};
 use rustix::process::Pid;
 use tokio::sync::mpsc;
 

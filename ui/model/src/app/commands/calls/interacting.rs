@@ -1,10 +1,10 @@
 //! Gives keys to a tool's command, takes back those that it declines, and completes its motion.
 
-use apex_core::editing::vi::region;
-use apex_core::exec::Invocation;
-use apex_core::ids::{RequestId, ViewId};
-use apex_core::protocol::v2::extension::call::{Destination, Reach, Step};
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_editing::vi::region;
+use apex_replica::ids::{RequestId, ViewId};
+use apex_replica::protocol::v2::extension::call::{Destination, Reach, Step};
+use apex_replica::text::Span;
 
 use super::Calls;
 use crate::app::bindings::Keyboard;

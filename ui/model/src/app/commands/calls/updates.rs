@@ -1,9 +1,9 @@
 //! Takes what tools report about their commands, and notices when they report nothing.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::extension::channel::ToolQuestion;
-use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_commands::exec::Invocation;
+use apex_replica::ids::AttachmentId;
+use apex_replica::protocol::v2::extension::channel::ToolQuestion;
+use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 
 use super::Calls;
 use crate::app::commands::call::IfHung;

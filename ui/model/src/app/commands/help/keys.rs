@@ -1,12 +1,12 @@
 //! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
 
+use apex_commands::exec;
 use apex_config::actions::Place;
-use apex_core::editing::roles::Site;
-use apex_core::exec;
-use apex_core::ids::ViewId;
-use apex_core::model::records;
-use apex_core::model::state::State;
-use apex_core::sort::Sort;
+use apex_replica::ids::ViewId;
+use apex_replica::model::records;
+use apex_replica::model::state::State;
+use apex_replica::settings::roles::Site;
+use apex_replica::sort::Sort;
 
 use crate::app::bindings::tool_keymaps::ToolKeymap;
 use crate::app::bindings::{Bindings, keys_for, menu, tool_layer};

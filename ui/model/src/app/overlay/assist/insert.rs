@@ -1,13 +1,15 @@
 //! Applies an accepted completion and its extra edits as one undo step.
 
-use apex_core::editing::language::Property;
-use apex_core::editing::{BufferSettings, Plan, Selections, indent};
-use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::replica::rewriting::{self, Rewrite};
-use apex_core::sort::Sort;
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::lines::LineEnding;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{GroupId, Version, ViewId};
+use apex_replica::plan::Plan;
+use apex_replica::replica::rewriting::{self, Rewrite};
+use apex_replica::selection::Selections;
+use apex_replica::settings::language::Property;
+use apex_replica::settings::{BufferSettings, indent};
+use apex_replica::sort::Sort;
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::lines::LineEnding;
+use apex_replica::text::{Span, Text};
 
 use super::snippet::{Field, Snippet};
 use crate::app::editor::complete::split_path;

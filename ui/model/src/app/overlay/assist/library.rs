@@ -6,11 +6,12 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use apex_core::editing::language::Languages;
-use apex_core::editing::word::is_word;
-use apex_core::editing::{BufferSettings, Selections};
-use apex_core::protocol::v2::extension::overlay::Completion;
-use apex_core::text::{Span, Text};
+use apex_replica::protocol::v2::extension::overlay::Completion;
+use apex_replica::selection::Selections;
+use apex_replica::settings::BufferSettings;
+use apex_replica::settings::language::Languages;
+use apex_replica::text::{Span, Text};
+use apex_replica::word::is_word;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -9,16 +9,16 @@ pub(super) mod shown;
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::overlay::{
+use apex_replica::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::overlay::{
     Completion, CompletionRequest, Event, Resolution,
 };
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::small_map::SmallMap;
-use apex_core::text::{Span, Text};
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::{Span, Text};
 
 use super::library::UserSnippet;
 use super::words;

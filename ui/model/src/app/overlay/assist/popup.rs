@@ -2,10 +2,10 @@
 
 use std::cell::Cell;
 
-use apex_core::ids::{AttachmentId, ViewId};
-use apex_core::protocol::v2::extension::highlight::StyledSpan;
-use apex_core::protocol::v2::extension::overlay;
-use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_replica::ids::{AttachmentId, ViewId};
+use apex_replica::protocol::v2::extension::highlight::StyledSpan;
+use apex_replica::protocol::v2::extension::overlay;
+use apex_replica::replica::anchor::{Anchor, Gravity};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::app::overlay::canvas::add_dialog;

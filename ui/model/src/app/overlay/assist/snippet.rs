@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::text::Span;
+use apex_replica::text::Span;
 
 use super::transform::{Piece, Transform};
 

@@ -1,9 +1,9 @@
 //! The tab stops of inserted snippets, which move with the text.
 
-use apex_core::editing::Plan;
-use apex_core::ids::ViewId;
-use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::text::edit::Splice;
+use apex_replica::ids::ViewId;
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::text::edit::Splice;
 
 use super::insert::select;
 use super::snippet::Field;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::word::{self, is_word};
-use apex_core::ids::BufferId;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::BufferId;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text};
+use apex_replica::word::{self, is_word};
 use memchr::memmem;
 
 /// How far from its cursor each buffer is searched, in code points.

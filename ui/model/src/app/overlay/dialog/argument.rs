@@ -1,11 +1,11 @@
 //! Asks for the argument of a row, and completes its command line or its setting with the
 //! answer.
 
-use apex_core::exec::Invocation;
-use apex_core::exec::path::resolve;
-use apex_core::ids::ViewId;
-use apex_core::protocol::v2::extension::overlay;
-use apex_core::text::name;
+use apex_commands::exec::Invocation;
+use apex_commands::exec::path::resolve;
+use apex_replica::ids::ViewId;
+use apex_replica::protocol::v2::extension::overlay;
+use apex_replica::text::name;
 
 use super::list::item;
 use super::picker::{Picker, Unlisted};

@@ -2,13 +2,13 @@
 
 use apex_config::actions::Place;
 use apex_config::settings::{self, SETTINGS};
-use apex_core::ids::RequestId;
-use apex_core::protocol::features::Feature;
-use apex_core::protocol::v2::extension::catalogue::{
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::catalogue::{
     CatalogueRequest, ListedTool, Listing, ToolState,
 };
-use apex_core::protocol::v2::extension::overlay::Item;
-use apex_core::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::overlay::Item;
+use apex_replica::protocol::v2::extension::{Request, payload};
 
 use super::list::{List, item};
 use super::setting_list::{self, Listed};

@@ -1,9 +1,9 @@
 //! A line of input with an optional list and preview. It does not know where its items come from.
 
-use apex_core::ids::{Millis, RequestId};
-use apex_core::limits::NAME_LEN_MAX;
-use apex_core::protocol::v2::extension::overlay::{self, Choice, Item, Location};
-use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::ids::{Millis, RequestId};
+use apex_replica::limits::NAME_LEN_MAX;
+use apex_replica::protocol::v2::extension::overlay::{self, Choice, Item, Location};
+use apex_replica::protocol::v2::{Answer, ErrorMessage};
 
 use super::list::List;
 use super::page;

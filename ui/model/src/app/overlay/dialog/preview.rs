@@ -1,14 +1,14 @@
 //! Fetches the text around a picker's selected location, from its buffer or else from its file.
 
-use apex_core::ids::RequestId;
-use apex_core::model::buffer::Buffer;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::overlay::{
+use apex_replica::ids::RequestId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::overlay::{
     Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
 };
-use apex_core::protocol::v2::{Answer, ErrorMessage};
-use apex_core::replica::private::is_private_name;
-use apex_core::text::Span;
+use apex_replica::protocol::v2::{Answer, ErrorMessage};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::text::Span;
 
 use crate::app::tools::highlighting::FileColours;
 use crate::app::workspace::Workspace;

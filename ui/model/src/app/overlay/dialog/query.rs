@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
-use apex_core::exec::PastedLocation;
-use apex_core::exec::path::join;
-use apex_core::protocol::v2::extension::overlay::{Item, Location};
+use apex_commands::exec::PastedLocation;
+use apex_commands::exec::path::join;
+use apex_replica::protocol::v2::extension::overlay::{Item, Location};
 
 use crate::app::overlay::fuzzy::{self, composed};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use apex_config::actions;
 use apex_config::settings::{self, SETTINGS, Setting};
-use apex_core::model::records::{self, PROJECT_SETTING, PathDigest, Scope};
+use apex_replica::model::records::{self, PROJECT_SETTING, PathDigest, Scope};
 
 use crate::app::table::{Answers, ArgumentPrompt, Purpose, setting_key};
 use crate::app::workspace::Workspace;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use apex_commands::exec;
 use apex_config::settings::Setting;
-use apex_core::exec;
-use apex_core::ids::{Version, ViewId, WindowId};
-use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::model::panel::{self, COLUMN_SEPARATOR};
-use apex_core::protocol::v2::SessionInfo;
-use apex_core::protocol::v2::extension::overlay::{Item, Location};
-use apex_core::protocol::v2::extension::presence::Participant;
-use apex_core::sort::{Gather, Sort};
+use apex_replica::ids::{Version, ViewId, WindowId};
+use apex_replica::model::entry::{AttachmentKind, BufferKind};
+use apex_replica::model::panel::{self, COLUMN_SEPARATOR};
+use apex_replica::protocol::v2::SessionInfo;
+use apex_replica::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::protocol::v2::extension::presence::Participant;
+use apex_replica::sort::{Gather, Sort};
 
 use super::list::item;
 use crate::app::editor::complete::{common_prefix, split_path};

@@ -1,6 +1,6 @@
 //! Keeps the extension out of the selection when a tool asks for a file's new name.
 
-use apex_core::model::panel::{self, Expander};
+use apex_replica::model::panel::{self, Expander};
 
 use crate::app::overlay::field::Field;
 use crate::app::tools::rows;

@@ -1,11 +1,11 @@
 //! Asks the daemon about a path in a picker's query that no item spells out. The file may be
 //! ignored, outside the project, or named through `~`, `..` or a symbolic link.
 
-use apex_core::exec::path::join;
-use apex_core::ids::RequestId;
-use apex_core::protocol::v2::Answer;
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::shell::{Mention, ShellRequest};
+use apex_commands::exec::path::join;
+use apex_replica::ids::RequestId;
+use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::shell::{Mention, ShellRequest};
 
 use crate::app::part::Reply;
 use crate::app::workspace::Workspace;

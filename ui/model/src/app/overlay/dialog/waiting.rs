@@ -1,9 +1,9 @@
 //! Explains why a tool has not answered a command, and decides when to stop waiting for its start.
 
-use apex_core::exec::{self, Invocation, absence};
-use apex_core::model::tool::Standing;
-use apex_core::protocol::v2::ToolInfo;
-use apex_core::protocol::v2::wording::Availability;
+use apex_commands::exec::{self, Invocation, absence};
+use apex_replica::model::tool::Standing;
+use apex_replica::protocol::v2::ToolInfo;
+use apex_replica::protocol::v2::wording::Availability;
 
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;

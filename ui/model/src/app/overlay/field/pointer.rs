@@ -2,9 +2,9 @@
 
 use std::cell::Cell;
 
-use apex_core::editing::word::word_at;
-use apex_core::ids::Millis;
-use apex_core::text::Text;
+use apex_replica::ids::Millis;
+use apex_replica::text::Text;
+use apex_replica::word::word_at;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::undo::FieldState;

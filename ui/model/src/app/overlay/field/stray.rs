@@ -4,7 +4,7 @@
 //! typed into the file. The only keys that leave are those that open something else to type in,
 //! show the help, or quit.
 
-use apex_core::exec::Kind;
+use apex_commands::exec::Kind;
 
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;

@@ -7,10 +7,10 @@
 //!    and only a second one answers, so the rest of a double click is harmless.
 //! 4. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
-use apex_core::exec::{Invocation, Kind, Step};
-use apex_core::ids::{AttachmentId, Millis, SERVER};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
-use apex_core::protocol::v2::extension::overlay::{Choice, Event};
+use apex_commands::exec::{Invocation, Kind, Step};
+use apex_replica::ids::{AttachmentId, Millis, SERVER};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToolQuestion};
+use apex_replica::protocol::v2::extension::overlay::{Choice, Event};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;

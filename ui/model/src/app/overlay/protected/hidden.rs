@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use apex_core::bytes::Bytes;
+use apex_replica::bytes::Bytes;
 
 use crate::app::overlay::field::Field;
 use crate::app::workspace::Workspace;

@@ -7,12 +7,12 @@
 
 use std::collections::VecDeque;
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{AttachmentId, BufferId};
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion};
-use apex_core::protocol::v2::extension::sudo::SudoSave;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{AttachmentId, BufferId};
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::v2::extension::overlay::{Event, SecretQuestion};
+use apex_replica::protocol::v2::extension::sudo::SudoSave;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::hidden::{Ending, HiddenLine};
 use crate::app::events::Effect;

@@ -12,14 +12,14 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, Millis, RequestId};
-use apex_core::model::access::{Access, AccessKind};
-use apex_core::model::records::{ACCESS_QUESTION, FILES_QUESTION, TRUST_QUESTION};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::sudo::SudoSave;
-use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::text::name::{one_line, quote};
+use apex_commands::exec::Invocation;
+use apex_replica::ids::{BufferId, Millis, RequestId};
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::model::records::{ACCESS_QUESTION, FILES_QUESTION, TRUST_QUESTION};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::sudo::SudoSave;
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::text::name::{one_line, quote};
 
 use crate::app::failure::{Result, miss};
 use crate::app::intent::Intent;

@@ -1,8 +1,8 @@
 //! Finds matches from a cursor that is on a character, as `/`, `?`, `n` and `*` do.
 
-use apex_core::editing::vi::lines;
-use apex_core::editing::word::{is_word, word_at};
-use apex_core::text::{Span, Text};
+use apex_editing::vi::lines;
+use apex_replica::text::{Span, Text};
+use apex_replica::word::{is_word, word_at};
 
 use super::pattern::Pattern;
 use super::vim;

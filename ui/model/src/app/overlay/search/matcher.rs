@@ -6,8 +6,8 @@
 use std::iter::successors;
 use std::ops::Range;
 
-use apex_core::sam::regexp::Submatches;
-use apex_core::text::{Span, Text};
+use apex_replica::sam::regexp::Submatches;
+use apex_replica::text::{Span, Text};
 use regex_automata::meta::Regex;
 use regex_automata::util::captures::Captures;
 use regex_automata::{Anchored, Input};

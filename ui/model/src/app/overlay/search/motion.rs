@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use apex_core::editing::Context;
-use apex_core::ids::ViewId;
-use apex_core::model::switch::truth;
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_replica::ids::ViewId;
+use apex_replica::model::switch::truth;
+use apex_replica::text::Span;
 
 use super::offset::{Offset, last_of};
 use super::pattern::{Pattern, Syntax};

@@ -1,9 +1,9 @@
 //! The offset after the pattern of `/` or `?`, as in `/word/e+1`.
 
-use apex_core::editing::Context;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::region::Reach;
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::vi::lines;
+use apex_editing::vi::region::Reach;
+use apex_replica::text::Span;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Offset {

@@ -3,10 +3,10 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apex_core::model::buffer::Buffer;
-use apex_core::model::labels;
-use apex_core::sam::regexp::{self, Dialect, Regexp};
-use apex_core::text::{Span, Text};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::labels;
+use apex_replica::sam::regexp::{self, Dialect, Regexp};
+use apex_replica::text::{Span, Text};
 
 use super::matcher::{BLOCK_COUNT, Matcher, SEARCHING};
 use super::switches::{Switch, Switches};

@@ -1,9 +1,9 @@
 //! The place in a view that a search starts from.
 
-use apex_core::editing::Selections;
-use apex_core::ids::ViewId;
-use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::text::Span;
+use apex_replica::ids::ViewId;
+use apex_replica::replica::anchor::{Anchor, Gravity};
+use apex_replica::selection::Selections;
+use apex_replica::text::Span;
 
 use crate::app::windows::scroll::sideways;
 use crate::app::workspace::Workspace;

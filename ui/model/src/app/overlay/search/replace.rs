@@ -3,13 +3,13 @@
 //! The matches are found once, at the start, so that a replacement is never matched itself. They
 //! follow other edits, and one whose text someone has changed is skipped.
 
-use apex_core::editing::Plan;
-use apex_core::ids::{GroupId, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::replica::rewriting::{self, Rewrite};
-use apex_core::replica::sharing;
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{GroupId, ViewId};
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
+use apex_replica::replica::rewriting::{self, Rewrite};
+use apex_replica::replica::sharing;
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text};
 
 use super::pattern::Pattern;
 use crate::app::editor::splices;

@@ -5,8 +5,8 @@
 
 use std::convert::Infallible;
 
-use apex_core::sam::regexp::RegexpError;
-use apex_core::sort::Sort;
+use apex_replica::sam::regexp::RegexpError;
+use apex_replica::sort::Sort;
 use regex_syntax::ast::{self, AssertionKind, Ast, ClassSetItem, RepetitionKind};
 use regex_syntax::hir::{Hir, Look};
 

@@ -1,6 +1,6 @@
 //! Comparisons of random texts.
 
-use apex_core::text::Text;
+use apex_replica::text::Text;
 
 use super::*;
 use crate::app::tests::random::{Dice, seeds};

@@ -1,6 +1,6 @@
 //! Folding, and the rule that hidden text never changes unseen.
 
-use apex_core::limits::GRACE_UI_MS;
+use apex_replica::limits::GRACE_UI_MS;
 
 use super::*;
 use crate::theme::Mark;

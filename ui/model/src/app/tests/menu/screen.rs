@@ -1,10 +1,10 @@
 //! The rows of the screen: files, titles, hints and the status. Also the first screen.
 
-use apex_core::model::keymap::{Binding, Keymap, Scope};
-use apex_core::model::panel::Side;
-use apex_core::model::records::{TOOL_KEYMAP, TOOL_TITLES};
-use apex_core::protocol::v2::extension::comparison::Content;
-use apex_core::protocol::v2::extension::exec::{Packet, Report};
+use apex_replica::model::keymap::{Binding, Keymap, Scope};
+use apex_replica::model::panel::Side;
+use apex_replica::model::records::{TOOL_KEYMAP, TOOL_TITLES};
+use apex_replica::protocol::v2::extension::comparison::Content;
+use apex_replica::protocol::v2::extension::exec::{Packet, Report};
 
 use super::super::comparing::showing;
 use super::super::panels::{Tool, docking, with_tree};

@@ -1,6 +1,6 @@
 //! Colours in previews and popups.
 
-use apex_core::protocol::v2::extension::highlight::{Source, StyledSpan};
+use apex_replica::protocol::v2::extension::highlight::{Source, StyledSpan};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The popup under the resting pointer.
 
-use apex_core::model::decoration::{self, Kind, Layer, LayerId, Severity};
-use apex_core::protocol::v2::extension::overlay::{HoverAnswer, HoverRequest};
+use apex_replica::model::decoration::{self, Kind, Layer, LayerId, Severity};
+use apex_replica::protocol::v2::extension::overlay::{HoverAnswer, HoverRequest};
 
 use super::*;
 

@@ -4,9 +4,10 @@
 //! The other author only adds to the fences that divide a file, and only fences load late. An edit
 //! that stays away from them has the same result whenever those things happen.
 
-use apex_core::editing::clip::Clip;
-use apex_core::editing::{Plan, Selections};
-use apex_core::text::{Text, edit};
+use apex_editing::clip::Clip;
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selections;
+use apex_replica::text::{Text, edit};
 
 use super::*;
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::editing::{Selection, Selections};
+use apex_replica::selection::{Selection, Selections};
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::*;

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::editing::clip::Clip;
-use apex_core::journal::Checkpoint;
-use apex_core::limits::TRANSFER_MS;
-use apex_core::replica::views::Views;
+use apex_editing::clip::Clip;
+use apex_replica::journal::Checkpoint;
+use apex_replica::limits::TRANSFER_MS;
+use apex_replica::replica::views::Views;
 
 use super::reference::{FENCE, Reference, outline};
 use super::*;

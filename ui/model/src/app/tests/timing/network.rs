@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::mem::take;
 
-use apex_core::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::payload;
 
 use super::tool::{Job, Tool};
 use super::*;

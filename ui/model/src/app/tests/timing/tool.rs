@@ -2,14 +2,14 @@
 
 use std::mem::take;
 
-use apex_core::ids::{AttachmentId, ExecId, ProposalId};
-use apex_core::model::entry::Exec;
-use apex_core::model::keymap::{Binding, Keymap, Scope};
-use apex_core::model::proposal::{Atomicity, Proposal, Refusal};
-use apex_core::model::records::{COMMAND, TOOL_COMMANDS, TOOL_KEYMAP, TOOL_KEYS};
-use apex_core::protocol::v2::extension::call::{Origin, Step};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
-use apex_core::protocol::v2::extension::overlay::{self, Item, Location, Update};
+use apex_replica::ids::{AttachmentId, ExecId, ProposalId};
+use apex_replica::model::entry::Exec;
+use apex_replica::model::keymap::{Binding, Keymap, Scope};
+use apex_replica::model::proposal::{Atomicity, Proposal, Refusal};
+use apex_replica::model::records::{COMMAND, TOOL_COMMANDS, TOOL_KEYMAP, TOOL_KEYS};
+use apex_replica::protocol::v2::extension::call::{Origin, Step};
+use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_replica::protocol::v2::extension::overlay::{self, Item, Location, Update};
 
 use super::*;
 

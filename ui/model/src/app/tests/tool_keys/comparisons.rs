@@ -1,9 +1,9 @@
 //! A tool's comparisons: its keys, its list and its colours.
 
-use apex_core::model::comparison::Mode;
-use apex_core::model::panel::{Dock, Docking, Side};
-use apex_core::model::records::{BUNDLED_TOOL, FOLLOW_ROWS, HIGHLIGHTER};
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::model::comparison::Mode;
+use apex_replica::model::panel::{Dock, Docking, Side};
+use apex_replica::model::records::{BUNDLED_TOOL, FOLLOW_ROWS, HIGHLIGHTER};
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 
 use super::*;
 use crate::app::tests::comparing::showing;
@@ -164,7 +164,7 @@ fn in_acme_the_focus_returns_to_the_file_when_a_list_closes_with_its_comparison(
     let ws = &mut rig.world.uis[0].app.ws;
     let side = ws.comparisons.shown().unwrap().window();
     for window in [ws.focused_window().unwrap(), side] {
-        apex_core::replica::windows::close_window(ws.node_mut(), window).unwrap();
+        apex_replica::replica::windows::close_window(ws.node_mut(), window).unwrap();
     }
     rig.world.event(0, Event::Due);
     assert_eq!(rig.keys("x"), "x|");

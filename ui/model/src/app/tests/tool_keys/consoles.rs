@@ -1,9 +1,9 @@
 //! Consoles. The test plays the tool host.
 
-use apex_core::limits::GRACE_UI_MS;
-use apex_core::model::console;
-use apex_core::model::panel::{Dock, Docking, Side};
-use apex_core::model::records::CONSOLE_CLOSED;
+use apex_replica::limits::GRACE_UI_MS;
+use apex_replica::model::console;
+use apex_replica::model::panel::{Dock, Docking, Side};
+use apex_replica::model::records::CONSOLE_CLOSED;
 
 use super::*;
 

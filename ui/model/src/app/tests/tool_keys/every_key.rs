@@ -1,9 +1,9 @@
 //! Presses every key with every modifier in every kind of field, list and question, and then types
 //! a letter. Only the keys that are listed here may lead to a change of the file behind.
 
-use apex_core::model::panel::Side;
-use apex_core::protocol::v2::extension::channel::ToolQuestion;
-use apex_core::protocol::v2::extension::overlay::{self, SecretQuestion};
+use apex_replica::model::panel::Side;
+use apex_replica::protocol::v2::extension::channel::ToolQuestion;
+use apex_replica::protocol::v2::extension::overlay::{self, SecretQuestion};
 
 use super::super::panels::{TREE, Tool, docking};
 use super::*;

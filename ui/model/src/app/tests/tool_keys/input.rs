@@ -1,9 +1,9 @@
 //! Tools' vim keys, the keys that they read or pass on, and their motions.
 
-use apex_core::ids::ExecId;
-use apex_core::model::keymap::VimMode;
-use apex_core::model::records::TOOL_COMMANDS;
-use apex_core::protocol::v2::extension::call::{Destination, Reach, Reader};
+use apex_replica::ids::ExecId;
+use apex_replica::model::keymap::VimMode;
+use apex_replica::model::records::TOOL_COMMANDS;
+use apex_replica::protocol::v2::extension::call::{Destination, Reach, Reader};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The questions that tools ask outside a command, and the steps that commands offer.
 
-use apex_core::protocol::v2::extension::channel::ToolQuestion;
-use apex_core::protocol::v2::extension::overlay::Event as OverlayEvent;
+use apex_replica::protocol::v2::extension::channel::ToolQuestion;
+use apex_replica::protocol::v2::extension::overlay::Event as OverlayEvent;
 
 use super::*;
 

@@ -1,9 +1,9 @@
 //! What begins a refusal, what does not, and the ways out of one.
 
-use apex_core::model::comparison::Mode;
-use apex_core::model::panel::{Dock, Docking, Side};
-use apex_core::protocol::v2::extension::comparison::Content;
-use apex_core::protocol::v2::extension::overlay::{Item, Location};
+use apex_replica::model::comparison::Mode;
+use apex_replica::model::panel::{Dock, Docking, Side};
+use apex_replica::protocol::v2::extension::comparison::Content;
+use apex_replica::protocol::v2::extension::overlay::{Item, Location};
 
 use super::*;
 use crate::app::tests::comparing::showing;

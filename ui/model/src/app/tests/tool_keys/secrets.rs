@@ -1,6 +1,6 @@
 //! Passwords for tools and their programs.
 
-use apex_core::protocol::v2::extension::overlay::SecretQuestion;
+use apex_replica::protocol::v2::extension::overlay::SecretQuestion;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! The keys of a tool that has stopped.
 
-use apex_core::model::panel::{Dock, Docking, Side};
+use apex_replica::model::panel::{Dock, Docking, Side};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! The registers, marks and histories that outlive a UI.
 
-use apex_core::model::records::Setting;
+use apex_replica::model::records::Setting;
 
 use super::*;
 
@@ -89,7 +89,7 @@ fn a_register_is_removed_when_its_file_becomes_private() {
     world.uis[0]
         .app
         .ws
-        .store(view, apex_core::model::records::PRIVATE.set("yes"));
+        .store(view, apex_replica::model::records::PRIVATE.set("yes"));
     world.vim(0, "l");
     world.pass(2000);
     let empty_history = ("vim.1.commands".into(), r#"{"commands":[]}"#.into());
@@ -103,7 +103,7 @@ fn nothing_of_a_private_buffer_is_stored() {
     let ws = &mut world.uis[0].app.ws;
     ws.store(
         ws.command_view(),
-        apex_core::model::records::PRIVATE.set("yes"),
+        apex_replica::model::records::PRIVATE.set("yes"),
     );
     world.vim(
         0,

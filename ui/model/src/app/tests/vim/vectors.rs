@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use apex_core::editing::indent;
+use apex_replica::settings::indent;
 use serde::Deserialize;
 
 use super::*;

@@ -1,10 +1,12 @@
 //! The commands that change only blanks: `:left`, `:center`, `:right` and `:retab`.
 
-use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::vi::lines;
-use apex_core::editing::{BufferSettings, Context, Plan};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_editing::Context;
+use apex_editing::vi::lines;
+use apex_replica::plan::Plan;
+use apex_replica::settings::BufferSettings;
+use apex_replica::settings::indent::{self, Indent};
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::call::{Call, apex, play};
 use super::lines::stay;

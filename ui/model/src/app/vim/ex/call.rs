@@ -2,12 +2,12 @@
 
 use std::ops::RangeInclusive;
 
-use apex_core::editing::Context;
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::operator::Regions;
-use apex_core::editing::vi::region::Region;
-use apex_core::exec::Invocation;
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_editing::Context;
+use apex_editing::vi::lines;
+use apex_editing::vi::operator::Regions;
+use apex_editing::vi::region::Region;
+use apex_replica::text::Span;
 
 use super::line::{self, Address, Base};
 use crate::app::failure::{Failure, Result};

@@ -2,9 +2,9 @@
 //!
 //! Whatever they stand for is one word to the shell, and is never read as its syntax.
 
-use apex_core::editing::word::is_word;
-use apex_core::exec::path;
-use apex_core::text::name;
+use apex_commands::exec::path;
+use apex_replica::text::name;
+use apex_replica::word::is_word;
 
 use super::line;
 use crate::app::failure::{Result, miss};

@@ -1,15 +1,15 @@
 //! The commands that write files and quit. Names are relative to the directory that the UI started
 //! in.
 
-use apex_core::editing::vi::lines;
-use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::ENCODING;
-use apex_core::replica::undo::discarding::{OwnEdits, has_others_edits};
-use apex_core::replica::windows::{close_window, window_of_buffer};
-use apex_core::text::lines::LineEnding;
-use apex_core::text::name;
+use apex_commands::exec::Invocation;
+use apex_editing::vi::lines;
+use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::ENCODING;
+use apex_replica::replica::undo::discarding::{OwnEdits, has_others_edits};
+use apex_replica::replica::windows::{close_window, window_of_buffer};
+use apex_replica::text::lines::LineEnding;
+use apex_replica::text::name;
 
 use super::call::{Call, apex, ex, play};
 use super::{panes, shell};

@@ -3,8 +3,8 @@
 
 use std::ops::RangeInclusive;
 
-use apex_core::editing::vi::lines;
-use apex_core::text::Span;
+use apex_editing::vi::lines;
+use apex_replica::text::Span;
 
 use super::call::{Call, play};
 use crate::app::failure::{Failure, Result, miss};

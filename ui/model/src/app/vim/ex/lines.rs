@@ -1,12 +1,14 @@
 //! The commands that edit whole lines.
 
-use apex_core::editing::clip::{Clip, Shape};
-use apex_core::editing::vi::lines;
-use apex_core::editing::vi::operator::{self, Put, Regions, Side};
-use apex_core::editing::vi::region::Region;
-use apex_core::editing::{Context, Plan, Selections};
-use apex_core::sort::Sort;
-use apex_core::text::Span;
+use apex_editing::Context;
+use apex_editing::clip::{Clip, Shape};
+use apex_editing::vi::lines;
+use apex_editing::vi::operator::{self, Put, Regions, Side};
+use apex_editing::vi::region::Region;
+use apex_replica::plan::Plan;
+use apex_replica::selection::Selections;
+use apex_replica::sort::Sort;
+use apex_replica::text::Span;
 
 use super::call::{self, Call};
 use super::line;

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use apex_core::editing::vi::lines;
-use apex_core::exec::{Invocation, path};
-use apex_core::ids::ViewId;
-use apex_core::replica::private::is_private_name;
-use apex_core::replica::rewriting::set_scratch_text;
-use apex_core::replica::windows::{Placement, scratch_window};
-use apex_core::sort::Sort;
-use apex_core::text::{Span, Text, name};
+use apex_commands::exec::{Invocation, path};
+use apex_editing::vi::lines;
+use apex_replica::ids::ViewId;
+use apex_replica::replica::private::is_private_name;
+use apex_replica::replica::rewriting::set_scratch_text;
+use apex_replica::replica::windows::{Placement, scratch_window};
+use apex_replica::sort::Sort;
+use apex_replica::text::{Span, Text, name};
 
 use super::call::{Call, apex, ex, play};
 use super::{arguments, expand, line, panes, shell};

@@ -1,7 +1,7 @@
 //! `gf` and its variants, which go to the file that is named at the cursor.
 
-use apex_core::editing::word::is_word;
-use apex_core::exec::Invocation;
+use apex_commands::exec::Invocation;
+use apex_replica::word::is_word;
 
 use super::call::{ex, play};
 use super::{line, panes};

@@ -3,13 +3,13 @@
 use std::fmt::Write as _;
 
 use apex_config::settings::SETTINGS;
-use apex_core::editing::BufferSettings;
-use apex_core::editing::indent::{self, Indent};
-use apex_core::editing::vi::lines;
-use apex_core::model::records::{ENCODING, EOL};
-use apex_core::model::switch::truth;
-use apex_core::sort::Sort;
-use apex_core::text::name::one_line;
+use apex_editing::vi::lines;
+use apex_replica::model::records::{ENCODING, EOL};
+use apex_replica::model::switch::truth;
+use apex_replica::settings::BufferSettings;
+use apex_replica::settings::indent::{self, Indent};
+use apex_replica::sort::Sort;
+use apex_replica::text::name::one_line;
 
 use super::call::{Call, apex, ex, play, print};
 use crate::app::failure::{Failure, Result};

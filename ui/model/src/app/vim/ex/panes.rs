@@ -1,11 +1,11 @@
 //! vim's rules for the pane in which a file appears, and for the cursor there.
 
-use apex_core::editing::vi::lines;
-use apex_core::exec::Invocation;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::replica::windows::{Placement, new_window};
-use apex_core::text::Span;
+use apex_commands::exec::Invocation;
+use apex_editing::vi::lines;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::replica::windows::{Placement, new_window};
+use apex_replica::text::Span;
 
 use super::call::play;
 use crate::app::failure::Result;

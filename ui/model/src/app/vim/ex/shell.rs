@@ -1,10 +1,10 @@
 //! The commands that run programs, and the shell's part in expanding names.
 
-use apex_core::editing::Plan;
-use apex_core::editing::vi::lines;
-use apex_core::exec::Invocation;
-use apex_core::replica::anchor::Gravity;
-use apex_core::text::{Span, name};
+use apex_commands::exec::Invocation;
+use apex_editing::vi::lines;
+use apex_replica::plan::Plan;
+use apex_replica::replica::anchor::Gravity;
+use apex_replica::text::{Span, name};
 
 use super::call::{Call, apex, ex, play};
 use super::expand::{self, Names};

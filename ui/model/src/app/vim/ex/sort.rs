@@ -1,10 +1,10 @@
 //! `:sort`.
 
-use apex_core::editing::Plan;
-use apex_core::editing::vi::lines;
-use apex_core::sort::Sort;
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_editing::vi::lines;
+use apex_replica::plan::Plan;
+use apex_replica::sort::Sort;
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 
 use super::call::Call;
 use super::lines::stay;

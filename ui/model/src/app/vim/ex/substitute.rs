@@ -1,9 +1,9 @@
 //! `:substitute`.
 
-use apex_core::editing::Plan;
-use apex_core::editing::vi::lines;
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_editing::vi::lines;
+use apex_replica::plan::Plan;
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 
 use super::call::{Call, play};
 use super::lines::stay;

@@ -1,11 +1,11 @@
 //! The commands that open files, and that move among files and panes.
 
-use apex_core::editing::vi::lines;
-use apex_core::exec::{Invocation, path};
-use apex_core::ids::ViewId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::name;
+use apex_commands::exec::{Invocation, path};
+use apex_editing::vi::lines;
+use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::text::name;
 
 use super::call::{Call, apex, ex, play, print};
 use super::panes::opening;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use apex_core::exec::path::{directory_of, join};
-use apex_core::ids::{RequestId, WindowId};
-use apex_core::protocol::v2::{Answer, ClientMessage};
-use apex_core::replica::private::is_private_name;
-use apex_core::small_map::SmallMap;
-use apex_core::text::encode;
+use apex_commands::exec::path::{directory_of, join};
+use apex_replica::ids::{RequestId, WindowId};
+use apex_replica::protocol::v2::{Answer, ClientMessage};
+use apex_replica::replica::private::is_private_name;
+use apex_replica::small_map::SmallMap;
+use apex_replica::text::encode;
 use pulldown_cmark::{Event, Tag};
 
 use super::formats::{PICTURE_LEN_MAX, picture_type};

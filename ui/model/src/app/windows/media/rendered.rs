@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, SERVER, ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::decoration::LayerId;
-use apex_core::replica::anchor::Revision;
-use apex_core::replica::rewriting;
+use apex_replica::ids::{BufferId, SERVER, ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::decoration::LayerId;
+use apex_replica::replica::anchor::Revision;
+use apex_replica::replica::rewriting;
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::PREVIEW_SUFFIX;

@@ -1,12 +1,12 @@
 //! Keeps output and terminals in a column beside the files on wide screens, and gives the panels
 //! at each side a column of their own.
 
-use apex_core::ids::{ColumnId, ViewId, WindowId};
-use apex_core::model::entry::LayoutOp;
-use apex_core::model::layout::{Column, WEIGHT_DEFAULT};
-use apex_core::model::panel::Side;
-use apex_core::replica::node::NodeError;
-use apex_core::replica::windows;
+use apex_replica::ids::{ColumnId, ViewId, WindowId};
+use apex_replica::model::entry::LayoutOp;
+use apex_replica::model::layout::{Column, WEIGHT_DEFAULT};
+use apex_replica::model::panel::Side;
+use apex_replica::replica::node::NodeError;
+use apex_replica::replica::windows;
 
 use super::measure::content;
 use crate::app::workspace::Workspace;

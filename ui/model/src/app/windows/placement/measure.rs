@@ -1,7 +1,7 @@
 //! Describes what windows show and how many rows they need.
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
 
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;

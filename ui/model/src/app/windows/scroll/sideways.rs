@@ -1,10 +1,10 @@
 //! Horizontal scrolling of views whose lines are not wrapped.
 
 use apex_config::settings::WRAP;
-use apex_core::editing::BufferSettings;
-use apex_core::ids::ViewId;
-use apex_core::model::records::Setting;
-use apex_core::text::Text;
+use apex_replica::ids::ViewId;
+use apex_replica::model::records::Setting;
+use apex_replica::settings::BufferSettings;
+use apex_replica::text::Text;
 
 use crate::app::failure::Result;
 use crate::app::settings;

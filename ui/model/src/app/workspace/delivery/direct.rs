@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{RequestId, WindowId};
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::ids::{RequestId, WindowId};
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 #[derive(Debug, Default)]
 pub(crate) struct DirectInput {

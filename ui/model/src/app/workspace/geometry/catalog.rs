@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{BufferId, ViewId, WindowId};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::layout::Layout;
-use apex_core::model::records::{OUTPUT_TERMINAL, PROJECT_TERMINAL};
-use apex_core::model::state::{Bookmark, State};
+use apex_replica::ids::{BufferId, ViewId, WindowId};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::layout::Layout;
+use apex_replica::model::records::{OUTPUT_TERMINAL, PROJECT_TERMINAL};
+use apex_replica::model::state::{Bookmark, State};
 
 use super::sets::{Counts, include};
 use crate::view::metrics::text_of;

@@ -1,8 +1,8 @@
 //! Decides which of the panels of a side is in front. The others are only named.
 
-use apex_core::ids::WindowId;
-use apex_core::model::panel::Side;
-use apex_core::model::state::State;
+use apex_replica::ids::WindowId;
+use apex_replica::model::panel::Side;
+use apex_replica::model::state::State;
 
 use super::names;
 use crate::layout::docks::Docked;

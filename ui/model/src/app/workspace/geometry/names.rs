@@ -1,10 +1,10 @@
 //! Turns the names of tools' windows, such as `/src/+TestOutput`, into words.
 
 use apex_config::actions;
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::{is_errors_name, is_recovered_name};
-use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::{is_errors_name, is_recovered_name};
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::state::State;
 
 use super::catalog::{STDIN_WINDOW, is_output_terminal, last_component, terminal_project};
 use crate::view::file_row::shortened;

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::panel::Side;
-use apex_core::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
-use apex_core::model::state::State;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::panel::Side;
+use apex_replica::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
+use apex_replica::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component, terminal_project};
 use super::fronts::Fronts;

@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
-use apex_core::model::state::State;
-use apex_core::sort::Gather;
+use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
+use apex_replica::model::state::State;
+use apex_replica::sort::Gather;
 
 use super::catalog::terminal_project;
 use super::sets::Guests;

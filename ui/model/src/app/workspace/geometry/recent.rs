@@ -1,6 +1,6 @@
 //! The order in which this UI has focused windows.
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 
 const COUNT_MAX: usize = 256;
 

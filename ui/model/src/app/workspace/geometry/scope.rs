@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apex_core::ids::{Seq, Shard, ViewId, WindowId};
-use apex_core::model::state::{Bookmark, State};
-use apex_core::sort::Gather;
+use apex_replica::ids::{Seq, Shard, ViewId, WindowId};
+use apex_replica::model::state::{Bookmark, State};
+use apex_replica::sort::Gather;
 
 use super::projects::{Projects, Visit, body, directories, is_terminal, locating_name, root_of};
 use super::sets::{Counts, Guests, include};

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apex_core::ids::WindowId;
+use apex_replica::ids::WindowId;
 
 /// Adds or removes a window. Returns whether the set has changed.
 pub(super) fn include(set: &mut BTreeSet<WindowId>, window: WindowId, is_member: bool) -> bool {

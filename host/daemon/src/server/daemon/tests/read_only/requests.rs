@@ -2,28 +2,28 @@
 
 use std::fmt::Debug;
 
-use apex_core::bytes::Bytes;
-use apex_core::ids::{
+use apex_replica::bytes::Bytes;
+use apex_replica::ids::{
     BufferId, Epoch, ProcessId, ProposalId, RequestId, SERVER, Seq, Shard, TermId, Version, ViewId,
 };
-use apex_core::model::access::Access;
-use apex_core::model::entry::{Exec, MetaOp, SaveCause};
-use apex_core::model::proposal::{Atomicity, Change, Proposal};
-use apex_core::protocol::v2::extension::agent::{AgentRequest, Root};
-use apex_core::protocol::v2::extension::catalogue::CatalogueRequest;
-use apex_core::protocol::v2::extension::channel::ToTool;
-use apex_core::protocol::v2::extension::comparison::ComparisonRequest;
-use apex_core::protocol::v2::extension::feed::FeedRequest;
-use apex_core::protocol::v2::extension::history::HistoryRequest;
-use apex_core::protocol::v2::extension::presence::{Position, PresenceRequest};
-use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
-use apex_core::protocol::v2::extension::timeline::TimelineRequest;
-use apex_core::protocol::v2::extension::versions::VersionRequest;
-use apex_core::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
-use apex_core::protocol::v2::{
+use apex_replica::model::access::Access;
+use apex_replica::model::entry::{Exec, MetaOp, SaveCause};
+use apex_replica::model::proposal::{Atomicity, Change, Proposal};
+use apex_replica::protocol::v2::extension::agent::{AgentRequest, Root};
+use apex_replica::protocol::v2::extension::catalogue::CatalogueRequest;
+use apex_replica::protocol::v2::extension::channel::ToTool;
+use apex_replica::protocol::v2::extension::comparison::ComparisonRequest;
+use apex_replica::protocol::v2::extension::feed::FeedRequest;
+use apex_replica::protocol::v2::extension::history::HistoryRequest;
+use apex_replica::protocol::v2::extension::presence::{Position, PresenceRequest};
+use apex_replica::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
+use apex_replica::protocol::v2::{
     ClientMessage, ErrorCode, Pipe, PipeOutput, Query, Run, ServerMessage, ToolOrder,
 };
-use apex_core::text::Span;
+use apex_replica::text::Span;
 use serde::de::{self, DeserializeOwned, Visitor};
 
 use super::{greedy_hello, label};
@@ -172,7 +172,7 @@ fn shell_requests(editor: &Editor) -> Vec<ShellRequest> {
 
 fn denied_to_tools(editor: &Editor) -> Vec<ToTool> {
     let exec = Exec {
-        id: apex_core::ids::ExecId::new(1),
+        id: apex_replica::ids::ExecId::new(1),
         asked_by: SERVER,
         view: ViewId::Top,
         buffer: editor.id,

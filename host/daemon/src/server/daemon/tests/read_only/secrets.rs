@@ -1,17 +1,17 @@
 //! Scans all bytes that viewers receive for planted secrets.
 
 use apex_config::settings::SETTINGS;
-use apex_core::ids::{BufferId, NoticeId, RequestId, SERVER, Shard, ViewId};
-use apex_core::model::entry::{BufferKind, BufferOp, ChainHash, MetaOp};
-use apex_core::model::records::{RECENT_FILES, Scope};
-use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::{ClientMessage, Run};
-use apex_core::replica::node::windows::Placement;
-use apex_core::replica::private::errors_name;
-use apex_core::replica::viewer::is_shown;
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_replica::ids::{BufferId, NoticeId, RequestId, SERVER, Shard, ViewId};
+use apex_replica::model::entry::{BufferKind, BufferOp, ChainHash, MetaOp};
+use apex_replica::model::records::{RECENT_FILES, Scope};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::{ClientMessage, Run};
+use apex_replica::replica::node::windows::Placement;
+use apex_replica::replica::private::errors_name;
+use apex_replica::replica::viewer::is_shown;
+use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 use memchr::memmem::find;
 
 use super::greedy_hello;

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
-use apex_core::log::SharedRecord;
-use apex_core::model::entry::{BufferOp, MetaOp, Op};
-use apex_core::model::state::State;
 use apex_history::model::author::Author;
+use apex_replica::ids::{AttachmentId, GroupId, Millis, SERVER};
+use apex_replica::log::SharedRecord;
+use apex_replica::model::entry::{BufferOp, MetaOp, Op};
+use apex_replica::model::state::State;
 
 const RECORD_COUNT_MAX: usize = 8192;
 

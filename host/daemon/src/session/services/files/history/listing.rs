@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use apex_core::ids::{BufferId, GroupId, Millis};
-use apex_core::model::comparison::Row;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::history::ChangeId;
-use apex_core::sort::{Gather, Sort};
-use apex_core::text::{Span, Text};
+use apex_replica::ids::{BufferId, GroupId, Millis};
+use apex_replica::model::comparison::Row;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::history::ChangeId;
+use apex_replica::sort::{Gather, Sort};
+use apex_replica::text::{Span, Text};
 
 use super::authors::Authors;
 use crate::diff;

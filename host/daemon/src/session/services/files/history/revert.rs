@@ -1,15 +1,15 @@
 //! Computes the edits that take back one change and keep all later ones.
 
-use apex_core::ids::{BufferId, GroupId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::buffer::history::Standing;
-use apex_core::model::comparison::{Description, Mode};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::extension::comparison::{Content, Show};
-use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Text, diff};
+use apex_replica::ids::{BufferId, GroupId};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::buffer::history::Standing;
+use apex_replica::model::comparison::{Description, Mode};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::comparison::{Content, Show};
+use apex_replica::protocol::v2::extension::history::{ChangeId, Reversal};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::{Text, diff};
 
 use crate::session::services::files::{line_merge, steps};
 

@@ -9,14 +9,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{AttachmentId, BufferId, Millis, ProposalId};
-use apex_core::limits::GRACE_UI_MS;
-use apex_core::model::proposal::Change;
-use apex_core::model::records::WINDOWLESS;
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::replica::node::{Node, NodeError};
-use apex_core::replica::{buffers, windows};
+use apex_replica::ids::{AttachmentId, BufferId, Millis, ProposalId};
+use apex_replica::limits::GRACE_UI_MS;
+use apex_replica::model::proposal::Change;
+use apex_replica::model::records::WINDOWLESS;
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::node::{Node, NodeError};
+use apex_replica::replica::{buffers, windows};
 
 use crate::channels::reply::Reply;
 use crate::project::buffers::Buffers;

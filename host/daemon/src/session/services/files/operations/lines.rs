@@ -1,7 +1,7 @@
 //! Replaces lines in the contents of a file, and keeps every other byte.
 
-use apex_core::protocol::request::LineEdit;
-use apex_core::text::lines::BOM;
+use apex_replica::protocol::request::LineEdit;
+use apex_replica::text::lines::BOM;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Mismatch {

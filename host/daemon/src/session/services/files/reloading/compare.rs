@@ -3,15 +3,15 @@
 use std::collections::VecDeque;
 use std::path::Path;
 
-use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::BufferKind;
-use apex_core::model::format::EolCounts;
-use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting, UNWRITABLE};
-use apex_core::model::state::State;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Span, Text, diff, escaped_byte};
+use apex_replica::ids::BufferId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
+use apex_replica::model::format::EolCounts;
+use apex_replica::model::records::{ENCODING, EOL, LATEST_MERGE, Setting, UNWRITABLE};
+use apex_replica::model::state::State;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::text::edit::{self, Splice};
+use apex_replica::text::{Span, Text, diff, escaped_byte};
 use rustix::io::Errno;
 
 use super::{listing, merging};

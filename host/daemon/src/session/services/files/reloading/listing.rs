@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::iter;
 
-use apex_core::text::edit::Splice;
-use apex_core::text::{Span, Text};
+use apex_replica::text::edit::Splice;
+use apex_replica::text::{Span, Text};
 
 /// Returns the changes that bring `new`, the names of a directory, into its text. Names of `old`
 /// that are gone leave it. Both have a name a line, in order.
@@ -76,7 +76,7 @@ fn lines(names: BTreeSet<&str>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::text::edit;
+    use apex_replica::text::edit;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Merges a buffer with its file.
 
-use apex_core::model::buffer::Buffer;
-use apex_core::text::Text;
-use apex_core::text::lines::{BOM, LineEnding};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::text::Text;
+use apex_replica::text::lines::{BOM, LineEnding};
 
 use crate::session::services::files::line_merge::{Merged, three_way, two_way};
 use crate::session::services::files::{merge_mark, steps};

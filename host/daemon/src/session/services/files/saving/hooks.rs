@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::ids::{AttachmentId, BufferId, Millis};
-use apex_core::model::entry::SaveCause;
-use apex_core::protocol::event::{Event, Topic};
-use apex_core::sort::Sort;
-use apex_core::timeouts::Deadline;
+use apex_replica::ids::{AttachmentId, BufferId, Millis};
+use apex_replica::model::entry::SaveCause;
+use apex_replica::protocol::event::{Event, Topic};
+use apex_replica::sort::Sort;
+use apex_replica::timeouts::Deadline;
 
 use super::prepared::Prepared;
 use crate::channels::reply::Reply;

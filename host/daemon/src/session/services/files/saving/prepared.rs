@@ -1,9 +1,9 @@
 //! A save that has taken its copy of the buffer.
 
-use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{BufferKind, SaveCause};
-use apex_core::protocol::request::Save;
-use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::{BufferKind, SaveCause};
+use apex_replica::protocol::request::Save;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;

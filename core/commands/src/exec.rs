@@ -1,0 +1,64 @@
+//! The command engine: built-in commands, Look, Edit and shell commands, without any I/O.
+//!
+//! A driver (a UI, or the daemon while it leads the layout) passes an [`Invocation`] to an
+//! [`Engine`], carries out the [`Effect`]s that it returns, and passes the replies back.
+//! To add a command, write one function in `builtins` and one row in `table`.
+
+#[doc(hidden)]
+pub mod absence;
+mod builtins;
+mod call;
+#[doc(hidden)]
+pub mod causes;
+mod consent;
+mod context;
+mod dispatch;
+mod effect;
+mod engine;
+mod env;
+mod error;
+pub mod escapes;
+mod invocation;
+mod job;
+#[doc(hidden)]
+pub mod keyboard;
+mod kind;
+mod location;
+mod obstacle;
+mod origin;
+mod output;
+pub mod path;
+mod question;
+mod remote;
+mod restoration;
+mod save;
+pub mod search;
+mod table;
+#[cfg(test)]
+mod tests;
+mod walk;
+
+pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
+pub use self::builtins::settings::is_indented;
+pub use self::dispatch::commit_rename;
+#[doc(hidden)]
+pub use self::effect::Step;
+pub use self::effect::{Effect, Ticket, UiCommand};
+pub use self::engine::Engine;
+#[doc(hidden)]
+pub use self::env::is_being_read;
+pub use self::env::{Env, directory};
+pub use self::error::OFFLINE;
+pub use self::invocation::Invocation;
+pub use self::job::{Job, JobResult};
+pub use self::kind::{Kind, ToolAccess};
+pub use self::location::pasted::PastedLocation;
+#[doc(hidden)]
+pub use self::obstacle::is_confirmed_by_repeating;
+pub use self::table::{
+    Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
+    is_tool_command, kind_of, sets_variables,
+};
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::*;

@@ -1,0 +1,110 @@
+//! Offers the next step after the daemon has refused a save.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec;
+
+use apex_replica::ids::ViewId;
+use apex_replica::model::entry::SaveCause;
+use apex_replica::model::records::LATEST_MERGE;
+use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::replica::windows;
+use apex_replica::text::name::quote;
+
+use crate::exec::context::Context;
+use crate::exec::effect::Step;
+use crate::exec::error::{Error, Result};
+use crate::exec::invocation::Invocation;
+use crate::exec::obstacle;
+use crate::exec::save::Save;
+
+/// Ends the save with its error, or with a question if forcing it is the remedy.
+pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Result {
+    if save.cause == SaveCause::Tool || !obstacle::can_ask(cx) {
+        return Err(error);
+    }
+
+    let is_conflict = error.code == ErrorCode::ChangedOnDisk;
+    let is_new_name = save.target() != cx.env.name(save.buffer) || save.former_name.is_some();
+    if is_conflict && !is_new_name {
+        // The comparison shows the difference, and the user may go on typing in it.
+        if has_plain_conflict(cx, &save) {
+            error = Error::logged(format!(
+                "{} changed on disk and was not written; choose `Merge`, `Put!` or `Get`",
+                save.name
+            ));
+        }
+        return Err(error);
+    }
+
+    if is_conflict {
+        // The daemon advises `Put!`, which would write the window's own file.
+        let target = save.target();
+        error.message =
+            format!("{target} already exists, so nothing was saved; try again to overwrite it");
+    }
+
+    // A question would take the keys of someone who has typed on.
+    if save.cause != SaveCause::Put || save.is_forced || !cx.is_awaited() {
+        return Err(error);
+    }
+    match error.code {
+        ErrorCode::ChangedOnDisk => {
+            let title = format!("{} already exists", save.target());
+            Err(offer_to_force(cx, &save, title, "Overwrite it").unwrap_or(error))
+        }
+        ErrorCode::System => offer_missing_folder(cx, save, error),
+        _ => Err(error),
+    }
+}
+
+/// Returns whether a buffer was read from the file that it conflicts with, and not merged since.
+fn has_plain_conflict(cx: &Context<'_>, save: &Save) -> bool {
+    cx.env.state().buffer(save.buffer).is_some_and(|buffer| {
+        let is_read = buffer.saved().is_some_and(|saved| saved.path == save.name);
+        is_read && LATEST_MERGE.get(buffer).is_none()
+    })
+}
+
+fn offer_missing_folder(cx: &mut Context<'_>, save: Save, error: Error) -> Result {
+    let Some((folder, _)) = save.target().rsplit_once('/') else {
+        return Err(error);
+    };
+    if folder.is_empty() || cx.env.is_offline() {
+        return Err(error);
+    }
+
+    let title = format!("{folder}/ does not exist");
+    cx.probe(vec![folder.into()], move |cx, found| {
+        if !found.is_empty() || !cx.is_awaited() {
+            return Err(error);
+        }
+        Err(offer_to_force(cx, &save, title, "Create the folder and save").unwrap_or(error))
+    })
+}
+
+/// Returns none if the buffer has no window to repeat the save in.
+fn offer_to_force(cx: &mut Context<'_>, save: &Save, title: String, label: &str) -> Option<Error> {
+    let view = ViewId::Body(windows::window_of_buffer(cx.env.node(), save.buffer)?);
+    let step = match (&save.former_name, &save.path) {
+        (Some(_), _) => {
+            let (path, is_forced) = (save.target().into(), true);
+            Step::new(
+                label,
+                Invocation::SaveAs {
+                    view,
+                    path,
+                    is_forced,
+                },
+            )
+        }
+        (None, Some(path)) => Step::command(label, view, format!("Put! {}", quote(path))),
+        (None, None) => Step::command(label, view, "Put!"),
+    };
+    Some(obstacle::ask(
+        cx,
+        title,
+        "Nothing was saved.".into(),
+        vec![step],
+    ))
+}

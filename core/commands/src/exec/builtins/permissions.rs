@@ -1,0 +1,308 @@
+//! Commands that answer the permission requests of tools and the trust questions of projects.
+
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use apex_replica::ids::ViewId;
+use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::records::{
+    ACCESS_QUESTION, FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION,
+};
+use apex_replica::model::released_tools::{FORMATTER, TIDIER};
+use apex_replica::model::reserved;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::v2::wording::Availability;
+use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolInfo, ToolOrder};
+use apex_replica::text::Span;
+use apex_replica::text::name::{one_line, quote, split_quoted, unquote};
+
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::exec::path::{expand_home, home};
+
+/// The name of the window in which a UI asks whether to trust a project.
+pub const TRUST_WINDOW: &str = reserved::TRUST_WINDOW;
+/// The word after a tool's name that grants only its required permissions.
+const NEEDED: &str = "needed";
+/// The bundled tools that change a file when it is saved, once the user grants all that they
+/// request. That is an option, so apex does not remind the user of their requests.
+pub const ON_SAVE_TOOLS: [&str; 2] = [FORMATTER, TIDIER];
+/// The option that limits an answer to one tool's access to files.
+const FILES: &str = "--files";
+
+pub(crate) fn grant(cx: &mut Context<'_>, call: &Call) -> Result {
+    answer_tool(cx, call, true)
+}
+
+pub(crate) fn deny(cx: &mut Context<'_>, call: &Call) -> Result {
+    answer_tool(cx, call, false)
+}
+
+fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
+    let mut argument = call.argument.clone();
+    // A click on the command takes the tool's name from the rest of the line.
+    if argument.is_empty() && cx.task().script.is_none() {
+        let text = cx.env.buffer(call.view)?.1.text();
+        let start = call.at.q1.min(text.len());
+        argument = text.slice(Span::new(start, text.line_end(start)));
+    }
+    let known = &cx.env.state().meta().grants;
+    let order = order_of(argument.trim(), is_granted, |name| known.contains_key(name));
+    let order = order
+        .ok_or_else(|| Error::alert("Grant and Deny need a tool name, as in `Grant words`"))?;
+    cx.request(|request| ClientMessage::Tool { request, order })
+}
+
+/// Parses the argument of Grant or Deny. The name of a known tool may contain spaces.
+fn order_of(answer: &str, is_granted: bool, is_known: impl Fn(&str) -> bool) -> Option<ToolOrder> {
+    let is_name = |name: &str| is_known(name) || !name.is_empty() && !name.contains(' ');
+    let needed = answer.strip_suffix(NEEDED);
+    let needed = needed.and_then(|name| name.strip_suffix(char::is_whitespace));
+    match needed
+        .map(str::trim_end)
+        .filter(|name| is_granted && !is_known(answer) && is_name(name))
+    {
+        Some(name) => Some(ToolOrder::GrantNeeded(name.into())),
+        None if !is_name(answer) => None,
+        None if is_granted => Some(ToolOrder::Grant(answer.into())),
+        None => Some(ToolOrder::Deny(answer.into())),
+    }
+}
+
+pub(crate) fn format_on_save(cx: &mut Context<'_>, call: &Call) -> Result {
+    let is_on = match call.argument.trim() {
+        "" | "on" => true,
+        "off" => false,
+        _ => return Err(Error::alert("usage: FormatOnSave [on|off]")),
+    };
+
+    let list = |request| ClientMessage::Query {
+        request,
+        session: None,
+        query: Query::Tools,
+    };
+    cx.ask(Purpose::Query, list, move |cx, reply| {
+        let Answer::Tools(all) = reply.answer? else {
+            return Ok(());
+        };
+        let tools = tools_for_saving(cx.env.state().meta(), &all);
+        if !is_on {
+            let orders = tools.filter_map(order_to_stop).collect();
+            return send_orders(cx, orders, "saving no longer formats or tidies");
+        }
+
+        let orders = Vec::from_iter(tools.map(|(_, name)| ToolOrder::Grant(name)));
+        if orders.is_empty() {
+            return Err(Error::alert(
+                "no tool can format on save; see `apex doctor`",
+            ));
+        }
+        send_orders(
+            cx,
+            orders,
+            "saving now formats and tidies; FormatOnSave off undoes this",
+        )
+    })
+}
+
+/// Returns the tools whose grants decide whether saving formats, each with its name in an order.
+fn tools_for_saving<'a>(
+    meta: &Meta,
+    all: &'a [ToolInfo],
+) -> impl Iterator<Item = (&'a ToolInfo, String)> {
+    all.chunk_by(|a, b| a.name == b.name)
+        .filter_map(move |namesakes| {
+            // A user's tool that is not granted comes first, and an order by name would go to it.
+            let active = namesakes
+                .iter()
+                .rposition(|it| it.availability() != Availability::Invalid)?;
+            let tool = &namesakes[active];
+            let name = if active == 0 { &tool.name } else { &tool.path };
+
+            let is_older_daemon = TOOL_STANDING.at(&tool.name).get(meta).is_none();
+            let is_for_saving = FORMATS_ON_SAVE.at(&tool.name).get(meta).is_some()
+                || is_older_daemon && ON_SAVE_TOOLS.contains(&tool.name.as_str());
+            is_for_saving.then(|| (tool, name.clone()))
+        })
+}
+
+/// Returns the order that stops a tool from running on save. A formatter still works on request.
+fn order_to_stop((tool, name): (&ToolInfo, String)) -> Option<ToolOrder> {
+    match tool.availability() {
+        Availability::NotGranted | Availability::Denied | Availability::Invalid => None,
+        _ if tool.name == TIDIER => Some(ToolOrder::Revoke(name)),
+        _ => Some(ToolOrder::GrantNeeded(name)),
+    }
+}
+
+/// Sends orders one at a time, and says `done` if all succeed.
+fn send_orders(cx: &mut Context<'_>, mut orders: Vec<ToolOrder>, done: &'static str) -> Result {
+    if orders.is_empty() {
+        cx.say(done);
+        return Ok(());
+    }
+    let order = orders.remove(0);
+    let message = |request| ClientMessage::Tool { request, order };
+    cx.ask(Purpose::Other, message, move |cx, reply| {
+        reply.answer?;
+        send_orders(cx, orders, done)
+    })
+}
+
+/// Returns the argument with which `Trust` and `Distrust` answer a tool's question about files.
+#[must_use]
+pub fn files_answer(tool: &str, root: &str) -> String {
+    format!("{FILES} {} {}", quote(tool), one_line(root))
+}
+
+pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {
+    let argument = call.argument.trim();
+    match argument.split_once(' ').unwrap_or((argument, "")) {
+        ("--list", "") => cx.ask_extension(Purpose::Query, Request::ListTrust, show_trust),
+        ("--revoke", rest) => set_trust(cx, call, Action::Revoke, rest),
+        _ => set_trust(cx, call, Action::Trust, argument),
+    }
+}
+
+pub(crate) fn distrust(cx: &mut Context<'_>, call: &Call) -> Result {
+    set_trust(cx, call, Action::Deny, &call.argument)
+}
+
+fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) -> Result {
+    let argument = match argument.trim() {
+        "" => answer_in_question(&cx.env, call)?,
+        argument => argument.into(),
+    };
+    let (flag, rest) = argument.split_once(' ').unwrap_or_default();
+    if let Some(kind) = flag.strip_prefix("--").and_then(AccessKind::named) {
+        return set_access(cx, action, kind, rest);
+    }
+
+    let (tool, named) = if flag == FILES {
+        let (tool, named) = split_tool(rest);
+        (Some(tool), named)
+    } else {
+        (None, argument.as_str())
+    };
+    if named.starts_with('-') {
+        return Err(Error::alert(
+            "usage: Trust [--revoke] [--files TOOL] [DIR], or Trust --list",
+        ));
+    }
+
+    let named = unquote(named);
+    let request = Request::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
+    cx.ask_extension(Purpose::Other, request, show_trust)
+}
+
+fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments: &str) -> Result {
+    let (tool, named) = split_tool(arguments);
+    let named = unquote(named);
+    if named.is_empty() {
+        return Err(Error::alert(
+            "usage: Trust --connect TOOL HOST:PORT, or Trust --read|--change TOOL DIR",
+        ));
+    }
+
+    let target = match kind {
+        AccessKind::Connect => named.into(),
+        AccessKind::Read | AccessKind::Change => absolute(cx, &named),
+    };
+    let request = Request::SetAccess(tool, Access { kind, target }, action);
+    cx.ask_extension(Purpose::Other, request, show_trust)
+}
+
+/// Returns a tool's name, which may be quoted, and the rest of the arguments.
+fn split_tool(arguments: &str) -> (String, &str) {
+    let arguments = arguments.trim_start();
+    let (word, rest) = arguments.split_once(' ').unwrap_or((arguments, ""));
+    let (tool, rest) = split_quoted(arguments).unwrap_or_else(|| (word.into(), rest));
+    (tool, rest.trim_start())
+}
+
+fn absolute(cx: &mut Context<'_>, named: &str) -> String {
+    let named = expand_home(named, home(cx.env.state()));
+    if named.starts_with('/') {
+        return named;
+    }
+    format!("{}/{named}", cx.task().directory)
+}
+
+/// In the question window, returns the argument on the command's line, or the only one shown.
+/// Elsewhere the result is empty.
+fn answer_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
+    let body = call.view.window().map_or(call.view, ViewId::Body);
+    let (_, buffer) = env.buffer(body)?;
+    if buffer.name() != TRUST_WINDOW {
+        return Ok(String::new());
+    }
+    let text = buffer.text();
+    let at = if call.view == body {
+        call.at.q0.min(text.len())
+    } else {
+        0
+    };
+    // An answer is a command whose argument belongs to an open question.
+    let is_asked = |argument: &&str| {
+        let meta = env.state().meta();
+        let (mut code, mut files) = (TRUST_QUESTION.members(meta), FILES_QUESTION.members(meta));
+        code.any(|(_, question)| one_line(question.root) == *argument)
+            || files.any(|((_, tool), question)| files_answer(tool, question.root) == *argument)
+            || ACCESS_QUESTION
+                .members(meta)
+                .any(|((_, tool), access)| access.arguments(tool) == *argument)
+    };
+    let only_answer = |span| {
+        let lines = text.slice(span);
+        let commands = lines.lines().filter_map(|line| line.split_once(' '));
+        let mut answers = commands.map(|(_, argument)| argument).filter(is_asked);
+        let first = answers.next()?;
+        answers.all(|it| it == first).then(|| first.to_owned())
+    };
+    only_answer(text.line_content(at))
+        .or_else(|| only_answer(Span::new(0, text.len())))
+        .ok_or_else(|| Error::alert("name the project, or middle-click one of the answers"))
+}
+
+fn show_trust(cx: &mut Context<'_>, reply: Reply) -> Result {
+    let Answer::Lines(lines) = reply.answer.map_err(|error| Error::alert(error.message))? else {
+        return Ok(());
+    };
+    match lines.len() {
+        0 => cx.status("no project is trusted or denied"),
+        2.. if cx.env.is_leading() => cx.print(&lines.join("\n"), false),
+        _ => cx.say(&lines.join("; ")),
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_names_a_tool_whose_name_may_have_blanks() {
+        let order = |answer, is_granted| order_of(answer, is_granted, |name| name == "my tool");
+        let grant = |name: &str| Some(ToolOrder::Grant(name.into()));
+        assert_eq!(order("plumb", true), grant("plumb"));
+        assert_eq!(order("my tool", true), grant("my tool"));
+        assert_eq!(order("unneeded", true), grant("unneeded"));
+        let needed = |name: &str| Some(ToolOrder::GrantNeeded(name.into()));
+        assert_eq!(order("plumb needed", true), needed("plumb"));
+        assert_eq!(order("my tool needed", true), needed("my tool"));
+        assert_eq!(
+            order("my tool", false),
+            Some(ToolOrder::Deny("my tool".into()))
+        );
+        for bad in ["", "needed", "plumb needed"] {
+            assert_eq!(order(bad, false).is_some(), bad == "needed", "{bad}");
+        }
+        assert_eq!(order("two words", true), None);
+    }
+}

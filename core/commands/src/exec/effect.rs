@@ -1,0 +1,261 @@
+//! The actions that the engine asks its driver to take.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use apex_replica::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::exec::Report;
+use apex_replica::protocol::v2::extension::sudo::SudoSave;
+use apex_replica::protocol::v2::{ClientMessage, ErrorMessage};
+use apex_replica::text::Span;
+
+use super::invocation::Invocation;
+use super::job::Job;
+
+/// Identifies a command that waits for the driver to resume it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Ticket(pub(super) u64);
+
+/// A command that needs state which only a UI has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum UiCommand {
+    /// Move the selection to the clipboard.
+    Cut,
+    /// Copy the selection to the clipboard.
+    Snarf,
+    /// Replace the selection with the clipboard.
+    Paste,
+    /// Send this text, or else the selection or the clipboard, to the window's program.
+    Send(String),
+    /// Choose a theme by name, or from a list if the name is empty.
+    Theme(String),
+    /// Quit the UI.
+    Exit,
+    /// List all keys and commands.
+    Keys,
+    /// List the notices.
+    Notices,
+    /// Show permission requests.
+    Grants,
+    /// Open a URL in the browser.
+    OpenUrl(String),
+    /// Show the help for a topic, or the main keys if it is empty.
+    Help(String),
+    /// Open the command palette.
+    Palette,
+    /// Open the window picker.
+    Windows,
+    /// Switch to the named session, or open the session picker.
+    Sessions(String),
+    /// Follow the named UI, or else the only other one or one that the user picks.
+    Follow(String),
+    /// Open or close the preview of the window's file.
+    Preview,
+}
+
+impl UiCommand {
+    /// Returns whether it may focus a window or open a dialog.
+    pub(super) const fn takes_keyboard(&self) -> bool {
+        match self {
+            Self::Theme(name) => name.is_empty(),
+            Self::Keys
+            | Self::Grants
+            | Self::Help(_)
+            | Self::Palette
+            | Self::Windows
+            | Self::Sessions(_)
+            | Self::Follow(_)
+            | Self::Preview => true,
+            Self::Cut
+            | Self::Snarf
+            | Self::Paste
+            | Self::Send(_)
+            | Self::Exit
+            | Self::Notices
+            | Self::OpenUrl(_) => false,
+        }
+    }
+}
+
+/// An action for the driver. Effects must be applied in order, before any further input.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Effect {
+    /// Send a request or a proposal, after the entries appended so far.
+    Send(ClientMessage),
+    /// Send an extension request, after all other messages.
+    Extension(RequestId, Request),
+    /// Find out which files exist, then call `probed`.
+    Probe {
+        /// The id to pass back.
+        probe: u64,
+        /// Absolute paths.
+        paths: Vec<String>,
+    },
+    /// Run a job on another thread, then call `job_done`.
+    Job(Job),
+    /// Obtain a buffer's lease, then call `resume`.
+    AwaitLease {
+        /// The waiting command.
+        ticket: Ticket,
+        /// The view that it acts on.
+        view: ViewId,
+        /// The view's buffer.
+        buffer: BufferId,
+    },
+    /// Run a UI command, then call `resume` with its result.
+    Ui {
+        /// The waiting command.
+        ticket: Ticket,
+        /// The view that it acts on.
+        view: ViewId,
+        /// What to do.
+        command: UiCommand,
+    },
+    /// Focus a view.
+    Focus {
+        /// The view.
+        view: ViewId,
+        /// The least number of body rows to make visible.
+        rows: u16,
+    },
+    /// Set a selection that the driver keeps locally.
+    Select {
+        /// The view.
+        view: ViewId,
+        /// The selection.
+        at: Span,
+    },
+    /// Make multiple selections, unless the buffer has changed.
+    SelectEach {
+        /// The view.
+        view: ViewId,
+        /// The version that the spans refer to.
+        version: Version,
+        /// The selections.
+        spans: Vec<Span>,
+    },
+    /// Scroll a new selection into view.
+    Reveal {
+        /// The view.
+        view: ViewId,
+        /// The selection.
+        at: Span,
+    },
+    /// Scroll appended output into view.
+    RevealEnd(ViewId),
+    /// Make an output window visible without focusing it.
+    Uncover(ViewId),
+    /// Windows were closed, so the focus may have moved.
+    Closed,
+    /// An undo group was undone or redone.
+    Stepped {
+        /// The view in which the command ran.
+        view: ViewId,
+        /// The group.
+        group: GroupId,
+        /// False for Redo.
+        is_undo: bool,
+    },
+    /// Type into a terminal.
+    Type {
+        /// A view of the terminal.
+        view: ViewId,
+        /// The terminal.
+        term: TermId,
+        /// The input.
+        bytes: Vec<u8>,
+    },
+    /// Put text on the clipboard.
+    Copy(String),
+    /// Show a status message.
+    Message {
+        /// One line.
+        text: String,
+        /// Whether to highlight it.
+        is_error: bool,
+    },
+    /// A command that the daemon submitted to its own engine has finished.
+    Done {
+        /// The id given to `submit`.
+        id: u64,
+        /// The result.
+        report: Report,
+    },
+    /// Internal: ask whether to run text. After a yes, call `approve` and start the invocation.
+    #[doc(hidden)]
+    Confirm {
+        line: String,
+        /// Completes "it can".
+        danger: String,
+        invocation: Invocation,
+    },
+    /// Internal: a command that the driver watches has ended. Its error has been shown.
+    #[doc(hidden)]
+    Ended {
+        ticket: Ticket,
+        /// The view that it focused last.
+        focused: Option<ViewId>,
+        result: Result<(), String>,
+        /// Whether it has failed because its text changed while it ran.
+        has_conflict: bool,
+    },
+    /// Internal: ask whether to repeat a failed save through `sudo`.
+    #[doc(hidden)]
+    OfferSudo(SudoSave),
+    /// Internal: a save through `sudo` has ended, with this error if any.
+    #[doc(hidden)]
+    SudoEnded(BufferId, Option<ErrorMessage>),
+    /// Internal: the output of the command that `Engine::capture` has run.
+    #[doc(hidden)]
+    Captured(String),
+    /// Internal: ask whether to erase the history of a path.
+    #[doc(hidden)]
+    OfferForget(String),
+    /// Internal: offers a choice that typing cannot make.
+    #[doc(hidden)]
+    Choose {
+        title: String,
+        detail: String,
+        steps: Vec<Step>,
+    },
+}
+
+/// Internal: an answer to [`Effect::Choose`].
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    pub label: String,
+    pub invocation: Invocation,
+}
+
+impl Step {
+    #[must_use]
+    pub fn new(label: &str, invocation: Invocation) -> Self {
+        let label = label.into();
+        Self { label, invocation }
+    }
+
+    /// Returns the step that runs a command line in a view.
+    #[must_use]
+    pub fn command(label: &str, view: ViewId, line: impl Into<String>) -> Self {
+        let text = line.into();
+        Self::new(label, Invocation::Command { view, text })
+    }
+
+    /// The same for a built-in command whose name a tool could take.
+    pub(crate) fn built_in(label: &str, view: ViewId, text: String) -> Self {
+        let (place, tool) = (None, String::new());
+        Self::new(
+            label,
+            Invocation::Tool {
+                view,
+                place,
+                tool,
+                text,
+            },
+        )
+    }
+}

@@ -1,0 +1,370 @@
+//! Recognizes file locations and URLs in the output of programs.
+//!
+//! Output does not say where a file name starts, and names may contain spaces. The parser therefore
+//! finds each line number and lists the names that could precede it. The file system decides.
+
+pub(super) mod pasted;
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use apex_replica::text::{Decoder, Span, Text, encode};
+
+use super::escapes;
+use super::search::is_word;
+
+/// How far from a click a match may extend, in characters.
+pub(super) const REACH_COUNT: u64 = 1024;
+/// The most places within a line at which one name may start.
+const START_COUNT_MAX: usize = 6;
+/// The most locations that are read from one line.
+const LOCATION_COUNT_MAX: usize = 8;
+/// How many lines below its heading a numbered match may be.
+const MATCH_DISTANCE_MAX: usize = 200;
+/// How many lines below its file header a hunk may be.
+const HUNK_DISTANCE_MAX: usize = 10_000;
+
+/// A reference to a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Location {
+    /// The possible file names, the likeliest first.
+    pub(super) names: Vec<String>,
+    /// Usually `LINE` or `LINE:COLUMN`; may be empty.
+    pub(super) address: String,
+}
+
+impl Location {
+    /// Returns the shortest name if it looks like a file name, unlike `key:1` or `//host.org:80`.
+    pub(super) fn file_name(&self) -> Option<&str> {
+        let name = self.names.last()?;
+        (name.contains(['.', '/']) && !name.starts_with("//")).then_some(name)
+    }
+}
+
+/// A position that follows a file name.
+struct Suffix<'a> {
+    address: String,
+    rest: &'a str,
+    /// Whether it marks a result, rather than context or a summary that repeats one.
+    is_result: bool,
+}
+
+/// Returns the results that the line starting at `q` lists.
+pub(super) fn listed(text: &Text, q: u64) -> Vec<Location> {
+    let line = line_at(text, q);
+    let results = suffixes(&line).filter(|(_, suffix)| suffix.is_result);
+    let inline = results.map(|(end, suffix)| Location {
+        names: names_before(&line[..end], end),
+        address: suffix.address,
+    });
+    let all = under_heading(text, q, &line).into_iter().chain(inline);
+    all.filter(|location| !location.names.is_empty())
+        .take(LOCATION_COUNT_MAX)
+        .collect()
+}
+
+/// Returns the locations that a click may mean. Outside any word, it means the rest of the line.
+pub(super) fn clicked(text: &Text, q: u64) -> Vec<Location> {
+    let (line, click) = line_and_offset(text, q);
+    let is_in_word = line[click..].starts_with(is_word);
+    let mut found = Vec::new();
+    if !line[..click].contains(char::is_alphabetic)
+        && !line[click..].starts_with(char::is_alphabetic)
+    {
+        found.extend(under_heading(text, q, &line));
+    }
+    // In these lines of stack traces, the words before the name are part of the location.
+    let is_frame = ["File \"", "at "]
+        .iter()
+        .any(|start| line.trim_start().starts_with(start));
+    for (end, suffix) in suffixes(&line) {
+        let latest_start = if is_in_word && !is_frame { click } else { end };
+        let names = names_before(&line[..end], latest_start);
+        if click <= line.len() - suffix.rest.len() && !names.is_empty() {
+            found.push(Location {
+                names,
+                address: suffix.address,
+            });
+        }
+    }
+    found.truncate(LOCATION_COUNT_MAX);
+    found.extend(git_name(&line).map(|name| Location {
+        names: spellings(name),
+        address: String::new(),
+    }));
+    found
+}
+
+/// Returns the web or file URL at a position.
+pub(super) fn url_at(text: &Text, q: u64) -> Option<String> {
+    let (line, click) = line_and_offset(text, q);
+    let starts = ["https://", "http://", "file://"]
+        .into_iter()
+        .flat_map(|scheme| line.match_indices(scheme));
+    let ranges = starts.map(|(start, _)| start..=start + url_len(&line[start..]));
+    let range = ranges
+        .filter(|range| range.contains(&click))
+        .min_by_key(|range| *range.start())?;
+    let url = &line[*range.start()..*range.end()];
+    (!url.ends_with("://")).then(|| url.into())
+}
+
+/// A URL ends before a closing bracket that it did not open, and before final punctuation.
+fn url_len(text: &str) -> usize {
+    let mut depth = 0;
+    let end = text.find(|c: char| {
+        depth += i32::from("([".contains(c)) - i32::from(")]".contains(c));
+        depth < 0 || c.is_whitespace() || c.is_control() || "<>\"`".contains(c)
+    });
+    text[..end.unwrap_or(text.len())]
+        .trim_end_matches(['.', ',', ';', ':', '!', '?', '\'', '*'])
+        .len()
+}
+
+/// Returns the path of a `file:` URL.
+pub(super) fn file_url_path(url: &str) -> Option<String> {
+    let rest = url.strip_prefix("file://")?;
+    Some(unescape(&rest[rest.find('/')?..], '%', 2, 16))
+}
+
+/// Returns the part of a line that Look examines around a position.
+pub(super) fn surroundings(text: &Text, q: u64) -> Span {
+    let line = text.line_content(q);
+    Span::new(
+        line.q0.max(q.saturating_sub(REACH_COUNT)),
+        line.q1.min(q + REACH_COUNT),
+    )
+}
+
+fn line_at(text: &Text, q: u64) -> String {
+    escapes::strip(&text.slice(surroundings(text, q))).into()
+}
+
+fn line_and_offset(text: &Text, q: u64) -> (String, usize) {
+    let before = text.slice(surroundings(text, q).clamped(q));
+    (line_at(text, q), escapes::strip(&before).len())
+}
+
+fn suffixes(line: &str) -> impl Iterator<Item = (usize, Suffix<'_>)> {
+    let mut consumed = 1;
+    line.match_indices([':', '(', '"', ' ', '-'])
+        .filter_map(move |(end, _)| {
+            let suffix = suffix(&line[..end], &line[end..]).filter(|_| end >= consumed)?;
+            consumed = line.len() - suffix.rest.len();
+            Some((end, suffix))
+        })
+}
+
+fn suffix<'a>(before: &str, text: &'a str) -> Option<Suffix<'a>> {
+    let after = |prefix, separator| position(text.strip_prefix(prefix)?, separator);
+    let secondary = |suffix| Suffix {
+        is_result: false,
+        ..suffix
+    };
+    // pytest: `test_a.py::Class::test_b`.
+    if let Some(id) = text.strip_prefix("::").filter(|_| before.ends_with(".py")) {
+        let rest = id.trim_start_matches(|c| is_word(c) || c == ':');
+        let searches: Vec<_> = id[..id.len() - rest.len()]
+            .split("::")
+            .map(|name| format!("/(def|class) {name}[(:]/"))
+            .collect();
+        return Some(Suffix {
+            address: format!("0{}", searches.concat()),
+            rest,
+            is_result: false,
+        });
+    }
+    after(":", ':')
+        // Python, bash, dash and Perl.
+        .or_else(|| after("\", line ", ':'))
+        .or_else(|| after(": line ", ':'))
+        .or_else(|| after(": ", ':').filter(|suffix| suffix.rest.starts_with(": ")))
+        .or_else(|| after(" line ", ':').filter(|_| before.contains(" at ")))
+        // Maven, then tsc and MSBuild.
+        .or_else(|| after(":[", ','))
+        .or_else(|| after("(", ',').filter(|suffix| suffix.rest.starts_with("):")))
+        // A context line of grep.
+        .or_else(|| {
+            after("-", ':')
+                .filter(|suffix| suffix.rest.starts_with('-') && before.contains('.'))
+                .map(secondary)
+        })
+}
+
+/// Reads a line number and an optional column.
+fn position(text: &str, separator: char) -> Option<Suffix<'_>> {
+    let (line, rest) = number(text)?;
+    let column = rest.strip_prefix(separator).and_then(number);
+    let (address, rest) = match column.filter(|(_, rest)| !rest.starts_with(is_word)) {
+        Some((column, rest)) => (format!("{line}:{column}"), rest),
+        None => (format!("{line}"), rest),
+    };
+    (!rest.starts_with(is_word)).then_some(Suffix {
+        address,
+        rest,
+        is_result: true,
+    })
+}
+
+fn number(text: &str) -> Option<(u32, &str)> {
+    let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());
+    Some((text[..text.len() - rest.len()].parse().ok()?, rest))
+}
+
+/// Returns the names that end where `before` does, longest first.
+fn names_before(before: &str, latest_start: usize) -> Vec<String> {
+    let delimiters = before.rmatch_indices(|c| " \t\r\"'`([<:=".contains(c));
+    let mut starts: Vec<usize> = delimiters
+        .map(|(at, _)| at + 1)
+        .take(START_COUNT_MAX)
+        .chain([0])
+        .collect();
+    starts.retain(|start| *start <= latest_start);
+    let names = starts.into_iter().rev().map(|start| &before[start..]);
+    names
+        .filter(|name| name.trim() == *name && name.contains(char::is_alphabetic))
+        .flat_map(|name| spellings(name).into_iter().take(1))
+        .collect()
+}
+
+/// Returns what a name means as a URL or in git's quotes, and then without the prefix of a diff.
+/// A name with a line number has no such prefix.
+pub(super) fn spellings(name: &str) -> Vec<String> {
+    let name = match name.strip_prefix('"').and_then(|it| it.strip_suffix('"')) {
+        Some(quoted) => {
+            let octal = quoted.replace(r"\\", r"\134").replace("\\\"", "\"");
+            unescape(&octal.replace(r"\t", "\t"), '\\', 3, 8)
+        }
+        None => file_url_path(name).unwrap_or_else(|| name.into()),
+    };
+    match name.split_once('/') {
+        Some(("a" | "b" | "c" | "i" | "w", rest)) if !rest.is_empty() => {
+            vec![name.clone(), rest.into()]
+        }
+        _ => vec![name],
+    }
+}
+
+/// Decodes bytes that are written as `marker` and a fixed number of digits.
+fn unescape(text: &str, marker: char, digit_count: usize, radix: u32) -> String {
+    let mut parts = text.split(marker);
+    let mut bytes = encode(parts.next().unwrap_or_default());
+    for part in parts {
+        match part
+            .get(..digit_count)
+            .and_then(|digits| u8::from_str_radix(digits, radix).ok())
+        {
+            Some(byte) => bytes.extend([byte].into_iter().chain(encode(&part[digit_count..]))),
+            None => bytes.extend(encode(&format!("{marker}{part}"))),
+        }
+    }
+    let mut decoder = Decoder::default();
+    decoder.decode(&bytes) + &decoder.finish()
+}
+
+/// Returns the file that a line of a diff header or of `git status` is about.
+fn git_name(line: &str) -> Option<&str> {
+    const LABELS: [&str; 10] = [
+        "+++ ",
+        "--- ",
+        "modified: ",
+        "both modified: ",
+        "new file: ",
+        "renamed: ",
+        "?? ",
+        "M ",
+        "MM ",
+        "A  ",
+    ];
+    let rest = LABELS
+        .iter()
+        .find_map(|label| line.trim_start().strip_prefix(label))?;
+    let name = rest.rsplit(" -> ").next()?.split('\t').next()?.trim();
+    (!name.is_empty() && name != "/dev/null").then_some(name)
+}
+
+/// Reads a position whose file is named on an earlier line: a diff hunk, or output of ripgrep and
+/// ESLint.
+fn under_heading(text: &Text, q: u64, line: &str) -> Option<Location> {
+    let numbers = (0..text.line_of(q)).rev().take(HUNK_DISTANCE_MAX);
+    let mut above = numbers.map(|number| line_at(text, text.line_start(number)));
+    if line.starts_with("@@") {
+        let (start, _) = number(line.split_once(" +")?.1)?;
+        let header = above.find(|line| line.starts_with("+++ "))?;
+        return Some(Location {
+            names: spellings(git_name(&header)?),
+            address: format!("{start}"),
+        });
+    }
+    let is_numbered = |line: &str, separators: &[char]| {
+        number(line.trim_start()).is_some_and(|(_, rest)| rest.starts_with(separators))
+    };
+    let address = position(line.trim_start(), ':')
+        .filter(|_| is_numbered(line, &[':']))?
+        .address;
+    let heading = above
+        .take(MATCH_DISTANCE_MAX)
+        .find(|line| line != "--" && !is_numbered(line, &[':', '-']))?;
+    (!heading.is_empty()).then(|| Location {
+        names: vec![heading],
+        address,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_url_excludes_the_punctuation_around_it() {
+        for (source, url) in [
+            (
+                "see https://a.invalid/p?x=1#y, then",
+                "https://a.invalid/p?x=1#y",
+            ),
+            ("[é](http://a.invalid/A_(b)).", "http://a.invalid/A_(b)"),
+            (
+                "<https://a.invalid/?u=http://b>",
+                "https://a.invalid/?u=http://b",
+            ),
+            ("'http://[::1]:80/'\r\n", "http://[::1]:80/"),
+        ] {
+            assert_eq!(url_at(&source.into(), 8).as_deref(), Some(url));
+            assert_eq!(url_at(&source.into(), 0), None);
+        }
+    }
+
+    #[test]
+    fn colours_are_ignored_and_a_directory_is_not_the_prefix_of_a_diff() {
+        let text = Text::from("\x1b[96ma/t.ts\x1b[0m:\x1b[93m3\x1b[0m:\x1b[93m7\x1b[0m - error");
+        let expected = [Location {
+            names: vec!["a/t.ts".into()],
+            address: "3:7".into(),
+        }];
+        assert_eq!(listed(&text, 0), expected);
+        assert_eq!(clicked(&text, 8), expected);
+    }
+
+    #[test]
+    fn code_and_times_are_not_results() {
+        for line in [
+            "self.get(1)",
+            "12:30:05",
+            "std::u8",
+            "a.c-3-context",
+            "x:99999999999999999999",
+        ] {
+            assert_eq!(listed(&line.into(), 0), [], "{line}");
+        }
+    }
+
+    #[test]
+    fn only_clicks_up_to_the_end_of_a_location_mean_it() {
+        let text = Text::from("\u{feff}é%é.c:7: über\r\n");
+        for q in 0..=text.len() {
+            assert_eq!(clicked(&text, q).len(), usize::from(q <= 8), "{q}");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! The question whether text from a file's body may run.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use apex_replica::ids::{BufferId, Version, ViewId};
+
+use super::invocation::Invocation;
+
+/// A command from a file's body.
+#[derive(Debug)]
+pub(super) struct Candidate {
+    pub(super) view: ViewId,
+    /// The command line, with the argument of a chord.
+    pub(super) line: String,
+    /// Whether it is merely the word at the cursor, and was not selected.
+    pub(super) is_word: bool,
+    /// Starts it again.
+    pub(super) invocation: Invocation,
+}
+
+impl Candidate {
+    /// Returns whether this is the command that was asked about, started again.
+    pub(super) fn repeats(&self, asked: &Self) -> bool {
+        (self.view, &self.line, &self.invocation) == (asked.view, &asked.line, &asked.invocation)
+    }
+}
+
+/// The latest question.
+#[derive(Debug)]
+pub(super) struct Question {
+    pub(super) candidate: Candidate,
+    /// The unsaved text at stake. A yes does not cover what another UI has typed since.
+    pub(super) unsaved: Vec<(BufferId, Version)>,
+    pub(super) is_approved: bool,
+}

@@ -1,0 +1,284 @@
+//! Internal: ranks the tools that could serve a window.
+//!
+//! The result depends only on the session's state, so the UIs, the daemon and the tools agree on it
+//! without asking one another.
+
+use core::cmp::Reverse;
+
+use crate::ids::ViewId;
+use crate::model::buffer::Buffer;
+use crate::model::meta::Meta;
+use crate::model::records::{self, PathDigest, TOOL_ROLE};
+use crate::model::state::State;
+use crate::model::tool::{Coverage, Specificity, ToolRole};
+use crate::settings::BufferSettings;
+use crate::text::wildcard;
+
+/// A place that needs a tool.
+#[derive(Clone, Debug)]
+pub struct Site<'a> {
+    meta: &'a Meta,
+    buffer: Option<BufferSettings<'a>>,
+    /// The language of a text that is in no buffer.
+    language: Option<&'a str>,
+    /// Ends in a slash, or is empty.
+    directory: &'a str,
+}
+
+/// The strength of a tool's claim to a site. The fields are in order of importance.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rank {
+    choice: Choice,
+    specificity: Specificity,
+    is_users: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Choice {
+    #[default]
+    Automatic,
+    Setting,
+    /// No other tool understands the rows of its panel.
+    OwnPanel,
+}
+
+/// The order in which tools get a default key that several of them bind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum KeyRank {
+    UsersWithRole,
+    Bundled,
+    Other,
+}
+
+impl KeyRank {
+    #[must_use]
+    pub const fn new(is_bundled: bool, has_roles: bool) -> Self {
+        match (is_bundled, has_roles) {
+            (false, true) => Self::UsersWithRole,
+            (true, _) => Self::Bundled,
+            (false, false) => Self::Other,
+        }
+    }
+}
+
+impl<'a> Site<'a> {
+    /// Returns the site that only general tools cover.
+    #[must_use]
+    pub const fn anywhere(meta: &'a Meta) -> Self {
+        Self {
+            meta,
+            buffer: None,
+            language: None,
+            directory: "",
+        }
+    }
+
+    #[must_use]
+    pub fn of_language(meta: &'a Meta, language: &'a str) -> Self {
+        Self {
+            language: Some(language),
+            ..Self::anywhere(meta)
+        }
+    }
+
+    #[must_use]
+    pub fn of_buffer(state: &'a State, buffer: &'a Buffer) -> Self {
+        Self {
+            buffer: Some(BufferSettings::new(state, buffer)),
+            directory: state.directory_for(buffer.name()),
+            ..Self::anywhere(state.meta())
+        }
+    }
+
+    /// A tag stands for its window's body, and the other tags for the user's directory.
+    #[must_use]
+    pub fn of_view(state: &'a State, view: ViewId) -> Self {
+        let body = view.window().map(ViewId::Body);
+        match body.and_then(|body| state.buffer(state.buffer_of(body)?)) {
+            Some(buffer) => Self::of_buffer(state, buffer),
+            None => Self {
+                directory: state.user_directory(),
+                ..Self::anywhere(state.meta())
+            },
+        }
+    }
+
+    /// Returns the tool that has a role here. Among equals, it is the first by name.
+    #[must_use]
+    pub fn holder(&self, role: ToolRole) -> Option<&'a str> {
+        let ranked = providers(self.meta, role).filter_map(|(tool, coverage)| {
+            Some((self.rank_of_provider(tool, role, &coverage)?, Reverse(tool)))
+        });
+        ranked.max().map(|(_, Reverse(tool))| tool)
+    }
+
+    /// Returns whether a tool provides roles, but has none of them here.
+    #[must_use]
+    pub fn excludes(&self, tool: &str) -> bool {
+        has_roles(self.meta, tool)
+            && roles_of(self.meta, tool).all(|role| self.holder(role) != Some(tool))
+    }
+
+    /// Ranks a tool for the work of a role, or for other work by the best of its roles. Returns
+    /// `None` if it is meant for other sites.
+    #[must_use]
+    pub fn rank(&self, tool: &str, role: Option<ToolRole>) -> Option<Rank> {
+        let mut claims = TOOL_ROLE
+            .members(self.meta)
+            .filter(|((own, name), _)| *name == tool && role.is_none_or(|role| role == *own))
+            .map(|((own, _), coverage)| self.rank_of_provider(tool, own, &coverage))
+            .peekable();
+        if claims.peek().is_some() {
+            return claims.max().flatten();
+        }
+
+        let mut rank = self.rank_by_coverage(tool, &coverage_of(self.meta, tool))?;
+        if role.is_some_and(|role| self.setting(role) == Some(tool)) {
+            rank.choice = Choice::Setting;
+        }
+        Some(rank)
+    }
+
+    /// Returns whether this site would start a tool, which may serve only some languages.
+    #[must_use]
+    pub fn starts(&self, tool: &str) -> bool {
+        self.is_covered_by(&coverage_of(self.meta, tool))
+    }
+
+    fn rank_of_provider(
+        &self,
+        tool: &str,
+        role: ToolRole,
+        coverage: &Coverage<'_>,
+    ) -> Option<Rank> {
+        if self.panel_owner() == Some(tool) {
+            return Some(Rank {
+                choice: Choice::OwnPanel,
+                ..Rank::default()
+            });
+        }
+
+        let mut rank = self.rank_by_coverage(tool, coverage)?;
+        if self.setting(role) == Some(tool) {
+            rank.choice = Choice::Setting;
+        }
+        Some(rank)
+    }
+
+    fn rank_by_coverage(&self, tool: &str, coverage: &Coverage<'_>) -> Option<Rank> {
+        self.is_covered_by(coverage).then(|| Rank {
+            choice: Choice::Automatic,
+            specificity: coverage.specificity(),
+            is_users: !is_bundled(self.meta, tool),
+        })
+    }
+
+    fn is_covered_by(&self, coverage: &Coverage<'_>) -> bool {
+        let name = self.buffer.as_ref().map(|it| it.buffer().name());
+        let is_file = |pattern: &str| name.is_some_and(|it| wildcard::matches_file(pattern, it));
+        let is_language = |wanted: &str| {
+            let own = self.language.or_else(|| self.buffer.as_ref()?.language());
+            own.is_some_and(|own| own.eq_ignore_ascii_case(wanted))
+        };
+        let is_marker = |wanted: &str| {
+            let markers_of = |root| records::PROJECT_MARKERS.at(root).get(self.meta);
+            let nearest = self.ancestors().find_map(markers_of);
+            nearest.is_some_and(|markers| markers.contains(&wanted))
+        };
+
+        allows(&coverage.files, is_file)
+            && allows(&coverage.languages, is_language)
+            && allows(&coverage.projects, is_marker)
+    }
+
+    fn panel_owner(&self) -> Option<&'a str> {
+        let buffer = self.buffer.as_ref()?.buffer();
+        let kinds = [
+            records::DOCK,
+            records::CONSOLE_TRANSCRIPT,
+            records::CONSOLE_FIELD,
+        ];
+        Some(kinds.iter().find_map(|kind| kind.get(buffer))?.tool)
+    }
+
+    fn setting(&self, role: ToolRole) -> Option<&'a str> {
+        let key = role.setting();
+        let buffer = self.buffer.as_ref();
+        // Only a file records its project. Listings and terminals belong to the one around them.
+        let is_file = buffer.is_some_and(|it| records::PROJECT_ID.get(it.buffer()).is_some());
+        let of_project = || {
+            let mut all = records::PROJECT_SETTING.members(self.meta);
+            all.find(|((_, other), _)| *other == key && !is_file)?;
+            self.ancestors()
+                .find_map(|root| records::PROJECT_SETTING.at((root, key)).get(self.meta))
+        };
+
+        buffer
+            .and_then(|it| it.specific(key))
+            .or_else(of_project)
+            .or_else(|| Some(self.meta.settings.get(key)?))
+    }
+
+    /// Returns its directory and those above it.
+    fn ancestors(&self) -> impl Iterator<Item = PathDigest> {
+        let ends = self.directory.rmatch_indices('/');
+        ends.map(|(end, _)| PathDigest::of(&self.directory[..end]))
+    }
+}
+
+impl Rank {
+    /// Returns the rank that a bundled tool would have with the same claim.
+    #[must_use]
+    pub const fn without_origin(mut self) -> Self {
+        self.is_users = false;
+        self
+    }
+}
+
+/// Returns the enabled tools that provide a role anywhere, by name.
+pub fn providers(meta: &Meta, role: ToolRole) -> impl Iterator<Item = (&str, Coverage<'_>)> {
+    let all = TOOL_ROLE.members(meta);
+    all.filter_map(move |((own, tool), coverage)| (own == role).then_some((tool, coverage)))
+}
+
+/// Returns the roles that an enabled tool provides anywhere.
+pub fn roles_of(meta: &Meta, tool: &str) -> impl Iterator<Item = ToolRole> {
+    let all = TOOL_ROLE.members(meta);
+    all.filter_map(move |((role, name), _)| (name == tool).then_some(role))
+}
+
+#[must_use]
+pub fn provides(meta: &Meta, tool: &str, role: ToolRole) -> bool {
+    TOOL_ROLE.at((role, tool)).get(meta).is_some()
+}
+
+#[must_use]
+pub fn has_roles(meta: &Meta, tool: &str) -> bool {
+    roles_of(meta, tool).next().is_some()
+}
+
+#[must_use]
+pub fn is_bundled(meta: &Meta, tool: &str) -> bool {
+    records::BUNDLED_TOOL.at(tool).get(meta).is_some()
+}
+
+/// Returns whether a tool does one of the editor's standard jobs. An older daemon publishes no
+/// roles, and says only which tools are bundled.
+#[must_use]
+pub fn is_standard(meta: &Meta, tool: &str) -> bool {
+    is_bundled(meta, tool) || has_roles(meta, tool)
+}
+
+/// Returns where a tool runs at all. An older daemon says so only while the tool does.
+fn coverage_of<'a>(meta: &'a Meta, tool: &str) -> Coverage<'a> {
+    let declared = records::DECLARED_LANGUAGES.at(tool).get(meta);
+    let languages = declared.or_else(|| records::TOOL_LANGUAGES.at(tool).get(meta));
+    Coverage {
+        languages: languages.unwrap_or_default(),
+        ..Coverage::default()
+    }
+}
+
+fn allows(list: &[&str], is_match: impl Fn(&str) -> bool) -> bool {
+    list.is_empty() || list.iter().copied().any(is_match)
+}
