@@ -911,7 +911,7 @@ impl Client {
     #[doc(hidden)]
     #[must_use]
     pub fn is_delivering(&self) -> bool {
-        !self.delivery.undecided.is_empty()
+        self.delivery.awaits_outcome()
             || self.recoveries().next().is_some()
             || self
                 .node()
@@ -925,7 +925,7 @@ impl Client {
         splices: Vec<Splice>,
         group: GroupId,
     ) -> Result<(), Refusal> {
-        let sent_count = self.delivery.sent_count(id);
+        let sent_count = self.delivery.flights.stroke_count(id);
         let add = |node| projection::add(node, id, splices, group, sent_count);
         self.node.as_mut().map_or(Ok(()), add)
     }
@@ -934,7 +934,7 @@ impl Client {
     pub(super) fn awaits_lease(&self, id: BufferId) -> bool {
         let is_waiting = |node: &Node| node.has_draft(id) && delivery::awaits_lease(node, id);
         self.connection.is_ready()
-            && self.delivery.sent_count(id) == 0
+            && self.delivery.flights.stroke_count(id) == 0
             && self.node().is_some_and(is_waiting)
     }
 

@@ -1,48 +1,59 @@
 //! Takes the unsent steps of each draft to their buffer.
 //!
-//! A leader appends them. Anyone else proposes them, one proposal at a time for each buffer. The
-//! next, with all the edits made meanwhile, is sent when the entries arrive; the outcome, which
-//! needs a disk sync, comes later.
+//! Each step ends in the log once, or its text goes to `+Recovered`. A leader appends its steps.
+//! Anyone else proposes them in [`flights`], and [`route`] decides which applies. A draft can
+//! outlive its buffer and even its client, and is then merged into wherever its file is open.
+
+mod flights;
+mod route;
 
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use self::flights::{AfterRefusal, Flights};
+pub(super) use self::route::awaits_lease;
+pub(in crate::replica) use self::route::needs_lease;
+use self::route::{Route, awaits_text, is_late};
 use super::event::ClientEvent;
 use super::outbox::Outbox;
 use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
 use super::unrecorded::Unrecorded;
-use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Seq, Shard};
-use crate::model::entry::{AttachmentKind, BufferKind};
-use crate::model::proposal::{Atomicity, Outcome, Refusal};
+use crate::ids::{BufferId, GroupId, ProposalId, Seq, Shard};
+use crate::model::proposal::{Atomicity, Outcome};
 use crate::protocol::v2::ClientMessage;
-use crate::replica::draft::history::{Draft, Stage, Target};
+use crate::replica::draft::history::{Stage, Target};
 use crate::replica::draft::merge::{Timing, merge};
 use crate::replica::draft::patch::Patch;
 use crate::replica::draft::retrace;
 use crate::replica::draft::stored::Stored;
 use crate::replica::node::Node;
-use crate::replica::projection;
 use crate::replica::projection::following::{Sent, follow};
-use crate::replica::sharing::{self, Tie};
+use crate::replica::{projection, sharing};
 use crate::text::conflict::Conflict;
 
-/// How often in a row strokes are proposed again for a reason that this client cannot see.
-const REFUSAL_COUNT_MAX: u8 = 8;
+/// As a number of steps to promote, all that are at the stage.
+const ALL_STEPS: usize = usize::MAX;
 
-/// The proposal that a buffer's next strokes wait for.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Flight {
-    pub(super) id: ProposalId,
-    stroke_count: usize,
-    /// The daemon has stored it, but this replica may not have its entries yet.
-    pub(super) is_accepted: bool,
+#[derive(Debug, Default)]
+pub(super) struct Delivery {
+    pub(super) flights: Flights,
+    barrier: Barrier,
+    /// Its flights and barriers that have no outcome yet. A flight that has landed is still here.
+    undecided: BTreeMap<ProposalId, Purpose>,
+    /// The names of the buffers whose late edits are announced once they are stored.
+    late: BTreeMap<BufferId, String>,
+    pub(super) recoveries: Recoveries,
+    pub(super) renames: Renames,
+    pub(super) unrecorded: Unrecorded,
 }
 
 /// An empty proposal, whose outcome says that the steps that were found in the log are synced.
+///
+/// Their own confirmations went to an attachment that has ended, but every outcome follows a sync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Barrier {
     #[default]
@@ -51,26 +62,15 @@ enum Barrier {
     Proposed(ProposalId),
 }
 
-#[derive(Debug, Default)]
-pub(super) struct Delivery {
-    barrier: Barrier,
-    pub(super) flights: BTreeMap<BufferId, Flight>,
-    /// The proposals that have no outcome yet, with the buffer of their strokes.
-    pub(super) undecided: BTreeMap<ProposalId, Option<BufferId>>,
-    refusal_counts: BTreeMap<BufferId, u8>,
-    /// The names of the buffers whose late edits are announced once they are stored.
-    late: BTreeMap<BufferId, String>,
-    pub(super) recoveries: Recoveries,
-    pub(super) renames: Renames,
-    pub(super) unrecorded: Unrecorded,
+/// The reason for a proposal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Purpose {
+    Strokes(BufferId),
+    Barrier,
 }
 
+/// Sending.
 impl Delivery {
-    /// Returns how many strokes of a buffer's projection are on their way.
-    pub(super) fn sent_count(&self, id: BufferId) -> usize {
-        self.flights.get(&id).map_or(0, |it| it.stroke_count)
-    }
-
     /// Lets each draft follow its log, and delivers what it can. Returns whether it has appended.
     pub(super) fn advance(
         &mut self,
@@ -79,46 +79,107 @@ impl Delivery {
         proposals: &mut Proposals,
         out: &mut Vec<ClientMessage>,
     ) -> bool {
-        let is_homeless = |it: &&Draft| it.target.find(&node.state) != Some(it.target.id);
-        let homeless = node.drafts.all.values().filter(is_homeless);
-        for id in Vec::from_iter(homeless.map(|it| it.target.id)) {
-            if self.flights.get(&id).is_none_or(|it| it.is_accepted) {
-                self.rehome(node, id);
-            }
-        }
+        self.rehome_all(node);
+
         let mut has_appended = false;
         for id in Vec::from_iter(node.drafts.projections().map(|(id, _)| id)) {
             self.follow(node, outbox, id);
-            if self.flights.contains_key(&id) || !node.has_draft(id) || awaits_text(node, id) {
+
+            // The next strokes build on those in flight, which may yet be refused.
+            if self.flights.has(id) || !node.has_draft(id) {
                 continue;
             }
-            if may_append(node, id) {
-                has_appended = true;
-                if projection::commit(node, id).is_err() {
-                    self.give_up(node, id);
+
+            match Route::of(node, id) {
+                Route::Append => {
+                    has_appended = true;
+                    if projection::commit(node, id).is_err() {
+                        self.give_up(node, id);
+                    }
                 }
-            } else if !awaits_lease(node, id) {
-                self.propose(node, id, proposals, out);
+                Route::Propose => self.propose_strokes(node, id, proposals, out),
+                Route::Wait => {}
             }
         }
-        self.refusal_counts.retain(|id, _| node.has_draft(*id));
+        self.flights.trim(node);
+
         if self.barrier == Barrier::Needed {
-            let (id, message) = proposals.submit(node, Atomicity::All, Vec::new());
-            self.barrier = Barrier::Proposed(id);
-            self.undecided.insert(id, None);
-            out.push(message);
+            self.propose_barrier(node, proposals, out);
         }
         self.recoveries.propose(node, proposals, out);
         self.renames.propose(node, proposals, out);
         has_appended
     }
 
+    /// Moves a projection to the newest logged text, unless it must wait for its flight.
+    fn follow(&mut self, node: &mut Node, outbox: &Outbox, id: BufferId) {
+        let Some(sent) = self.flights.progress(node, outbox, id) else {
+            return;
+        };
+        let Some(conflicts) = follow(node, id, sent) else {
+            return;
+        };
+
+        if matches!(sent, Sent::Arrived(..)) {
+            self.flights.land(id);
+        }
+        self.add_conflicts(node, id, &conflicts);
+    }
+
+    fn propose_strokes(
+        &mut self,
+        node: &mut Node,
+        buffer: BufferId,
+        proposals: &mut Proposals,
+        out: &mut Vec<ClientMessage>,
+    ) {
+        // An exclusive UI may be an older one, which makes each continued stroke an undo step.
+        let lease = node.log.lease(Shard::Buffer(buffer)).unwrap_or_default();
+        let is_sticky = sharing::shares(&node.state, lease.holder) || is_late(node, buffer);
+        let Some(batch) = projection::batch(node, buffer, is_sticky) else {
+            return;
+        };
+
+        let (id, message) = proposals.submit(node, Atomicity::All, batch.changes);
+        node.drafts
+            .promote(buffer, Stage::Unsent, Stage::Proposed(id), batch.step_count);
+        self.flights.start(buffer, id, batch.stroke_count);
+        self.undecided.insert(id, Purpose::Strokes(buffer));
+        out.push(message);
+    }
+
+    fn propose_barrier(
+        &mut self,
+        node: &mut Node,
+        proposals: &mut Proposals,
+        out: &mut Vec<ClientMessage>,
+    ) {
+        let (id, message) = proposals.submit(node, Atomicity::All, Vec::new());
+        self.barrier = Barrier::Proposed(id);
+        self.undecided.insert(id, Purpose::Barrier);
+        out.push(message);
+    }
+
+    /// Notes that steps have been found in the log. An earlier barrier does not cover them.
+    pub(super) const fn await_sync(&mut self) {
+        self.barrier = Barrier::Needed;
+    }
+}
+
+/// Outcomes.
+impl Delivery {
+    /// Returns whether a flight or a barrier has no outcome yet.
+    pub(super) fn awaits_outcome(&self) -> bool {
+        !self.undecided.is_empty()
+    }
+
     /// Returns whether one of this client's proposals has late edits, a rename or recovered text.
     pub(super) fn is_recovery(&self, node: &Node, id: ProposalId) -> bool {
-        let buffer = self.undecided.get(&id).copied().flatten();
-        buffer.is_some_and(|buffer| is_late(node, buffer))
-            || self.recoveries.is_proposed(id)
-            || self.renames.is_proposed(id)
+        let has_late_edits = match self.undecided.get(&id) {
+            Some(Purpose::Strokes(buffer)) => is_late(node, *buffer),
+            Some(Purpose::Barrier) | None => false,
+        };
+        has_late_edits || self.recoveries.is_proposed(id) || self.renames.is_proposed(id)
     }
 
     /// Returns the undo groups of the undecided proposals that carry no strokes, such as a pipe's.
@@ -127,56 +188,6 @@ impl Delivery {
             .ids()
             .filter(|id| !self.undecided.contains_key(id));
         others.map(|id| GroupId::new(id.raw())).collect()
-    }
-
-    /// Notes that steps have been found in the log.
-    pub(super) const fn await_sync(&mut self) {
-        self.barrier = Barrier::Needed;
-    }
-
-    fn follow(&mut self, node: &mut Node, outbox: &Outbox, id: BufferId) {
-        let sent = self
-            .flights
-            .get(&id)
-            .map_or(Some(Sent::Nothing), |it| it.progress(node, outbox, id));
-        let Some(conflicts) = sent.and_then(|sent| follow(node, id, sent)) else {
-            return;
-        };
-        if let Some(Sent::Arrived(..)) = sent {
-            self.flights.remove(&id);
-            self.refusal_counts.remove(&id);
-        }
-        self.add_conflicts(node, id, &conflicts);
-    }
-
-    fn propose(
-        &mut self,
-        node: &mut Node,
-        buffer: BufferId,
-        proposals: &mut Proposals,
-        out: &mut Vec<ClientMessage>,
-    ) {
-        // An exclusive UI may be an older one, which makes each continued stroke an undo step.
-        let holder = node
-            .log
-            .lease(Shard::Buffer(buffer))
-            .unwrap_or_default()
-            .holder;
-        let is_sticky = sharing::shares(&node.state, holder) || is_late(node, buffer);
-        let Some(batch) = projection::batch(node, buffer, is_sticky) else {
-            return;
-        };
-        let (id, message) = proposals.submit(node, Atomicity::All, batch.changes);
-        node.drafts
-            .promote(buffer, Stage::Unsent, Stage::Proposed(id), batch.step_count);
-        let flight = Flight {
-            id,
-            stroke_count: batch.stroke_count,
-            is_accepted: false,
-        };
-        self.flights.insert(buffer, flight);
-        self.undecided.insert(id, Some(buffer));
-        out.push(message);
     }
 
     /// Handles the outcome of any proposal. Returns what the client's owner should hear of it.
@@ -189,169 +200,60 @@ impl Delivery {
         if self.renames.is_proposed(id) {
             let recoveries = &mut self.recoveries;
             let news = self.renames.resolve(&node.state, id, &outcome, recoveries);
-            news.map(ClientEvent::Recovered)
-        } else if self.recoveries.is_proposed(id) {
-            self.recoveries.resolve(outcome).map(ClientEvent::Recovered)
-        } else if self.undecided.contains_key(&id) {
-            self.resolve_strokes(node, id, &outcome);
-            None
-        } else {
-            Some(ClientEvent::Decided { id, outcome })
+            return news.map(ClientEvent::Recovered);
         }
+        if self.recoveries.is_proposed(id) {
+            return self.recoveries.resolve(outcome).map(ClientEvent::Recovered);
+        }
+
+        match self.undecided.remove(&id) {
+            Some(Purpose::Strokes(buffer)) => self.resolve_strokes(node, buffer, id, &outcome),
+            Some(Purpose::Barrier) => self.resolve_barrier(node, id),
+            None => return Some(ClientEvent::Decided { id, outcome }),
+        }
+        None
     }
 
-    fn resolve_strokes(&mut self, node: &mut Node, id: ProposalId, outcome: &Outcome) {
-        if self.barrier == Barrier::Proposed(id) {
-            self.barrier = Barrier::Unneeded;
-            for draft in node.drafts.all.values_mut() {
-                draft.promote(Stage::Found, Stage::Settled, usize::MAX);
-            }
-        }
-        let Some(buffer) = self.undecided.remove(&id).flatten() else {
-            return;
-        };
+    fn resolve_strokes(
+        &mut self,
+        node: &mut Node,
+        buffer: BufferId,
+        id: ProposalId,
+        outcome: &Outcome,
+    ) {
         // Whatever the outcome, a step that is still `Arrived` was in the last snapshot.
         node.drafts
-            .promote(buffer, Stage::Arrived(id), Stage::Settled, usize::MAX);
-        let Some(flight) = self.flights.get_mut(&buffer).filter(|it| it.id == id) else {
+            .promote(buffer, Stage::Arrived(id), Stage::Settled, ALL_STEPS);
+
+        // Usually the entries have come first, and ended the flight.
+        if !self.flights.is_current(buffer, id) {
             return;
-        };
+        }
         let Err(refusal) = outcome else {
-            flight.is_accepted = true;
+            self.flights.accept(buffer);
             return;
         };
-        self.flights.remove(&buffer);
+
         node.drafts
-            .promote(buffer, Stage::Proposed(id), Stage::Unsent, usize::MAX);
-        // The entries that caused a conflict, or the snapshot that a stale base needs, come first.
-        if !matches!(refusal, Refusal::Retry(_)) {
-            let count = self.refusal_counts.entry(buffer).or_default();
-            *count += 1;
-            if *count >= REFUSAL_COUNT_MAX {
-                self.give_up(node, buffer);
-            }
+            .promote(buffer, Stage::Proposed(id), Stage::Unsent, ALL_STEPS);
+        if self.flights.refuse(buffer, refusal) == AfterRefusal::GiveUp {
+            self.give_up(node, buffer);
         }
     }
 
-    /// Sends the unlogged steps of a draft to `+Recovered`.
-    pub(super) fn give_up(&mut self, node: &mut Node, id: BufferId) {
-        if let Some((target, patch)) = self.take(node, id) {
-            self.recoveries.add_patch(&node.state, &target, &patch);
+    fn resolve_barrier(&mut self, node: &mut Node, id: ProposalId) {
+        // More steps have been found since it was sent, and all wait for the next.
+        if self.barrier != Barrier::Proposed(id) {
+            return;
+        }
+
+        self.barrier = Barrier::Unneeded;
+        for draft in node.drafts.all.values_mut() {
+            draft.promote(Stage::Found, Stage::Settled, ALL_STEPS);
         }
     }
 
-    /// Takes back what was appended to a closed buffer after its last accepted entry.
-    pub(super) fn retract_after(&mut self, node: &mut Node, id: BufferId, accepted: Seq) {
-        self.recover_unrecorded(node, id);
-        if let Some(draft) = node.drafts.all.get_mut(&id) {
-            draft.retract_after(accepted);
-        }
-    }
-
-    /// Sends the rejected text that a buffer's draft lacks to `+Recovered`.
-    pub(super) fn recover_unrecorded(&mut self, node: &Node, id: BufferId) {
-        if let Some((target, texts)) = self.unrecorded.take(id) {
-            for text in texts.into_values() {
-                self.recoveries.add_text(&node.state, &target, text);
-            }
-        }
-    }
-
-    /// Moves the unlogged steps of a draft whose buffer was closed to where its file is open now.
-    pub(super) fn rehome(&mut self, node: &mut Node, id: BufferId) {
-        if !awaits_text(node, id)
-            && let Some((target, patch)) = self.take(node, id)
-        {
-            self.adopt(node, &target, patch);
-        }
-    }
-
-    /// Ends a draft, and returns its unlogged steps.
-    fn take(&mut self, node: &mut Node, id: BufferId) -> Option<(Target, Patch)> {
-        let mut draft = node.drafts.remove(id)?;
-        if let Some(flight) = self.flights.remove(&id).filter(|it| it.is_accepted) {
-            draft.promote(Stage::Proposed(flight.id), Stage::Settled, usize::MAX);
-        }
-        self.late.remove(&id);
-        let separated = draft.separate();
-        self.recoveries
-            .add_text(&node.state, &draft.target, separated.erased);
-        Some((draft.target, separated.patch))
-    }
-
-    /// Takes over the draft of a client that has exited. `id` is its buffer, if it has one here.
-    pub(super) fn restore(&mut self, node: &mut Node, stored: &Stored, id: Option<BufferId>) {
-        let target = stored.target();
-        let buffer = id.and_then(|id| node.shown(id));
-        let mut unpacked = stored.unpack(buffer);
-        if let Some((id, buffer)) = id.zip(buffer) {
-            let found_count = unpacked.evidence.count(&unpacked.found, buffer);
-            unpacked.missing.advance(found_count);
-            node.drafts.begin(&node.state, id);
-            if found_count > 0
-                && let Some(draft) = node.drafts.all.get_mut(&id)
-            {
-                draft.prepend_found(unpacked.found.advance(found_count));
-                self.await_sync();
-            }
-            if let Some(cursor) = self.adopt(node, target, unpacked.found) {
-                let revision = node.revision(id);
-                node.drafts.restored.push((revision, cursor));
-            }
-        }
-        self.recoveries
-            .add_patch(&node.state, target, &unpacked.missing);
-        self.recoveries
-            .add_text(&node.state, target, unpacked.unplaced);
-    }
-
-    /// Merges a patch into the shown text of its target, as if the user had just typed it.
-    /// Returns where the last edit ends.
-    fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) -> Option<u64> {
-        let id = target
-            .find(&node.state)
-            .filter(|id| node.check_writable(*id).is_ok());
-        let Some((id, shown)) = id.and_then(|id| Some((id, node.shown(id)?))) else {
-            self.recoveries.add_patch(&node.state, target, &patch);
-            return None;
-        };
-        patch.repack();
-        let known = retrace::changes_since(&patch.base, shown);
-        let name = node.state.shown_name(id);
-        let mut merged = merge(
-            &patch,
-            shown.text(),
-            known,
-            name,
-            shown.kind(),
-            Timing::Late,
-        );
-        projection::renew_groups(node, &mut merged.strokes);
-        let last = merged
-            .strokes
-            .last()
-            .and_then(|stroke| stroke.splices.first());
-        let end = last.map(|splice| splice.at.q0 + splice.text.chars().count() as u64);
-        for stroke in merged.strokes {
-            let group = stroke.joining.group;
-            projection::add(node, id, stroke.splices, group, self.sent_count(id))
-                .expect("a merged stroke fits its writable buffer");
-            self.mark_late(node, id);
-        }
-        self.add_conflicts(node, id, &merged.conflicts);
-        end
-    }
-
-    fn add_conflicts(&mut self, node: &Node, id: BufferId, conflicts: &[Conflict]) {
-        if !conflicts.is_empty()
-            && let Some(target) = Target::of(&node.state, id)
-        {
-            self.late.remove(&id);
-            self.recoveries
-                .add_conflicts(&node.state, &target, conflicts);
-        }
-    }
-
+    /// Marks a draft as late, so that the user hears when it has been stored.
     pub(super) fn mark_late(&mut self, node: &mut Node, id: BufferId) {
         if let Some(draft) = node.drafts.all.get_mut(&id) {
             draft.mark_late();
@@ -366,58 +268,143 @@ impl Delivery {
     }
 }
 
-impl Flight {
-    /// Returns where its strokes are, or `None` if only its outcome can tell.
-    fn progress(self, node: &Node, outbox: &Outbox, buffer: BufferId) -> Option<Sent> {
-        let latest = node.state.buffer(buffer)?.accepted(node.attachment);
-        let has_expired = AttachmentId::issuer_of(self.id.raw()) != node.attachment;
-        if latest < Some(self.id) && !has_expired {
-            return Some(Sent::UnderWay(self.stroke_count));
+/// Drafts that have lost their buffer or their client.
+impl Delivery {
+    /// Takes back what was appended to a closed buffer after its last accepted entry.
+    pub(super) fn retract_after(&mut self, node: &mut Node, id: BufferId, accepted: Seq) {
+        self.recover_unrecorded(node, id);
+        if let Some(draft) = node.drafts.all.get_mut(&id) {
+            draft.retract_after(accepted);
         }
-        if self.is_accepted {
-            return Some(Sent::Arrived(self.stroke_count, Stage::Settled));
+    }
+
+    fn rehome_all(&mut self, node: &mut Node) {
+        let targets = node.drafts.all.values().map(|draft| &draft.target);
+        let homeless = targets.filter(|target| target.find(&node.state) != Some(target.id));
+
+        for id in Vec::from_iter(homeless.map(|target| target.id)) {
+            // A flight may have been applied before the buffer closed, and would then land twice.
+            if !self.flights.is_undecided(id) {
+                self.rehome(node, id);
+            }
         }
-        // If this client has applied it as the leader, the daemon may yet reject the entries.
-        let is_unconfirmed = outbox.has_unacked(node, self.id);
-        let arrived = Sent::Arrived(self.stroke_count, Stage::Arrived(self.id));
-        (latest == Some(self.id) && !is_unconfirmed).then_some(arrived)
+    }
+
+    /// Moves the unlogged steps of a draft whose buffer was closed to where its file is open now.
+    pub(super) fn rehome(&mut self, node: &mut Node, id: BufferId) {
+        if !awaits_text(node, id)
+            && let Some((target, patch)) = self.end_draft(node, id)
+        {
+            self.adopt(node, &target, patch);
+        }
+    }
+
+    /// Takes over the draft of a client that has exited. `id` is its buffer, if it has one here.
+    pub(super) fn restore(&mut self, node: &mut Node, stored: &Stored, id: Option<BufferId>) {
+        let target = stored.target();
+        let buffer = id.and_then(|id| node.shown(id));
+        let mut unpacked = stored.unpack(buffer);
+
+        if let Some((id, buffer)) = id.zip(buffer) {
+            // Its first steps may have reached the log. They only need to be synced.
+            let found_count = unpacked.evidence.count(&unpacked.found, buffer);
+            unpacked.missing.advance(found_count);
+            node.drafts.begin(&node.state, id);
+            if found_count > 0
+                && let Some(draft) = node.drafts.all.get_mut(&id)
+            {
+                draft.prepend_found(unpacked.found.advance(found_count));
+                self.await_sync();
+            }
+
+            if let Some(cursor) = self.adopt(node, target, unpacked.found) {
+                let revision = node.revision(id);
+                node.drafts.restored.push((revision, cursor));
+            }
+        }
+
+        // These edits have no certain place in the text.
+        self.recoveries
+            .add_patch(&node.state, target, &unpacked.missing);
+        self.recoveries
+            .add_text(&node.state, target, unpacked.unplaced);
+    }
+
+    /// Merges a patch into the shown text of its target, as if the user had just typed it.
+    /// Returns where the last edit ends.
+    fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) -> Option<u64> {
+        let home = target.find(&node.state);
+        let writable = home.filter(|id| node.check_writable(*id).is_ok());
+        let Some((id, shown)) = writable.and_then(|id| Some((id, node.shown(id)?))) else {
+            self.recoveries.add_patch(&node.state, target, &patch);
+            return None;
+        };
+
+        patch.repack();
+        let known = retrace::changes_since(&patch.base, shown);
+        let name = node.state.shown_name(id);
+        let kind = shown.kind();
+        let mut merged = merge(&patch, shown.text(), known, name, kind, Timing::Late);
+        projection::renew_groups(node, &mut merged.strokes);
+
+        let last_stroke = merged.strokes.last();
+        let last_splice = last_stroke.and_then(|stroke| stroke.splices.first());
+        let end = last_splice.map(|splice| splice.at.q0 + splice.count());
+
+        for stroke in merged.strokes {
+            let sent_count = self.flights.stroke_count(id);
+            projection::add(node, id, stroke.splices, stroke.joining.group, sent_count)
+                .expect("a merged stroke fits its writable buffer");
+            self.mark_late(node, id);
+        }
+        self.add_conflicts(node, id, &merged.conflicts);
+        end
+    }
+
+    /// Ends a draft, and returns its unlogged steps.
+    fn end_draft(&mut self, node: &mut Node, id: BufferId) -> Option<(Target, Patch)> {
+        let mut draft = node.drafts.remove(id)?;
+
+        // The daemon has these steps, although their entries are not here.
+        if let Some(proposal) = self.flights.accepted(id) {
+            draft.promote(Stage::Proposed(proposal), Stage::Settled, ALL_STEPS);
+        }
+        self.flights.abandon(id);
+        self.late.remove(&id);
+
+        let separated = draft.separate();
+        self.recoveries
+            .add_text(&node.state, &draft.target, separated.erased);
+        Some((draft.target, separated.patch))
     }
 }
 
-fn is_late(node: &Node, id: BufferId) -> bool {
-    node.drafts.all.get(&id).is_some_and(Draft::is_late)
-}
+/// Text for `+Recovered`.
+impl Delivery {
+    /// Sends the unlogged steps of a draft to `+Recovered`.
+    pub(super) fn give_up(&mut self, node: &mut Node, id: BufferId) {
+        if let Some((target, patch)) = self.end_draft(node, id) {
+            self.recoveries.add_patch(&node.state, &target, &patch);
+        }
+    }
 
-/// Returns whether a draft's file was opened again, and has yet to reach this client.
-fn awaits_text(node: &Node, id: BufferId) -> bool {
-    let draft = node.drafts.all.get(&id);
-    let home = draft.and_then(|it| it.target.find(&node.state));
-    home.is_some_and(|home| node.state.awaits_text(home))
-}
+    /// Sends the rejected text that a buffer's draft lacks to `+Recovered`.
+    pub(super) fn recover_unrecorded(&mut self, node: &Node, id: BufferId) {
+        if let Some((target, texts)) = self.unrecorded.take(id) {
+            for text in texts.into_values() {
+                self.recoveries.add_text(&node.state, &target, text);
+            }
+        }
+    }
 
-fn may_append(node: &Node, id: BufferId) -> bool {
-    // If a buffer has lost its windows, only a proposal makes the layout's leader open one.
-    let is_tag = node
-        .state
-        .buffer(id)
-        .is_some_and(|it| it.kind() == BufferKind::Tag);
-    node.leads(Shard::Buffer(id)) && (is_tag || node.state.windows_of(id).next().is_some())
-}
-
-/// Returns whether a draft waits for its buffer's lease, which the client's owner must request.
-pub(super) fn awaits_lease(node: &Node, id: BufferId) -> bool {
-    !is_late(node, id) && needs_lease(node, id)
-}
-
-/// Returns whether a UI should take a buffer's lease to edit it, and not propose.
-pub(in crate::replica) fn needs_lease(node: &Node, id: BufferId) -> bool {
-    let holder = node.log.lease(Shard::Buffer(id)).unwrap_or_default().holder;
-    let leader = node.state.meta().attachments.get(&holder);
-    let is_tool = leader.is_some_and(|leader| leader.kind != AttachmentKind::Ui);
-    if super::sharing::is_sharing(node) {
-        // Only a tag's leader can tell the user's edits to the name from the editor's own.
-        is_tool || sharing::tie(&node.state, Shard::Buffer(id)) == Tie::Tag
-    } else {
-        is_tool && node.leads(Shard::Layout)
+    fn add_conflicts(&mut self, node: &Node, id: BufferId, conflicts: &[Conflict]) {
+        if !conflicts.is_empty()
+            && let Some(target) = Target::of(&node.state, id)
+        {
+            // It would be untrue to announce that all of the late text is in the buffer.
+            self.late.remove(&id);
+            self.recoveries
+                .add_conflicts(&node.state, &target, conflicts);
+        }
     }
 }

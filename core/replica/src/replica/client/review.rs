@@ -160,12 +160,11 @@ impl Review<'_> {
             }
         }
         if is_set_back {
-            self.delivery.flights.remove(&id);
+            self.delivery.flights.abandon(id);
             // This keeps the old text on the screen. It fails for a closed buffer, which has none.
             projection::begin(self.old, id).ok();
         }
-        let is_stranded =
-            self.old.state.buffer(id).is_none() && !self.delivery.flights.contains_key(&id);
+        let is_stranded = self.old.state.buffer(id).is_none() && !self.delivery.flights.has(id);
         (is_set_back || is_stranded).then_some(setback)
     }
 
@@ -198,9 +197,9 @@ impl Review<'_> {
             Stage::Arrived(proposal) | Stage::Proposed(proposal) if has_restarted => {
                 self.fate_after_restart(id, proposal)
             }
-            Stage::Proposed(_) if self.has_expired() => match self.delivery.flights.get(&id) {
-                Some(flight) if flight.is_accepted => Fate::Unchanged,
-                _ => Fate::Doubtful,
+            Stage::Proposed(_) if self.has_expired() => match self.delivery.flights.accepted(id) {
+                Some(_) => Fate::Unchanged,
+                None => Fate::Doubtful,
             },
             Stage::Arrived(_) => present,
             Stage::Proposed(_) => Fate::Unchanged,
