@@ -1,7 +1,7 @@
 //! Edit, and the commands that are short Edit scripts: pipes and `Get FILE`.
 //!
-//! A script runs as jobs on drafts, which are copies of the buffers, so the user can keep typing.
-//! The drafts are committed as one undo step at the end, or earlier if the host needs to see them.
+//! A script runs as jobs on copies of the buffers, so the user can keep typing. Its changes are
+//! staged, and committed as one undo step at the end, or earlier if the host needs to see them.
 
 mod commit;
 mod print;
@@ -206,9 +206,9 @@ fn computed(cx: &mut Context<'_>, script: &mut Script, result: Result<(), Comman
         script.is_truncated |= output.is_truncated;
     }
     if let Err(CommandError::FileHasChanges(names)) = &result {
-        for (file, draft) in script.files.iter().zip(&script.drafts) {
+        for (file, staged) in script.files.iter().zip(&script.staged) {
             if file.is_modified && names.split('\n').any(|name| name == one_line(&file.name)) {
-                cx.runtime.warn_once(draft.buffer, draft.base);
+                cx.runtime.warn_once(staged.buffer, staged.base);
             }
         }
     }
@@ -269,8 +269,7 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         if let Some(shard) = commit::missing_lease(cx, script) {
             return Ok(Next::Lease(shard));
         }
-        let is_proposed = commit::commit(cx, script)?;
-        if is_proposed {
+        if commit::commit(cx, script)? == commit::Committed::Proposed {
             return Ok(Next::Replies);
         }
     }
@@ -296,14 +295,14 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
     if !is_computed {
         return Ok(Next::Compute);
     }
-    if let Some(draft) = script.current.map(|index| &script.drafts[index])
+    if let Some(staged) = script.current.map(|index| &script.staged[index])
         && script.printed.len() > 1
         && !script.is_rebased
-        && commit::may_select(cx, draft.view)
+        && commit::may_select(cx, staged.view)
     {
         cx.emit(Effect::SelectEach {
-            view: draft.view,
-            version: draft.base,
+            view: staged.view,
+            version: staged.base,
             spans: mem::take(&mut script.printed),
         });
     }
@@ -350,7 +349,7 @@ fn await_tool(
 fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
     match source {
         Source::Shell { command, input } => {
-            let input = input.map(|(file, at)| script.drafts[file].input(at));
+            let input = input.map(|(file, at)| script.staged[file].input(at));
             let variables = script.variables.clone();
             shell::capture(cx, &command, input, variables, |cx, reply| {
                 fetched(cx, script, reply)

@@ -42,14 +42,14 @@ fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result 
             } else {
                 Direction::Forth
             };
-            let view = script.drafts[file].view;
+            let view = script.staged[file].view;
             history::step(cx, view, direction, count.unsigned_abs())
         }
         Request::Open { names } => open_names(cx, script, &names),
-        Request::Switch { file } => cx.focus(script.drafts[file].view, 1),
+        Request::Switch { file } => cx.focus(script.staged[file].view, 1),
         Request::Close { file } => {
             check_discardable(script, file)?;
-            windows::close(cx, cx.env.window(script.drafts[file].view)?)
+            windows::close(cx, cx.env.window(script.staged[file].view)?)
         }
         Request::Reload { file, name } => reload(cx, script, file, &name),
         Request::Write { file, at, name } => write(cx, script, file, at, &name),
@@ -69,7 +69,7 @@ fn check_discardable(script: &Script, file: usize) -> Result {
 
 fn open_names(cx: &mut Context<'_>, script: &Script, names: &str) -> Result {
     cx.env.require_lead()?;
-    let view = script.current.map(|file| script.drafts[file].view);
+    let view = script.current.map(|file| script.staged[file].view);
     let placement = view.and_then(ViewId::window).map(Placement::Below);
     let Some(command) = names.strip_prefix('<') else {
         return open::open_each(cx, names, placement);
@@ -93,17 +93,17 @@ fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
     if own.is_empty() {
         return Err(Error::logged("the buffer has no file name; use e FILE"));
     }
-    files::reload(cx, script.drafts[file].buffer)
+    files::reload(cx, script.staged[file].buffer)
 }
 
 fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &str) -> Result {
-    let (file, draft) = (&script.files[index], &script.drafts[index]);
+    let (file, staged) = (&script.files[index], &script.staged[index]);
     let path = absolute(cx, name);
     let is_own = name.is_empty() || path == file.name;
-    if !is_own && cx.env.terminal(draft.view).is_some() {
+    if !is_own && cx.env.terminal(staged.view).is_some() {
         // Put needs a lease, and a terminal has none.
         let command = format!("set -C; cat >{}", apex_replica::text::name::quote(&path));
-        let input = Some(draft.input(at));
+        let input = Some(staged.input(at));
         return shell::capture(
             cx,
             &command,
@@ -116,7 +116,7 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
         );
     }
     if at.q0 <= file.text.content_start() && at.q1 == file.text.len() {
-        return files::put_window(cx, draft.view, if is_own { "" } else { &path }, false);
+        return files::put_window(cx, staged.view, if is_own { "" } else { &path }, false);
     }
     if script.is_rebased {
         return Err(Error::logged(
@@ -129,7 +129,7 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
             file.name
         )));
     }
-    let (buffer, version) = (draft.buffer, draft.base);
+    let (buffer, version) = (staged.buffer, staged.base);
     let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
     cx.request(|request| ClientMessage::FileWrite {
         request,
@@ -142,9 +142,9 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
 }
 
 fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
-    let buffer = script.drafts[file].buffer;
+    let buffer = script.staged[file].buffer;
     let name = absolute(cx, name);
-    if cx.env.terminal(script.drafts[file].view).is_some() {
+    if cx.env.terminal(script.staged[file].view).is_some() {
         return Err(Error::read_only());
     }
     if cx.env.name(buffer) == name {

@@ -30,7 +30,7 @@ use crate::sam::{Command, CommandError, File, Memory, Options, Outcome, Print, R
 pub(super) type Again = Box<dyn FnOnce(&mut Context<'_>) -> Result + Send>;
 
 /// A script's uncommitted changes to one buffer. The resulting text is in a [`File`].
-pub(super) struct Draft {
+pub(super) struct Staged {
     pub(super) buffer: BufferId,
     pub(super) view: ViewId,
     /// The version that `splices` and `dot` refer to.
@@ -44,7 +44,7 @@ pub(super) struct Draft {
     ending: LineEnding,
 }
 
-impl Draft {
+impl Staged {
     fn new(cx: &Context<'_>, view: ViewId) -> Option<(File, Self)> {
         let (id, buffer) = cx.env.buffer(view).ok()?;
         let (base, dot) = (buffer.version(), cx.env.dot(view));
@@ -55,7 +55,7 @@ impl Draft {
             is_modified: buffer.is_unsaved(),
             is_warned: cx.runtime.warned.get(&id) == Some(&base),
         };
-        let draft = Self {
+        let staged = Self {
             buffer: id,
             view,
             base,
@@ -67,7 +67,7 @@ impl Draft {
             has_labels: labels::are_in(buffer),
             ending: LineEnding::from_setting(records::EOL.get(buffer)),
         };
-        Some((file, draft))
+        Some((file, staged))
     }
 
     /// Returns whether a snapshot has replaced the text of `base`, whose number may be used again.
@@ -92,9 +92,9 @@ pub(super) struct Script {
     pub(super) memory: Memory,
     pub(super) variables: Vec<(String, String)>,
     pub(super) warning: Option<Error>,
-    /// One file and one draft for each buffer that has a window. Terminals come last.
+    /// These have an element for each buffer that has a window. Terminals come last.
     pub(super) files: Vec<File>,
-    pub(super) drafts: Vec<Draft>,
+    pub(super) staged: Vec<Staged>,
     terminal_count: usize,
     pub(super) current: Option<usize>,
     /// The command that waits for its sources, and the text of those that have arrived.
@@ -132,17 +132,17 @@ impl Script {
                     .unwrap_or(view)
             })
             .partition(|view| cx.env.terminal(*view).is_some());
-        let (files, drafts): (Vec<_>, Vec<_>) = texts
+        let (files, staged): (Vec<_>, Vec<_>) = texts
             .iter()
             .chain(&terminals)
-            .filter_map(|view| Draft::new(cx, *view))
+            .filter_map(|view| Staged::new(cx, *view))
             .unzip();
         Self {
             commands: commands.into(),
             memory: cx.runtime.memory.clone(),
-            current: drafts.iter().position(|draft| Some(draft.view) == body),
+            current: staged.iter().position(|staged| Some(staged.view) == body),
             files,
-            drafts,
+            staged,
             terminal_count: terminals.len(),
             ..Self::default()
         }
@@ -152,12 +152,12 @@ impl Script {
     /// valid only if nobody else edited those buffers.
     pub(super) fn refresh(&mut self, cx: &Context<'_>) {
         let count = self.files.len() - self.terminal_count;
-        let copies = self.files.iter_mut().zip(&mut self.drafts);
-        for (index, (file, draft)) in copies.enumerate().take(count) {
-            let Some(fresh) = Draft::new(cx, draft.view) else {
+        let copies = self.files.iter_mut().zip(&mut self.staged);
+        for (index, (file, staged)) in copies.enumerate().take(count) {
+            let Some(fresh) = Staged::new(cx, staged.view) else {
                 continue;
             };
-            if fresh.1.base != draft.base {
+            if fresh.1.base != staged.base {
                 // The pending outcome is rebased from the old version when it is committed.
                 if self.outcome.is_some() {
                     continue;
@@ -167,14 +167,14 @@ impl Script {
                         |request| matches!(request, Request::Write { file, .. } if *file == index),
                     );
             }
-            (*file, *draft) = fresh;
+            (*file, *staged) = fresh;
         }
     }
 
     /// Puts the cursor at the end of the selection in each file with uncommitted changes.
     pub(super) fn deselect_changes(&mut self) {
-        for (file, draft) in self.files.iter_mut().zip(&self.drafts) {
-            if !draft.splices.is_empty() {
+        for (file, staged) in self.files.iter_mut().zip(&self.staged) {
+            if !staged.splices.is_empty() {
                 file.dot = Span::at(file.dot.q1);
             }
         }
@@ -182,7 +182,7 @@ impl Script {
 
     /// Runs commands until the script needs the host or has ended.
     pub(super) fn compute(&mut self, monitor: &Monitor) -> Result<(), CommandError> {
-        let endings: Vec<_> = self.drafts.iter().map(|draft| draft.ending).collect();
+        let endings: Vec<_> = self.staged.iter().map(|staged| staged.ending).collect();
         let options = Options {
             endings: Some(&endings),
             monitor: Some(monitor),
@@ -207,7 +207,7 @@ impl Script {
     }
 
     fn absorb(&mut self, outcome: Outcome, monitor: &Monitor) {
-        let is_private = |file: usize| self.drafts[file].is_private;
+        let is_private = |file: usize| self.staged[file].is_private;
         let output = print::render(
             &outcome,
             &self.files,
@@ -219,11 +219,11 @@ impl Script {
             monitor.reserve(output.text.len() as u64);
             self.output.push(output);
         }
-        let copies = self.files.iter_mut().zip(&mut self.drafts);
-        for (change, (file, draft)) in outcome.files.iter().zip(copies) {
+        let copies = self.files.iter_mut().zip(&mut self.staged);
+        for (change, (file, staged)) in outcome.files.iter().zip(copies) {
             let (mut splices, dot) = change.finish(&self.fetched);
             let count = splices.len();
-            if draft.has_labels {
+            if staged.has_labels {
                 splices.retain(|it| !labels::is_damaged_by(&file.text, it.at, &it.text));
             }
             // The command's selection counts on all of its splices.
@@ -239,11 +239,11 @@ impl Script {
             if !self.commands.is_empty() {
                 edit::apply(&mut file.text, &splices);
             }
-            (file.is_modified, file.is_warned) = (draft.is_file, false);
-            draft.splices = if draft.splices.is_empty() {
+            (file.is_modified, file.is_warned) = (staged.is_file, false);
+            staged.splices = if staged.splices.is_empty() {
                 splices
             } else {
-                edit::compose(&draft.splices, &splices)
+                edit::compose(&staged.splices, &splices)
             };
         }
         let spans = outcome.prints.iter().map(|print| match print {
@@ -283,7 +283,7 @@ impl Script {
         let Some(Source::Shell { input, .. }) = self.next_source() else {
             return false;
         };
-        input.is_some_and(|(file, _)| !self.drafts[file].splices.is_empty())
+        input.is_some_and(|(file, _)| !self.staged[file].splices.is_empty())
     }
 
     fn will_change(&self, file: usize) -> bool {
@@ -293,12 +293,12 @@ impl Script {
     }
 
     pub(super) fn changes_only_private(&self) -> bool {
-        (0..self.files.len()).all(|file| self.drafts[file].is_private || !self.will_change(file))
+        (0..self.files.len()).all(|file| self.staged[file].is_private || !self.will_change(file))
     }
 
     pub(super) fn check_read_only(&self) -> Result {
         let mut terminals = (0..self.files.len()).rev().take(self.terminal_count);
-        if terminals.any(|file| self.will_change(file) || !self.drafts[file].splices.is_empty()) {
+        if terminals.any(|file| self.will_change(file) || !self.staged[file].splices.is_empty()) {
             return Err(Error::logged(Error::read_only().message));
         }
         Ok(())
@@ -310,14 +310,14 @@ impl Script {
             return None;
         };
         let (file, _) = (*input)?;
-        Some((command.split_whitespace().next()?, self.drafts[file].view))
+        Some((command.split_whitespace().next()?, self.staged[file].view))
     }
 
     /// Returns whether somebody has edited a buffer that the pending outcome changes.
     pub(super) fn is_outdated(&self, state: &State) -> bool {
-        self.drafts.iter().enumerate().any(|(file, draft)| {
-            let buffer = state.buffer(draft.buffer);
-            self.will_change(file) && buffer.is_none_or(|it| it.version() != draft.base)
+        self.staged.iter().enumerate().any(|(file, staged)| {
+            let buffer = state.buffer(staged.buffer);
+            self.will_change(file) && buffer.is_none_or(|it| it.version() != staged.base)
         })
     }
 
@@ -333,7 +333,7 @@ impl Script {
                 && let Some(name) = command.split_whitespace().next()
                 && state.meta().tool_of(name).is_some()
             {
-                found.push((self.drafts[file].view, at, command.trim().to_owned()));
+                found.push((self.staged[file].view, at, command.trim().to_owned()));
             }
         }
         let Some((_, _, command)) = found.first() else {
