@@ -415,7 +415,7 @@ impl Router {
         let input = match self.overlays.handle(&mut cx, raw, bound)? {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(None) => {
-                self.vim.cancel();
+                self.vim.incomplete.cancel();
                 return self.route_unbound(ws, raw);
             }
             Outcome::Left(Some(input)) => input,

@@ -1,13 +1,18 @@
 //! Vim keys. The keymap turns keys into words, the grammar turns words into a command, and the
 //! command has its turn in the queue of pending input like any edit.
+//!
+//! [`Vim`] has the mode, the command that is being typed, and the results of earlier commands.
+//! `keys` brings it the router's keys, and `dispatch` runs a complete command on a `scene`.
 
 mod archive;
 mod buffers;
 mod changes;
 mod delimiters;
 mod departure;
+mod dispatch;
 pub(super) mod ex;
 pub(super) mod grammar;
+mod incomplete;
 mod insert;
 pub(super) mod keys;
 mod line_keys;
@@ -17,10 +22,12 @@ mod mode;
 mod moves;
 pub(super) mod needs;
 mod operate;
+mod pause;
 mod quickfix;
 mod recorder;
 mod registers;
 pub(super) mod scene;
+mod scrolling;
 mod selecting;
 mod spot;
 mod surround;
@@ -30,9 +37,8 @@ mod undo;
 mod window;
 
 use apex_editing::clip::{Clip, Shape};
-use apex_editing::vi::lines;
-use apex_editing::vi::motion;
-use apex_editing::vi::region::{Reach, Region};
+use apex_editing::vi::region::Reach;
+use apex_editing::vi::{lines, motion};
 use apex_replica::ids::{GroupId, ViewId};
 use apex_replica::model::state::Bookmark;
 use apex_replica::replica::anchor::Gravity;
@@ -41,46 +47,44 @@ use apex_replica::text::Span;
 use apex_replica::word::is_word;
 
 use self::archive::Archive;
-use self::grammar::{Grammar, Parsed, Situation};
+use self::dispatch::dispatch;
+use self::grammar::{Parsed, Situation};
+use self::incomplete::Incomplete;
 use self::mode::{State, Visual};
+use self::pause::Pause;
 use self::recorder::Recorder;
+use self::registers::LAST_LINE;
 use self::scene::{Memory, Next, Parts, Scene};
+use self::scrolling::Scrolling;
 use super::bindings::Keyboard;
 use super::editor::Editor;
 use super::events::Opening;
-use super::failure::{Failure, Result, miss};
+use super::failure::{Failure, Result};
 use super::input::queue::Step;
 use super::input::transcript::Letters;
 use super::overlay::stack::Overlays;
-use super::sync::awaited;
 use super::terminal::win;
-use super::windows;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
-use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
-use crate::input::vim::word::{Mode, Token, Word};
-use crate::input::vim::{notation, table};
+use crate::input::vim::command::{Act, Command, Move, Typing, Verb};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Mode, Word};
 use crate::input::{Edit, Erase, Input, Motion};
 use crate::view::{Caret, CaretShape, Modal};
 
-/// The register that holds the last command line.
-const LAST_LINE: char = ':';
-
 #[derive(Debug, Default)]
 pub(super) struct Vim {
-    grammar: Grammar,
-    /// The keys of the incomplete command, to show.
-    typed: Vec<Key>,
     state: State,
+    pub(super) incomplete: Incomplete,
+    /// Where Ctrl-O has left Insert mode for one command.
+    pause: Option<Pause>,
     memory: Memory,
+    /// How far the memory's positions have followed the session's changes.
     bookmark: Bookmark,
     pub(super) archive: Archive,
     pub(super) recorder: Recorder,
-    /// Where Ctrl-O has left Insert mode for one command.
-    pause: Option<Pause>,
-    /// Whether steps that were played have moved the cursor without scrolling to it.
-    pub(super) owes_scrolling: bool,
+    pub(super) scrolling: Scrolling,
     /// The last key in the command line or the search line, if it waits for another.
     pub(super) line_prefix: Option<LinePrefix>,
     /// The focus epoch in which Ctrl-\ was the last key for a terminal.
@@ -96,49 +100,51 @@ pub(super) enum LinePrefix {
     Digraph(u8),
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Pause {
-    /// The cursor's line, if the cursor was at its end.
-    line_end: Option<u64>,
-}
-
 /// Reading the state.
 impl Vim {
     /// Returns the layer of vim keys for the focused view, if they apply there.
     pub(super) fn keyboard(&self, ws: &Workspace) -> Option<Keyboard> {
-        ws.has_vim_keys().then_some(())?;
-        let mode = match ws.focus {
-            _ if self.grammar.awaits_character() => return Some(Keyboard::Literal),
-            None => Mode::Panel,
-            Some(view @ ViewId::Body(_)) if scene::is_panel(ws, view) || has_ended(ws, view) => {
-                Mode::Panel
-            }
-            Some(view @ ViewId::Body(_)) if !is_for_program(ws, view) => match self.state {
-                _ if self.grammar.has_operator() => Mode::Operator,
-                State::Visual(_) => Mode::Visual,
-                State::Insert(_) if ws.terminal(view).is_none() => Mode::Insert,
-                _ => Mode::Normal,
-            },
+        if !ws.has_vim_keys() {
+            return None;
+        }
+        if self.incomplete.awaits_character() {
+            return Some(Keyboard::Literal);
+        }
+
+        let view = match ws.focus {
+            Some(view @ ViewId::Body(_)) => view,
+            // A tag has no modes.
             Some(_) => return None,
+            None => return Some(Keyboard::Vim(Mode::Panel)),
         };
-        Some(Keyboard::Vim(mode))
+        if scene::is_panel(ws, view) || has_ended(ws, view) {
+            return Some(Keyboard::Vim(Mode::Panel));
+        }
+        if is_for_program(ws, view) {
+            return None;
+        }
+        Some(Keyboard::Vim(self.mode_in(ws, view)))
+    }
+
+    fn mode_in(&self, ws: &Workspace, view: ViewId) -> Mode {
+        if self.incomplete.has_operator() {
+            return Mode::Operator;
+        }
+
+        match self.state {
+            State::Visual(_) => Mode::Visual,
+            // A terminal in copy mode has nothing to type into.
+            State::Insert(_) if ws.terminal(view).is_none() => Mode::Insert,
+            State::Insert(_) | State::Normal => Mode::Normal,
+        }
     }
 
     /// Returns whether the mode is Normal, and no command has been begun.
     pub(super) const fn is_idle(&self) -> bool {
-        matches!(self.state, State::Normal) && self.grammar.is_empty() && self.pause.is_none()
+        matches!(self.state, State::Normal) && self.incomplete.is_empty() && self.pause.is_none()
     }
 
-    /// Returns the operator that waits for its motion.
-    pub(super) fn operator(&self) -> Option<Operator> {
-        self.grammar.operator()
-    }
-
-    /// Returns the count of the incomplete command.
-    pub(super) fn count(&self) -> Option<u64> {
-        self.grammar.count()
-    }
-
+    /// Returns whether printable keys are text or commands.
     pub(super) fn letters(&self, ws: &Workspace) -> Letters {
         match (ws.has_vim_keys(), self.is_inserting()) {
             (false, _) => Letters::Text,
@@ -151,18 +157,6 @@ impl Vim {
         self.state.is_insert()
     }
 
-    fn follow_files(&mut self, ws: &Workspace) {
-        let memory = &mut self.memory;
-        memory.buffers.update(ws, &mut memory.arguments.paths);
-    }
-
-    /// Notes that the files on the command line are open. None of them is the alternate file yet.
-    pub(crate) fn on_started(&mut self, ws: &Workspace) {
-        self.follow_files(ws);
-        self.memory.buffers.forget_visits();
-        self.memory.buffers.set_alternate("");
-    }
-
     /// Returns whether the steps that are playing come from a register.
     pub(super) const fn is_in_macro(&self) -> bool {
         self.memory.is_in_macro
@@ -170,11 +164,11 @@ impl Vim {
 
     /// Returns the command that breaks the line, if a step may have made it too wide.
     pub(super) fn wrapping_after(&self, ws: &Workspace, step: &Step) -> Option<Command> {
-        if self.is_pasting() {
+        if self.is_pasting() || !self.is_inserting() {
             return None;
         }
 
-        let width = self.memory.text_width.filter(|_| self.is_inserting())?;
+        let width = self.memory.text_width?;
         let is_typed = matches!(step, Step::Input(Input::Edit(Edit::Type(text))) if text != " ");
         let cx = ws.editing(ws.focused_body()?)?;
         let is_wide = |cursor: &Selection| lines::column(&cx, cursor.head) > width;
@@ -221,14 +215,6 @@ impl Vim {
         Some(edit)
     }
 
-    /// Returns whether the last key was one that chooses among completions.
-    pub(super) fn has_browsed(&self) -> bool {
-        self.typed.last().is_some_and(|key| match key.code {
-            Code::Char('n' | 'p') => key.ctrl,
-            code => matches!(code, Code::Up | Code::Down),
-        })
-    }
-
     /// Returns the position of the focused view's primary cursor.
     pub(super) fn cursor(&self, ws: &Workspace) -> Option<u64> {
         let cx = scene::context(ws, ws.focus?, &self.state).ok()?;
@@ -237,23 +223,20 @@ impl Vim {
 
     /// Returns what the focused window shows of the mode.
     pub(super) fn modal(&self, ws: &Workspace, sequence: &[Key]) -> Option<Modal> {
-        self.keyboard(ws)
-            .filter(|it| *it != Keyboard::Vim(Mode::Panel))?;
-        let (name, shape) = match &self.state {
-            State::Normal if self.pause.is_some() => ("(INSERT)", CaretShape::Block),
-            State::Normal => ("NORMAL", CaretShape::Block),
-            State::Visual(visual) if visual.shape == Shape::Lines => ("V-LINE", CaretShape::Block),
-            State::Visual(visual) if visual.shape == Shape::Block => ("V-BLOCK", CaretShape::Block),
-            State::Visual(_) => ("VISUAL", CaretShape::Block),
-            state if state.is_replace() => ("REPLACE", CaretShape::Underline),
-            State::Insert(_) if self.is_pasting() => ("INSERT (paste)", CaretShape::Bar),
-            State::Insert(_) => ("INSERT", CaretShape::Bar),
-        };
-        let is_waiting = self.grammar.has_operator() || self.grammar.awaits_character();
-        let typed = if self.grammar.is_empty() {
+        if self.keyboard(ws)? == Keyboard::Vim(Mode::Panel) {
+            return None;
+        }
+
+        let (name, mut shape) = self.name_and_caret();
+        if self.incomplete.has_operator() || self.incomplete.awaits_character() {
+            shape = CaretShape::Underline;
+        }
+
+        // Until the keymap has a whole word, only it knows that the keys are waiting.
+        let typed = if self.incomplete.is_empty() {
             sequence
         } else {
-            &self.typed
+            self.incomplete.keys()
         };
         Some(Modal {
             view: ws.focus?,
@@ -261,13 +244,22 @@ impl Vim {
             typed: notation::label(typed),
             caret: Caret {
                 at: self.cursor(ws)?,
-                shape: if is_waiting {
-                    CaretShape::Underline
-                } else {
-                    shape
-                },
+                shape,
             },
         })
+    }
+
+    fn name_and_caret(&self) -> (&'static str, CaretShape) {
+        match &self.state {
+            State::Normal if self.pause.is_some() => ("(INSERT)", CaretShape::Block),
+            State::Normal => ("NORMAL", CaretShape::Block),
+            State::Visual(visual) if visual.shape == Shape::Lines => ("V-LINE", CaretShape::Block),
+            State::Visual(visual) if visual.shape == Shape::Block => ("V-BLOCK", CaretShape::Block),
+            State::Visual(_) => ("VISUAL", CaretShape::Block),
+            State::Insert(_) if self.is_replacing() => ("REPLACE", CaretShape::Underline),
+            State::Insert(_) if self.is_pasting() => ("INSERT (paste)", CaretShape::Bar),
+            State::Insert(_) => ("INSERT", CaretShape::Bar),
+        }
     }
 
     /// Returns the text for the status while edits would be refused after a failed jump.
@@ -299,70 +291,46 @@ impl Vim {
 impl Vim {
     pub(super) fn feed(&mut self, word: Word) -> Parsed {
         if self.has_long_form() {
-            self.typed.clear();
+            self.incomplete.clear_keys();
             return Parsed::Incomplete;
         }
+
         let situation = Situation {
             is_visual: self.state.visual().is_some(),
             is_recording: self.recorder.register().is_some(),
         };
-        self.grammar.feed(word, situation)
-    }
-
-    /// Returns the message for a command that apex lacks, as far as it has been typed.
-    pub(super) fn refusal(&self) -> String {
-        format!("{} is not supported", notation::label(&self.typed))
-    }
-
-    /// Returns the failure for keys that are no command. Those that cancel one need no message.
-    fn rejection(&self) -> Failure {
-        let cancels = |key: &Key| key.code == Code::Esc || key.is_ctrl('c') || key.is_ctrl('[');
-        let keys = notation::label(&self.typed);
-        if self.typed.last().is_none_or(cancels) || keys == r"<C-\><C-n>" {
-            return Failure::Evident;
-        }
-        Failure::Miss(format!("{keys} is not bound"))
+        self.incomplete.feed(word, situation)
     }
 
     /// Returns the command that goes back to Insert mode, if Ctrl-O has left it for Normal mode.
     pub(super) fn end_pause(&mut self) -> Option<Command> {
-        let pause = self.pause.take_if(|_| self.state.visual().is_none())?;
-        Some(Act::InInsert(Typing::Resume(pause.line_end)).into())
-    }
-
-    pub(super) const fn is_refusing(&self) -> bool {
-        self.grammar.is_refusing()
-    }
-
-    /// Drops the incomplete command, and returns its count.
-    pub(super) fn cancel(&mut self) -> Option<u64> {
-        self.grammar.reset()
+        take_pause(&mut self.pause, &self.state).map(Pause::resumption)
     }
 
     /// Notes a key before the keymap has it. `is_first` is whether it starts a sequence.
     pub(super) fn on_key(&mut self, ws: &Workspace, key: Key, is_first: bool) {
-        self.typed.push(key);
-        if is_first && self.grammar.is_empty() && !self.has_long_form() {
-            self.typed.drain(..self.typed.len() - 1);
+        self.incomplete.push_key(key);
+        let begins_command = is_first && self.incomplete.is_empty() && !self.has_long_form();
+        if begins_command {
+            self.incomplete.drop_earlier_keys();
         }
+
         if self.is_inserting() {
             self.memory.departures.stay();
         } else {
-            self.memory.departures.on_keys(ws, &self.typed);
+            self.memory.departures.on_keys(ws, self.incomplete.keys());
         }
     }
 
     fn has_long_form(&self) -> bool {
-        let typed = self.typed.iter().map(|key| key.text());
-        let is_typed = |keys: &&str| keys.chars().map(Some).eq(typed.clone());
-        self.is_idle() && table::LONG_FORMS.iter().any(is_typed)
+        self.is_idle() && self.incomplete.is_long_form()
     }
 
     /// Notes a key or a click that is not for vim keys.
     pub(super) fn on_other_input(&mut self) {
         self.memory.departures.stay();
         if self.is_idle() {
-            self.typed.clear();
+            self.incomplete.clear_keys();
         }
     }
 
@@ -374,39 +342,26 @@ impl Vim {
             _ => None,
         };
         let character = text.and_then(|text| text.chars().next());
-        if self.grammar.awaits_character() {
-            return Some(match character {
-                Some(c) => self.grammar.feed_character(c),
-                None => self.feed(Word::Unknown),
-            });
+
+        if let Some(parsed) = self.continue_command(input, character) {
+            return Some(parsed);
         }
-        // A key that is not a motion cancels the operator, and does nothing else.
-        let is_key = !input.is_pointer() && !matches!(input, Input::Edit(Edit::Insert(_)));
-        if self.grammar.has_operator() && is_key {
-            return Some(self.feed(Word::Unknown));
-        }
-        // A list has its own keys for these, and a count applies to them too.
-        if let Input::Edit(Edit::Move(way @ (Motion::Up | Motion::Down))) = input
-            && self.count().is_some()
-        {
-            let to = if *way == Motion::Up {
-                motion::UP
-            } else {
-                motion::DOWN
-            };
-            return Some(self.feed(Word::Move(Move::Text(to))));
-        }
-        if let Some(number) = self.grammar.reset()
+
+        // Any other input ends the command. Only the alternate file's key has a use for its count.
+        if let Some(number) = self.incomplete.cancel()
             && *input == Input::action("previous-file")
         {
-            return Some(Parsed::Complete(
-                Verb::Ex(format!("buffer {number}")).into(),
-            ));
+            let command = Verb::Ex(format!("buffer {number}")).into();
+            return Some(Parsed::Complete(command));
         }
-        self.state.is_replace().then_some(())?;
-        let typing = match input {
-            Input::Edit(Edit::Erase(Erase::Char)) => Typing::Restore,
-            _ => character.map(|_| Typing::Overwrite)?,
+
+        if !self.is_replacing() {
+            return None;
+        }
+        let typing = match (input, character) {
+            (Input::Edit(Edit::Erase(Erase::Char)), _) => Typing::Restore,
+            (_, Some(_)) => Typing::Overwrite,
+            (_, None) => return None,
         };
         Some(Parsed::Complete(Command {
             character,
@@ -414,26 +369,61 @@ impl Vim {
         }))
     }
 
+    /// Gives an ordinary input to the incomplete command, if that takes it.
+    fn continue_command(&mut self, input: &Input, character: Option<char>) -> Option<Parsed> {
+        if self.incomplete.awaits_character() {
+            return Some(match character {
+                Some(character) => self.incomplete.feed_character(character),
+                None => self.feed(Word::Unknown),
+            });
+        }
+
+        // A key that is not a motion cancels the operator, and does nothing else.
+        let is_key = !input.is_pointer() && !matches!(input, Input::Edit(Edit::Insert(_)));
+        if self.incomplete.has_operator() && is_key {
+            return Some(self.feed(Word::Unknown));
+        }
+
+        // A list has its own keys for these, and a count applies to them too.
+        let to = match input {
+            Input::Edit(Edit::Move(Motion::Up)) => motion::UP,
+            Input::Edit(Edit::Move(Motion::Down)) => motion::DOWN,
+            _ => return None,
+        };
+        let has_count = self.incomplete.count().is_some();
+        has_count.then(|| self.feed(Word::Move(Move::Text(to))))
+    }
+
     /// Notes an ordinary input in Insert mode. Typing becomes part of the last change, and moving
     /// the cursor begins another.
     pub(super) fn on_step(&mut self, parts: Parts<'_>, step: &Step) {
         let view = parts.ws.command_view();
-        let Some(insertion) = self.state.insertion().filter(|it| !it.is_repeating) else {
+        let Some(insertion) = self.state.insertion() else {
             return;
         };
-        match step {
-            _ if !matches!(view, ViewId::Body(_)) || is_for_program(parts.ws, view) => {}
-            _ if step.changes_text() => insertion.steps.push(step.clone()),
-            Step::Input(Input::Edit(_) | Input::Mouse(_) | Input::Control(_)) => {
-                let is_replacing = insertion.overwritten.is_some();
-                let mut done = std::mem::take(insertion);
-                let afterwards = std::mem::take(&mut done.afterwards);
-                let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
-                let end = scene.ws.dot(view).q1;
-                insert::remember(&mut scene, done, end);
-                insert::resume(&mut scene, is_replacing).afterwards = afterwards.after_moving();
-            }
-            _ => {}
+        let is_in_text = matches!(view, ViewId::Body(_)) && !is_for_program(parts.ws, view);
+        if insertion.is_repeating || !is_in_text {
+            return;
+        }
+
+        if step.changes_text() {
+            insertion.steps.push(step.clone());
+            return;
+        }
+
+        let may_move_cursor = matches!(
+            step,
+            Step::Input(Input::Edit(_) | Input::Mouse(_) | Input::Control(_))
+        );
+        if may_move_cursor {
+            let is_replacing = insertion.overwritten.is_some();
+            let mut done = std::mem::take(insertion);
+            let afterwards = std::mem::take(&mut done.afterwards);
+
+            let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
+            let end = scene.ws.dot(view).q1;
+            insert::remember(&mut scene, done, end);
+            insert::resume(&mut scene, is_replacing).afterwards = afterwards.after_moving();
         }
     }
 
@@ -461,9 +451,21 @@ impl Vim {
 /// Following the session.
 impl Vim {
     pub(super) fn set_arguments(&mut self, opening: &Opening) {
-        self.memory.arguments.paths = opening.files.iter().map(|it| it.path.clone()).collect();
+        self.memory.arguments.paths = opening.files.iter().map(|file| file.path.clone()).collect();
         self.memory.arguments.is_private = opening.is_private;
         self.memory.buffers.add(&self.memory.arguments.paths);
+    }
+
+    fn follow_files(&mut self, ws: &Workspace) {
+        let memory = &mut self.memory;
+        memory.buffers.update(ws, &mut memory.arguments.paths);
+    }
+
+    /// Notes that the files on the command line are open. None of them is the alternate file yet.
+    pub(crate) fn on_started(&mut self, ws: &Workspace) {
+        self.follow_files(ws);
+        self.memory.buffers.forget_visits();
+        self.memory.buffers.set_alternate("");
     }
 
     /// Notes where the next [`Move::ByTool`] goes.
@@ -487,46 +489,69 @@ impl Vim {
     /// Follows changes to the text, and to the selections and the focus that no command has made.
     pub(super) fn update(&mut self, ws: &mut Workspace, editor: &mut Editor) {
         if !ws.has_vim_keys() {
-            if !self.is_idle() {
-                self.state = State::Normal;
-                self.grammar = Grammar::default();
-                self.pause = None;
-                editor.release_undo_step();
-            }
-            self.memory.departures.acknowledge();
+            self.switch_off(editor);
             return;
         }
-        let known = self
-            .memory
-            .marks
-            .buffers()
-            .chain(self.memory.changes.buffers());
+
+        self.follow_changes(ws);
+        self.follow_privacy(ws);
+        self.follow_selection(ws);
+    }
+
+    /// Leaves nothing half done while the user has other keys.
+    fn switch_off(&mut self, editor: &mut Editor) {
+        if !self.is_idle() {
+            self.state = State::Normal;
+            self.incomplete.cancel();
+            self.pause = None;
+            editor.release_undo_step();
+        }
+        self.memory.departures.acknowledge();
+    }
+
+    /// Moves the remembered positions with their text, and forgets those of closed buffers.
+    fn follow_changes(&mut self, ws: &mut Workspace) {
+        let memory = &mut self.memory;
+        let known = memory.marks.buffers().chain(memory.changes.buffers());
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
-        self.memory.marks.update(ws, &changed);
-        self.memory.tabs.update(ws);
-        self.memory.departures.update(ws);
-        for list in self.memory.lists() {
+
+        memory.marks.update(ws, &changed);
+        memory.tabs.update(ws);
+        memory.departures.update(ws);
+        for list in memory.lists() {
             list.update(ws, &changed);
         }
         self.follow_files(ws);
-        for id in changed
-            .into_iter()
-            .filter(|id| ws.state().buffer(*id).is_none())
-        {
-            self.memory.changes.forget(id);
-        }
-        // A macro can hold what was typed in any view since its recording began.
-        let registers = &mut self.memory.registers;
-        registers.is_transient &= self.recorder.register().is_some();
-        registers.is_transient |= scene::is_transient(ws, ws.command_view());
-        registers.source = ws.state().buffer_of(ws.command_view());
-        if let State::Visual(visual) = &mut self.state {
-            let has_text = visual.update(ws);
-            if ws.focus != Some(visual.view) {
-                self.state = State::Normal;
-            } else if !has_text || !visual.is_shown(ws) {
-                self.state = Visual::adopt(ws, visual.view).map_or(State::Normal, State::Visual);
+
+        for id in changed {
+            if ws.state().buffer(id).is_none() {
+                self.memory.changes.forget(id);
             }
+        }
+    }
+
+    /// Tells the registers where their next text comes from, and whether it may be stored.
+    fn follow_privacy(&mut self, ws: &Workspace) {
+        let view = ws.command_view();
+        let registers = &mut self.memory.registers;
+
+        // A macro can hold what was typed in any view since its recording began.
+        let has_recorded_transient = registers.is_transient && self.recorder.register().is_some();
+        registers.is_transient = has_recorded_transient || scene::is_transient(ws, view);
+        registers.source = ws.state().buffer_of(view);
+    }
+
+    /// Ends Visual mode or takes up the view's selection, if something else has changed that.
+    fn follow_selection(&mut self, ws: &mut Workspace) {
+        let State::Visual(visual) = &mut self.state else {
+            return;
+        };
+
+        let has_text = visual.update(ws);
+        if ws.focus != Some(visual.view) {
+            self.state = State::Normal;
+        } else if !has_text || !visual.is_shown(ws) {
+            self.state = Visual::adopt(ws, visual.view).map_or(State::Normal, State::Visual);
         }
     }
 
@@ -559,12 +584,18 @@ impl Vim {
         self.memory.names = None;
         self.memory.is_in_macro = false;
         self.follow_files(ws);
+
         if let Some((view, cursor)) = self.memory.before_read.take() {
             ws.set_dot(view, Span::at(cursor.get(ws.node())));
         }
-        std::mem::take(&mut self.owes_scrolling).then(|| self.cursor(ws))?
+
+        if !self.scrolling.take() {
+            return None;
+        }
+        self.cursor(ws)
     }
 
+    /// Drops the count of the command that began the typing.
     pub(super) const fn stop_repeating(&mut self) {
         if let Some(insertion) = self.state.insertion() {
             insertion.repeat_count = 0;
@@ -574,263 +605,96 @@ impl Vim {
 
 /// Running commands.
 impl Vim {
+    /// Runs a complete command, and returns what is to follow it.
     pub(super) fn run(
         &mut self,
-        parts: Parts<'_>,
+        mut parts: Parts<'_>,
         view: ViewId,
         command: &Command,
     ) -> Result<Next> {
+        self.end_earlier_work(&mut parts, command);
+        let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
+
+        // A command is one undo step, together with any typing that it begins.
+        if !scene.state.is_insert() {
+            scene.editor.hold_undo_step(scene.ws);
+        }
+
+        // Motions need the present folds, and some need the present window.
+        scene.ws.follow_decorations();
+        self.scrolling.before(&mut scene, command)?;
+
+        // Only the command line that `!` has opened completes that operator.
+        if !matches!(command.verb, Verb::Ex(_)) {
+            scene.memory.filter = None;
+        }
+
+        let adapted = match self.pause {
+            Some(_) => pause::put_and_advance(&scene, command),
+            None => None,
+        };
+        let next = dispatch(
+            &mut scene,
+            &mut self.recorder,
+            adapted.as_ref().unwrap_or(command),
+        );
+
+        // After Ctrl-O, or in its turn among pending edits, the router does not see the failure.
+        let has_failed = !matches!(next, Ok(_) | Err(Failure::NeedsLead));
+        if has_failed && !scene.memory.is_in_macro {
+            scene.memory.departures.on_failure(scene.ws);
+        }
+
+        let is_inserting = scene.state.is_insert();
+        let begins_pause = command.verb == Verb::Act(Act::InInsert(Typing::Pause)) && !is_inserting;
+        let goes_on_in_prompt = matches!(next, Ok(Next::Prompt(_)));
+        if begins_pause {
+            self.pause = Some(Pause::at_cursor(&scene)?);
+        } else if !goes_on_in_prompt && let Some(pause) = take_pause(&mut self.pause, scene.state) {
+            // The one command may itself have chosen a mode.
+            let is_escape = command.verb == Verb::Act(Act::Escape);
+            if !is_inserting && !is_escape {
+                scene.editor.release_undo_step();
+                return Ok(pause.resume_after(next));
+            }
+        }
+
+        if !is_inserting {
+            scene.editor.release_undo_step();
+        }
+        self.scrolling.after(&mut scene, command)?;
+        next
+    }
+
+    /// Forgets the steps of earlier commands that this one does not continue.
+    fn end_earlier_work(&mut self, parts: &mut Parts<'_>, command: &Command) {
         self.memory.before_read = None;
+
+        // `:cdo` has run out of locations. `:cnext` goes on from the last that it visited.
         if command.verb == Verb::Act(Act::AtLocation)
             && !parts.is_at_location
             && let Some((list, row)) = self.memory.tour.take().and_then(|tour| tour.row)
         {
             parts.ws.set_dot(list, row);
         }
-        let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
-        let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
-        if !scene.state.is_insert() {
-            scene.editor.hold_undo_step(scene.ws);
-        }
-        scene.ws.follow_decorations();
-        if self.owes_scrolling && command.needs_window() {
-            let q = scene.cursor()?;
-            reveal(scene.ws, view, q, Reveal::Cursor);
-        }
-        if !matches!(command.verb, Verb::Ex(_)) {
-            scene.memory.filter = None;
-        }
-        let advancing = self.pause.and_then(|_| put_and_advance(&scene, command));
-        let next = dispatch(
-            &mut scene,
-            &mut self.recorder,
-            advancing.as_ref().unwrap_or(command),
-        );
-        // After Ctrl-O, or in its turn among pending edits, the router does not see the failure.
-        let has_failed = !matches!(next, Ok(_) | Err(Failure::NeedsLead));
-        if has_failed && !scene.memory.is_in_macro {
-            scene.memory.departures.on_failure(scene.ws);
-        }
-        if is_pausing && !scene.state.is_insert() {
-            let q = scene.ws.dot(view).q0;
-            let text = scene.cx()?.text().clone();
-            let line_end = (lines::around(&text, q).q1 == q).then(|| lines::number(&text, q));
-            self.pause = Some(Pause { line_end });
-        } else if !matches!(next, Ok(Next::Prompt(_)))
-            && let Some(pause) = self.pause.take_if(|_| scene.state.visual().is_none())
-            && !scene.state.is_insert()
-            && command.verb != Verb::Act(Act::Escape)
-        {
-            let resume = Step::from(Command::from(Act::InInsert(Typing::Resume(pause.line_end))));
-            scene.editor.release_undo_step();
-            let steps = match next {
-                Ok(Next::Play(steps)) => steps,
-                _ => Vec::new(),
-            };
-            return Ok(Next::Play([steps, vec![Step::Barrier, resume]].concat()));
-        }
-        if !scene.state.is_insert() {
-            scene.editor.release_undo_step();
-        }
-        let is_scrolling = matches!(
-            command.verb,
-            Verb::Move(Move::Scroll(..)) | Verb::Act(Act::Align(_))
-        );
-        self.owes_scrolling =
-            scene.is_playing && !is_scrolling && (self.owes_scrolling || moves_cursor(command));
-        if !is_scrolling && !scene.is_playing && moves_cursor(command) {
-            let how = if command.is_jump() {
-                Reveal::Quarter
-            } else {
-                Reveal::Cursor
-            };
-            let q = scene.cursor()?;
-            reveal(scene.ws, view, q, how);
-        }
-        next
     }
 }
 
-/// Returns a put of characters as it acts after Ctrl-O, where typing goes on after them.
-fn put_and_advance(scene: &Scene<'_>, command: &Command) -> Option<Command> {
-    let Verb::Operate(Operator::Put { side, .. }, target) = command.verb else {
+/// Ends the pause of Ctrl-O, unless its one command is still selecting in Visual mode.
+fn take_pause(pause: &mut Option<Pause>, state: &State) -> Option<Pause> {
+    if state.visual().is_some() {
         return None;
-    };
-    let clip = scene.register(command.source()?).ok()?;
-    let put = Operator::Put {
-        side,
-        advances: true,
-    };
-    (clip.shape() == Shape::Characters).then(|| Command {
-        verb: Verb::Operate(put, target),
-        ..command.clone()
-    })
-}
-
-fn moves_cursor(command: &Command) -> bool {
-    !matches!(
-        command.verb,
-        Verb::Act(Act::CommandLine | Act::Record | Act::Describe | Act::SetMark | Act::History(_))
-    )
+    }
+    pause.take()
 }
 
 /// Returns whether a view shows a terminal whose program has exited, outside copy mode.
 fn has_ended(ws: &Workspace, view: ViewId) -> bool {
-    ws.copying != Some(view) && ws.terminal(view).is_some_and(|(_, it)| !it.is_running())
+    let terminal = ws.terminal(view);
+    ws.copying != Some(view) && terminal.is_some_and(|(_, terminal)| !terminal.is_running())
 }
 
 /// Returns whether the keys in a view go to a program.
 fn is_for_program(ws: &Workspace, view: ViewId) -> bool {
     ws.terminal(view).is_some() && ws.copying != Some(view) || win::has_program(ws, view)
-}
-
-fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -> Result<Next> {
-    let character = command.character.ok_or(Failure::Evident);
-    let count = command.count.unwrap_or(1);
-    match command.verb {
-        Verb::Move(to) => return moves::go(scene, to, command),
-        Verb::Operate(operator, target) => return operate::run(scene, (operator, target), command),
-        Verb::Ex(ref line) => return scene.leave_visual().and_then(|()| ex::run(scene, line)),
-        Verb::Select(object) => moves::select(scene, object, count)?,
-        Verb::Act(Act::InInsert(typing)) => return insert::run(scene, typing, command),
-        Verb::Act(Act::NextMarkedLine) => return ex::next_marked_line(scene),
-        Verb::Capture(ref line, input) => return Ok(Next::Capture(line.clone(), input)),
-        Verb::Act(Act::AtLocation) => return Ok(ex::at_location(scene)),
-        Verb::Act(Act::FindFile(jump)) => return ex::find_file(scene, jump),
-        Verb::Act(Act::ShowFile(jump)) => return ex::show_file(scene, jump),
-        Verb::Act(Act::Tab(way)) => return ex::tab_key(way, command.count),
-        Verb::Act(Act::ListMatches) => return ex::list_matches(scene),
-        Verb::Act(Act::ShowLocation) => return Ok(ex::show_location(scene)),
-        Verb::Act(Act::Miss(message)) => return miss(message),
-        Verb::Open(ref path, arrival) => return ex::open(scene, path, arrival),
-        Verb::Act(Act::Arrive(arrival)) => ex::arrive(scene, arrival)?,
-        Verb::Act(Act::AfterRead {
-            above,
-            below,
-            was_empty,
-        }) => ex::after_read(scene, above, below, was_empty)?,
-        Verb::Act(Act::TakeNames) => ex::take_names(scene),
-        Verb::Act(Act::Focus(window)) => match scene.ws.state().window(window) {
-            Some(_) => windows::show(scene.ws, window),
-            None => return miss("that window has been closed"),
-        },
-        Verb::Act(Act::RestoreLine) => match scene.memory.changes.take_line(scene.ws, scene.view) {
-            Some(plan) => scene.edit(plan)?,
-            None => return miss("there is no changed line to restore"),
-        },
-        Verb::Act(Act::History(way)) => return Ok(step(scene, way, count)),
-        Verb::Act(Act::Travel(way)) => return ex::travel(scene, way, &count.to_string()),
-        Verb::Act(Act::Repeat) => return repeat(scene, command),
-        Verb::Act(Act::Play) => return play(scene, recorder, character?, count),
-        Verb::Act(Act::CommandLine) => return prompt(scene, command.count),
-        Verb::Act(Act::Insert(entrance)) => insert::enter(scene, entrance, command)?,
-        Verb::Act(Act::Visual(shape)) => selecting::toggle(scene, shape, count)?,
-        Verb::Act(Act::Reselect) => selecting::reselect(scene)?,
-        Verb::Act(Act::SwapEnds { keeps_lines }) => selecting::swap_ends(scene, keeps_lines)?,
-        Verb::Act(Act::Escape) => selecting::escape(scene)?,
-        Verb::Act(Act::Record) => match command.character {
-            Some(name) => recorder.start(name)?,
-            None => recorder.finish(&mut scene.memory.registers)?,
-        },
-        Verb::Act(Act::SetMark) => match character? {
-            name if name.is_ascii_alphabetic() || "'`[]<>".contains(name) => {
-                scene.mark([name], [scene.cursor()?]);
-            }
-            name => return Err(format!("cannot set the mark {name}; use a letter").into()),
-        },
-        Verb::Act(Act::Align(edge)) => {
-            let q = scene.cursor()?;
-            window::align(scene.ws, scene.view, q, edge);
-        }
-        Verb::Act(Act::StartOfLine(line)) => {
-            let start = lines::content(scene.cx()?.text(), line).q0;
-            scene.go(Span::at(start).into());
-        }
-        Verb::Act(Act::Describe) => describe(scene)?,
-        Verb::Act(Act::Abort) => awaited::fail(scene.ws),
-    }
-    Ok(Next::Nothing)
-}
-
-/// Undoes or redoes `count` commands.
-fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
-    let one = Command::from(Act::History(way)).into();
-    let is_empty_step = count <= 1 && scene.memory.empty_steps.step(scene.ws, scene.view, way);
-    Next::Play(vec![match way {
-        _ if count > 1 => Step::Repeat([one].into(), count),
-        _ if is_empty_step => return Next::Nothing,
-        Way::Back => Step::Input(Input::command("Undo")),
-        Way::Forward => Step::Input(Input::command("Redo")),
-    }])
-}
-
-/// Plays the last change again, with a new count if one is given.
-fn repeat(scene: &mut Scene<'_>, command: &Command) -> Result<Next> {
-    scene.memory.destination = None;
-    let mut steps = scene.memory.last_change.clone();
-    let Some(Step::Input(Input::Vim(first))) = steps.first_mut() else {
-        return miss("there is no change to repeat");
-    };
-    if let Token::Command(first) = &mut first.0 {
-        let is_sized = matches!(first.verb, Verb::Operate(_, Target::Size(_)));
-        first.count = command.count.filter(|_| !is_sized).or(first.count);
-        if let Verb::Operate(_, Target::Motion(Move::Searched, _)) = first.verb
-            && let Some(search) = scene.memory.repeated_search.clone()
-        {
-            scene.search.return_to(search);
-        }
-        // Repeating `"1p` goes through the earlier deletions.
-        if let (Verb::Operate(Operator::Put { .. }, _), Some(number @ '1'..='8')) =
-            (&first.verb, first.register)
-        {
-            first.register = (number..).nth(1);
-        }
-    }
-    Ok(Next::Play(steps))
-}
-
-fn play(scene: &mut Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> Result<Next> {
-    let name = match name {
-        '@' => recorder
-            .last_played
-            .ok_or_else(|| Failure::Miss("no macro has been played yet".into()))?,
-        name => name.to_ascii_lowercase(),
-    };
-    let clip = scene.register(name)?;
-    recorder.last_played = Some(name);
-    scene.memory.is_in_macro = true;
-    let steps = match name {
-        LAST_LINE => [Command::from(Verb::Ex(clip.text().into())).into()].into(),
-        _ => recorder.steps(name, clip.text()),
-    };
-    Ok(Next::Play(vec![Step::Repeat(steps, count)]))
-}
-
-fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
-    if let Some(shape) = scene.state.shape() {
-        let cx = scene.cx()?;
-        let start = Region::selected(&cx, cx.selections().primary(), shape).start();
-        scene.leave_visual()?;
-        scene.go(Span::at(start).into());
-        return Ok(Next::Prompt("'<,'>".into()));
-    }
-    let range = match count {
-        None => String::new(),
-        Some(1) => ".".into(),
-        Some(count) => format!(".,.+{}", count - 1),
-    };
-    Ok(Next::Prompt(range))
-}
-
-fn describe(scene: &mut Scene<'_>) -> Result {
-    let cx = scene.cx()?;
-    let (_, buffer, _) = scene.ws.text(scene.view).ok_or(Failure::Evident)?;
-    let line = lines::number(cx.text(), cx.selections().primary().head) + 1;
-    let name = scene.ws.relative(buffer.name());
-    let count = lines::last(cx.text()) + 1;
-    let state = if buffer.is_unsaved() { ", unsaved" } else { "" };
-    scene
-        .ws
-        .info(format!("{name}: line {line} of {count}{state}"));
-    Ok(())
 }

@@ -46,7 +46,7 @@ impl Router {
         self.running.release_binding();
         if self.macros.is_playing() {
             self.overlays.assist.is_suspended = true;
-            self.editor.defers_scrolling = self.vim.owes_scrolling;
+            self.editor.defers_scrolling = self.vim.scrolling.is_owed();
             self.macros.begin_step(ws);
         }
         match step {

@@ -37,13 +37,13 @@ impl Router {
         follow::on_window_input(ws, input);
         if let Invocation::Tool { text, .. } | Invocation::Command { text, .. } = &mut invocation
             && is_motion
-            && let Some(count) = self.vim.count()
+            && let Some(count) = self.vim.incomplete.count()
         {
             *text += &format!(" {count}");
         }
         let result = self.route(ws, Some(Intent::Run(invocation)));
         if self.running.interaction.is_none() {
-            self.vim.cancel();
+            self.vim.incomplete.cancel();
         }
         Some(result)
     }

@@ -84,8 +84,8 @@ impl Keys<'_> {
                     Code::Char('n' | 'p' | 'e' | ' ' | 'i' | 'j' | 'm') if key.ctrl => false,
                     Code::Up | Code::Down | Code::Tab | Code::Enter => false,
                     // These narrow a menu that has only been opened.
-                    Code::Backspace => self.vim.has_browsed(),
-                    _ => self.vim.has_browsed() || !key.text().is_some_and(is_word),
+                    Code::Backspace => self.vim.incomplete.has_browsed(),
+                    _ => self.vim.incomplete.has_browsed() || !key.text().is_some_and(is_word),
                 };
                 accepts.then(|| vec![accept, input.clone()])
             }
@@ -137,6 +137,7 @@ impl Keys<'_> {
             Word::Counted(_)
                 if self
                     .vim
+                    .incomplete
                     .operator()
                     .is_some_and(|operator| operator != Operator::Delete) =>
             {
@@ -144,7 +145,7 @@ impl Keys<'_> {
             }
             Word::Counted(name) => {
                 let step = Step::Named(name.into());
-                let count = self.vim.cancel().unwrap_or(1);
+                let count = self.vim.incomplete.cancel().unwrap_or(1);
                 return self.play(ws, vec![Step::Repeat([step].into(), count)]);
             }
             Word::Search(way) => {
@@ -158,7 +159,7 @@ impl Keys<'_> {
             Word::Reset => {
                 self.overlays.dismiss(ws);
                 self.bindings.cancel_sequence();
-                self.vim.cancel();
+                self.vim.incomplete.cancel();
                 let act = if self.vim.is_inserting() {
                     Act::InInsert(Typing::End)
                 } else {
@@ -215,7 +216,7 @@ impl Keys<'_> {
 
     /// Drops a command whose motion will not come.
     pub(crate) fn drop_command(&mut self, ws: &mut Workspace) {
-        self.vim.cancel();
+        self.vim.incomplete.cancel();
         if let Some(resume) = self.vim.end_pause() {
             let result = self.route(ws, Token::Command(resume));
             self.gate.conclude(ws, result, true);
@@ -231,13 +232,13 @@ impl Keys<'_> {
         let failure = match parsed {
             Parsed::Complete(command) => return self.admit(ws, command),
             Parsed::Incomplete => {
-                if self.vim.is_refusing() {
-                    ws.info(format!("{}; Esc cancels", self.vim.refusal()));
+                if self.vim.incomplete.is_refusing() {
+                    ws.info(format!("{}; Esc cancels", self.vim.incomplete.refusal()));
                 }
                 return Ok(());
             }
-            Parsed::Unsupported => Failure::Miss(self.vim.refusal()),
-            Parsed::Invalid => self.vim.rejection(),
+            Parsed::Unsupported => Failure::Miss(self.vim.incomplete.refusal()),
+            Parsed::Invalid => self.vim.incomplete.rejection(),
         };
         if let Some(resume) = self.vim.end_pause() {
             self.admit(ws, resume)?;
@@ -251,7 +252,7 @@ impl Keys<'_> {
             Word::Move(Move::Searched)
         } else {
             // The keys that have opened the search were no mistake.
-            self.vim.typed.clear();
+            self.vim.incomplete.clear_keys();
             Word::Unknown
         };
         self.route_word(ws, word)
@@ -343,9 +344,14 @@ impl Keys<'_> {
         let result = departures.check(ws, edits.then_some(Harm::Edit));
         if result.is_err() && !self.macros.is_playing() {
             // These keys tell the gate whether the following ones are text.
-            self.gate
-                .queue
-                .retype(self.vim.typed.drain(..).map(Input::Key).collect());
+            self.gate.queue.retype(
+                self.vim
+                    .incomplete
+                    .take_keys()
+                    .into_iter()
+                    .map(Input::Key)
+                    .collect(),
+            );
         }
         result
     }
@@ -354,7 +360,7 @@ impl Keys<'_> {
     pub(crate) fn check_input(&mut self, ws: &Workspace, input: &Input) -> Result<bool> {
         let departures = &mut self.vim.memory.departures;
         // The argument of `f` or `m` looks like typing.
-        if !departures.has_failed() || self.vim.grammar.awaits_character() {
+        if !departures.has_failed() || self.vim.incomplete.awaits_character() {
             return Ok(false);
         }
 

@@ -11,6 +11,8 @@ use apex_replica::small_map::SmallMap;
 
 pub(super) const UNNAMED: char = '"';
 const BLACK_HOLE: char = '_';
+/// The register that holds the last command line.
+pub(super) const LAST_LINE: char = ':';
 
 #[derive(Debug, Default)]
 pub(super) struct Registers {

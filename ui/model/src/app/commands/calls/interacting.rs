@@ -31,7 +31,7 @@ impl Calls<'_> {
         };
         self.keys.bindings.tools.reading = None;
         self.running.interaction = Some(Interaction {
-            is_motion: command.is_motion(ws) || self.keys.vim.operator().is_some(),
+            is_motion: command.is_motion(ws) || self.keys.vim.incomplete.operator().is_some(),
             command,
             request: None,
             focus: ws.focus,
@@ -278,7 +278,7 @@ impl Calls<'_> {
             self.keys.drop_command(ws);
         } else if self.keys.vim.keyboard(ws) != Some(Keyboard::Literal) {
             // After its motion, `ys` still waits for the delimiters.
-            self.keys.vim.cancel();
+            self.keys.vim.incomplete.cancel();
         }
     }
 
