@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 
 /// The widest line of code.
 const COLUMNS_MAX: usize = 100;
-/// The longest function, its first and its last line included.
+/// The most lines of code in a function, its first and its last included.
 const FUNCTION_LINES_MAX: usize = 100;
-/// The longest file.
+/// The most lines of code in a file.
 const FILE_LINES_MAX: usize = 1000;
 
 /// The lines that are too wide.
@@ -23,7 +23,7 @@ pub(crate) fn wide_lines(path: &str, text: &str) -> Vec<String> {
 
 /// Says when a file is too long.
 pub(crate) fn long_file(path: &str, text: &str) -> Vec<String> {
-    let count = text.lines().count();
+    let count = code_count(text.lines());
     let is_long = count > FILE_LINES_MAX;
     is_long
         .then(|| format!("{path}: {count} lines, not {FILE_LINES_MAX}"))
@@ -39,7 +39,8 @@ pub(crate) fn long_functions(path: &str, text: &str) -> Vec<String> {
         let Some(name) = function_name(line) else {
             continue;
         };
-        let count = function_lines(&lines[index..]);
+        let own = &lines[index..index + function_lines(&lines[index..])];
+        let count = code_count(own.iter().copied());
         if count > FUNCTION_LINES_MAX {
             let number = index + 1;
             found.push(format!(
@@ -48,6 +49,12 @@ pub(crate) fn long_functions(path: &str, text: &str) -> Vec<String> {
         }
     }
     found
+}
+
+/// Blank lines and comments do not count, so that a limit never discourages them.
+fn code_count<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
+    let is_code = |line: &&str| !line.is_empty() && !line.starts_with("//");
+    lines.map(str::trim).filter(is_code).count()
 }
 
 /// Words that say that something is not done, spelled so that this file does not hold them.
@@ -273,13 +280,14 @@ mod tests {
 
     #[test]
     fn a_long_file_is_found() {
-        assert_eq!(long_file("a.rs", &"\n".repeat(FILE_LINES_MAX)), names(&[]));
-        assert_eq!(long_file("a.rs", &"\n".repeat(FILE_LINES_MAX + 1)).len(), 1);
+        let file = |count| "/// A comment.\nconst A: u8 = 0;\n\n".repeat(count);
+        assert_eq!(long_file("a.rs", &file(FILE_LINES_MAX)), names(&[]));
+        assert_eq!(long_file("a.rs", &file(FILE_LINES_MAX + 1)).len(), 1);
     }
 
     #[test]
     fn a_long_function_is_found_and_its_neighbours_are_not() {
-        let body = |count: usize| "        x();\n".repeat(count);
+        let body = |count: usize| "\n        // A reason.\n        x();\n".repeat(count);
         let function = |head: &str, lines: usize| {
             let inside = lines - 2;
             format!("    {head} {{\n{}    }}\n", body(inside))
