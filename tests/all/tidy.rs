@@ -1,12 +1,12 @@
 //! The rules of the house that no lint can hold, held against every file of the checkout.
 
+mod core_crates;
 mod frozen;
 mod history;
 mod imports;
 mod rules;
 mod tool_names;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -21,40 +21,6 @@ const FOLDERS_LEFT_OUT: [&str; 6] = [
 ];
 /// Kinds of text files that the rules look at.
 const KINDS: [&str; 6] = ["rs", "toml", "wit", "md", "sh", ""];
-/// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 19] = [
-    "blake3",
-    "crc32fast",
-    "ecow",
-    "encoding_rs",
-    "memchr",
-    "miniz_oxide",
-    "once_cell",
-    "postcard",
-    "regex-syntax",
-    "ropey",
-    "rpds",
-    "serde",
-    "similar",
-    "siphasher",
-    "thiserror",
-    "triomphe",
-    "unicode-segmentation",
-    "unicode-width",
-    "uuid",
-];
-/// What core may not name: the world outside, and maps whose order differs from run to run.
-const CORE_BANNED: [&str; 8] = [
-    "std::",
-    "HashMap",
-    "HashSet",
-    "Instant",
-    "SystemTime",
-    "async fn",
-    "async move",
-    "async {",
-];
-
 /// What the UI model may not name. These compile for a browser, but fail there. A grouped import
 /// could hide one, and hash maps take their seeds from the system.
 const MODEL_BANNED: [&str; 16] = [
@@ -220,7 +186,9 @@ fn nothing_names_a_folder_outside_of_the_project() {
 fn a_module_uses_only_modules_above_it() {
     for (folder, root) in [
         ("config/src", "lib.rs"),
-        ("core/src", "lib.rs"),
+        ("core/commands/src", "lib.rs"),
+        ("core/editing/src", "lib.rs"),
+        ("core/replica/src", "lib.rs"),
         ("host/daemon/src", "lib.rs"),
         ("host/history/src", "lib.rs"),
         ("host/tools/src", "lib.rs"),
@@ -260,7 +228,7 @@ fn a_module_uses_only_modules_above_it() {
 
 #[test]
 fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
-    let core = &["apex_core"][..];
+    let core = &["apex_core", "apex_replica", "apex_editing", "apex_commands"][..];
     let daemon = &["apex_host", "apex_daemon", "apex_tool_host"][..];
     let host = &[daemon, &["apex_history"]].concat()[..];
     let ui = &["apex_ui", "apex_cli", "apex_client"][..];
@@ -330,7 +298,7 @@ fn only_the_registry_spells_the_keys_of_records() {
             });
     let spellings: Vec<String> = spellings.collect();
     let mut code: Vec<Source> = [
-        "core/src",
+        "core",
         "host/daemon",
         "host/history",
         "host/src",
@@ -373,13 +341,6 @@ fn only_the_sys_crate_makes_linux_calls() {
 }
 
 #[test]
-fn core_depends_on_nothing_but_its_list() {
-    let manifest = fs::read_to_string(root().join("core/Cargo.toml")).unwrap();
-    let allowed: BTreeSet<String> = CORE_DEPENDENCIES.map(str::to_owned).into();
-    assert_eq!(rules::dependencies(&manifest), allowed);
-}
-
-#[test]
 fn the_ui_model_makes_no_system_calls() {
     let mut code = code("ui/model/src");
     code.retain(|source| !source.is_test());
@@ -397,20 +358,4 @@ fn the_ui_model_makes_no_system_calls() {
     ] {
         assert!(!rules::dependencies(&manifest).contains(name), "{name}");
     }
-}
-
-#[test]
-fn core_is_pure() {
-    let code: Vec<Source> = code("core/src")
-        .into_iter()
-        .filter(|source| !source.path.ends_with("tests.rs"))
-        .collect();
-    hold(&code, |path, text| {
-        rules::banned_names(path, text, &CORE_BANNED)
-    });
-    let lib = fs::read_to_string(root().join("core/src/lib.rs")).unwrap();
-    assert!(
-        lib.contains("#![no_std]"),
-        "core/src/lib.rs must say #![no_std]"
-    );
 }

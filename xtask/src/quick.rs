@@ -13,7 +13,10 @@ use crate::web;
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
 const SUITES: [(&str, &str); 10] = [
     ("config", "-p xtask -p apex-config --lib"),
-    ("core", "-p xtask -p apex-core --lib"),
+    (
+        "core",
+        "-p xtask -p apex-replica -p apex-editing -p apex-commands --lib",
+    ),
     ("history", "-p xtask -p apex-history --lib"),
     ("host", "-p xtask -p apex-daemon --lib"),
     ("tools", "-p xtask -p apex-tool-host --lib"),

@@ -1,7 +1,7 @@
 //! One shard, one daemon and two UIs: what each of them does, one step at a time.
 //!
-//! The rules are those of `core/replica/src/log.rs`, `core/replica/src/replica/authority/leases.rs` and
-//! `core/replica/src/replica/client.rs`, written again and much smaller. A stream is a queue; what is in it
+//! The rules are those of `log.rs`, `replica/authority/leases.rs` and `replica/client.rs` in
+//! `core/replica/src/`, written again and much smaller. A stream is a queue; what is in it
 //! arrives in order, or is lost with its connection.
 
 use std::collections::VecDeque;

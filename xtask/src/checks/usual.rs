@@ -31,7 +31,7 @@ const EXTRAS: [(&str, Job); 5] = [
     ("licences", notices::check),
     // Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
     ("core's documentation", || {
-        api::check_documentation("-p apex-core")
+        api::check_documentation("-p apex-replica -p apex-editing -p apex-commands -p apex-core")
     }),
     ("lints of tools and scripts", lint::run),
     ("unit tests in C", || Ok(guests::test_c()?)),
