@@ -36,7 +36,7 @@ use apex_replica::protocol::request::{
     FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
-use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::protocol::v2::extension::versions::{TypedVersionRequest, VersionRequest};
 use apex_replica::protocol::v2::extension::{self, ClientFrame};
 use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
@@ -630,12 +630,14 @@ impl Session {
         let ctx = &mut self.ctx;
         // The answer must include the entries so far.
         self.journal.flush(ctx);
-        let (directory, request) = match request {
-            VersionRequest::Mark { directory, name } => (directory, TimelineRequest::Mark(name)),
-            VersionRequest::Changes { directory, since } => {
-                (directory, TimelineRequest::Since(since))
+        let (directory, request) = match request.clone().into_typed() {
+            TypedVersionRequest::Mark(directory, name, codec) => {
+                (directory, codec.delegate(TimelineRequest::mark(name)))
             }
-            other => return self.versions.request(ctx, &reply, other),
+            TypedVersionRequest::Changes(directory, since, codec) => {
+                (directory, codec.delegate(TimelineRequest::since(since)))
+            }
+            _ => return self.versions.request(ctx, &reply, request),
         };
         if versions::admit(ctx, &reply, true) {
             self.files

@@ -19,11 +19,12 @@ use std::path::PathBuf;
 
 use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::payload;
 use apex_replica::protocol::v2::extension::timeline::{
     self, Operation, OperationKind, Period, Plan, SnapshotSummary, TimelineRequest,
+    TypedTimelineRequest,
 };
-use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
 
 use self::capture::Copies;
 pub use self::file_action::FileAction;
@@ -66,38 +67,42 @@ impl Scope {
 
 /// Serves a request for the project at the root of `scope`.
 pub fn serve(project: Project<'_>, scope: &Scope, request: TimelineRequest) -> Result<Served> {
-    let done = |()| Served::Answer(Answer::Done);
+    use TypedTimelineRequest as R;
+
     project.timeline.is_look.set(is_look(&request));
 
-    match request {
-        TimelineRequest::Begin(plan) => answer(&begin(project, plan)?),
-        TimelineRequest::End { id, summary, note } => {
-            end(project, OperationId::new(id), &summary, note).map(done)
+    match request.into_typed() {
+        R::Begin(plan, codec) => answer(codec, &begin(project, plan)?),
+        R::End(id, summary, note, codec) => {
+            answer(codec, &end(project, OperationId::new(id), &summary, note)?)
         }
-        TimelineRequest::Cancel(id) => {
+        R::Cancel(id, codec) => {
             let record = project.running(OperationId::new(id))?;
-            project.timeline.remove(record.id).map(done)
+            answer(codec, &project.timeline.remove(record.id)?)
         }
-        TimelineRequest::Record(plan) => record_without_files(project, plan).map(done),
-        TimelineRequest::Mark(name) => answer(&mark(project, name, scope)?),
-        TimelineRequest::Names => answer(&project.timeline.names()?),
-        TimelineRequest::List { is_fresh } => answer(&timeline::Timeline {
-            root: name_of(&project.timeline.root),
-            operations: list(project, is_fresh)?,
-        }),
-        TimelineRequest::Note(id) => answer(&note(project, OperationId::new(id))?),
-        TimelineRequest::Changes(period) => answer(&Review::of(project, &period)?.files()?),
-        TimelineRequest::Texts(period, path) => {
-            answer(&Review::of(project, &period)?.texts(&path)?)
+        R::Record(plan, codec) => answer(codec, &record_without_files(project, plan)?),
+        R::Mark(name, codec) => answer(codec, &mark(project, name, scope)?),
+        R::Names(codec) => answer(codec, &project.timeline.names()?),
+        R::List(is_fresh, codec) => {
+            let listed = timeline::Timeline {
+                root: name_of(&project.timeline.root),
+                operations: list(project, is_fresh)?,
+            };
+            answer(codec, &listed)
         }
-        TimelineRequest::Compare(period, path, show) => compare(project, &period, &path, show),
-        TimelineRequest::TakeBack(reversal) => {
+        R::Note(id, codec) => answer(codec, &note(project, OperationId::new(id))?),
+        R::Changes(period, codec) => answer(codec, &Review::of(project, &period)?.files()?),
+        R::Texts(period, path, codec) => {
+            answer(codec, &Review::of(project, &period)?.texts(&path)?)
+        }
+        R::Compare(period, path, show, _) => compare(project, &period, &path, show),
+        R::TakeBack(reversal, codec) => {
             check_mark(&reversal.plan)?;
-            answer(&take_back::run(project, &reversal)?)
+            answer(codec, &take_back::run(project, &reversal)?)
         }
-        TimelineRequest::Since(moment) => answer(&since::list(project, &moment)?),
-        TimelineRequest::Recreate(path, id) => {
-            recreate(project, path, VersionId::new(id)).map(done)
+        R::Since(moment, codec) => answer(codec, &since::list(project, &moment)?),
+        R::Recreate(path, id, codec) => {
+            answer(codec, &recreate(project, path, VersionId::new(id))?)
         }
     }
 }
@@ -115,8 +120,8 @@ const fn is_look(request: &TimelineRequest) -> bool {
     )
 }
 
-fn answer(value: &impl serde::Serialize) -> Result<Served> {
-    Ok(Served::Answer(payload::encode(value)?))
+fn answer<T: Payload>(codec: AnswerCodec<T>, value: &T) -> Result<Served> {
+    Ok(Served::Answer(codec.encode(value)?))
 }
 
 fn check_mark(plan: &Plan) -> Result<()> {
@@ -167,13 +172,9 @@ fn mark(project: Project<'_>, name: String, scope: &Scope) -> Result<SnapshotSum
     let root = &timeline.root;
     let is_project = apex_sys::project::root(root).is_some() && !apex_sys::project::is_shared(root);
     let needs_snapshot = matches!(scope, Scope::Directory(_));
-    let without_snapshot = VersionRequest::Mark {
-        directory: name_of(root),
-        name: name.clone(),
-    };
+    let without_snapshot = VersionRequest::mark(name_of(root), name.clone());
     if !needs_snapshot && !is_project {
-        timeline.ask(without_snapshot)?;
-        return Ok(SnapshotSummary::default());
+        return timeline.ask(without_snapshot);
     }
 
     let plan = Plan {
@@ -238,11 +239,7 @@ fn compare(
 fn recreate(project: Project<'_>, name: String, id: VersionId) -> Result<()> {
     let Project { timeline, host } = project;
     let path = host.canonical(&path_of(&name));
-    let request = VersionRequest::Read {
-        path: name,
-        id: id.raw(),
-    };
-    let contents: Contents = payload::decode(&timeline.ask(request)?)?;
+    let contents = timeline.ask(VersionRequest::read(name, id.raw()))?;
 
     host.refresh()?;
     let target = Target::read(host, path)?;

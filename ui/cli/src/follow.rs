@@ -20,6 +20,7 @@ use apex_replica::model::proposal::{Change, Landed, Outcome, Refusal};
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::protocol::v2::wording::is_file_error;
 use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
@@ -478,6 +479,15 @@ impl Following {
         let answer = self.asker.ask_extension(what, request).await?;
         self.catch_up()?;
         Ok(answer)
+    }
+
+    pub(super) async fn ask_typed<T: Payload>(
+        &mut self,
+        what: &'static str,
+        typed: Typed<Request, T>,
+    ) -> Result<T, CliError> {
+        let answer = self.ask_extension(what, typed.request).await?;
+        typed.codec.decode(&answer).map_err(CliError::Answer)
     }
 
     /// Sends a request that may take arbitrarily long. See [`Self::take_reply`].

@@ -7,16 +7,14 @@ use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use apex_replica::ids::WindowId;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::timeline::{Remark, Since, SnapshotSummary};
-use apex_replica::protocol::v2::extension::versions::{
-    Contents, FileVersion, HistoryMark, VersionRequest,
-};
-use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::timeline::{Remark, Since};
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
 use apex_replica::protocol::v2::{Answer, ErrorCode};
 use apex_replica::text::name;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use crate::ask::{Asker, Context, Missing};
@@ -188,7 +186,7 @@ pub(super) async fn run(
 impl History<'_> {
     async fn list(&mut self, file: &str) -> Result<(), CliError> {
         let path = self.context.absolute(file)?;
-        let versions: Vec<FileVersion> = self.ask(VersionRequest::List { path }).await?;
+        let versions = self.ask(VersionRequest::list(path)).await?;
         let rows = versions.iter().cloned().map(|it| {
             let size = format!("+{} -{}", it.added, it.removed);
             [it.id.to_string(), it.time, it.author, it.reason, size]
@@ -198,7 +196,7 @@ impl History<'_> {
 
     async fn show(&mut self, file: &str, id: u64) -> Result<(), CliError> {
         let path = self.context.absolute(file)?;
-        let contents: Contents = self.ask(VersionRequest::Read { path, id }).await?;
+        let contents = self.ask(VersionRequest::read(path, id)).await?;
         if self.is_json {
             let encoding = contents.encoding.as_deref().unwrap_or("utf-8");
             self.output
@@ -242,10 +240,8 @@ impl History<'_> {
 
     async fn changes(&mut self, when: &str, project: &Project) -> Result<Since, CliError> {
         let directory = self.context.absolute(&project.directory)?;
-        let since = when.into();
-        let request = Request::Versions(VersionRequest::Changes { directory, since });
-        let answer = self.following.ask_extension(WHAT, request).await?;
-        Since::decode(&answer).map_err(CliError::Answer)
+        self.ask(VersionRequest::changes(directory, when.into()))
+            .await
     }
 
     async fn restore(&mut self, restore: &Restore) -> Result<(), CliError> {
@@ -342,11 +338,11 @@ impl History<'_> {
     async fn mark(&mut self, name: String, project: &Project) -> Result<(), CliError> {
         let directory = self.context.absolute(&project.directory)?;
         let mut result = json!({"name": name});
-        let request = Request::Versions(VersionRequest::Mark { directory, name });
+        let Typed { request, codec } = VersionRequest::mark(directory, name).map(Request::Versions);
         let answer = self.following.ask_extension(WHAT, request).await?;
 
         // A daemon without the timeline takes no snapshot, and sends no summary.
-        let summary: SnapshotSummary = payload::decode(&answer).unwrap_or_default();
+        let summary = codec.decode(&answer).unwrap_or_default();
         if summary.skipped_count > 0 {
             result["skipped_count"] = summary.skipped_count.into();
             result["skipped"] = json!(summary.skipped);
@@ -361,7 +357,7 @@ impl History<'_> {
 
     async fn list_marks(&mut self, project: &Project) -> Result<(), CliError> {
         let directory = self.context.absolute(&project.directory)?;
-        let marks: Vec<HistoryMark> = self.ask(VersionRequest::Marks { directory }).await?;
+        let marks = self.ask(VersionRequest::marks(directory)).await?;
         self.print(
             &marks,
             marks
@@ -386,19 +382,16 @@ impl History<'_> {
                 "nothing was forgotten; confirm with --yes".into(),
             ));
         }
-        let count: u64 = self.ask(VersionRequest::Forget { path }).await?;
+        let count = self.ask(VersionRequest::forget(path)).await?;
         self.print(
             &json!({"forgotten": count}),
             [[format!("versions forgotten: {count}")]],
         )
     }
 
-    async fn ask<T: DeserializeOwned>(&mut self, request: VersionRequest) -> Result<T, CliError> {
-        let answer = self
-            .following
-            .ask_extension(WHAT, Request::Versions(request))
-            .await?;
-        payload::decode(&answer).map_err(CliError::Answer)
+    async fn ask<T: Payload>(&mut self, request: Typed<VersionRequest, T>) -> Result<T, CliError> {
+        let request = request.map(Request::Versions);
+        self.following.ask_typed(WHAT, request).await
     }
 
     fn print<const N: usize>(

@@ -19,6 +19,7 @@ use apex_replica::model::buffer::{Buffer, errors_name};
 use apex_replica::model::proposal::{Change, Outcome};
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::Report;
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
 use apex_replica::replica::feed::NOT_ARRIVED;
 use apex_replica::replica::undo::{self, Direction};
@@ -680,6 +681,18 @@ impl Context<'_> {
         let id = self.await_reply(purpose, Box::new(then))?;
         self.emit(Effect::Extension(id, request));
         Ok(())
+    }
+
+    /// Continues with the decoded answer. An error ends the command.
+    pub(crate) fn ask_typed<T: Payload>(
+        &mut self,
+        purpose: Purpose,
+        Typed { request, codec }: Typed<Request, T>,
+        then: impl ThenWith<T>,
+    ) -> Result {
+        self.ask_extension(purpose, request, move |cx, reply| {
+            then(cx, codec.decode(&reply.answer?)?)
+        })
     }
 
     /// Handles a reply from the host, which may be one of several for its request.

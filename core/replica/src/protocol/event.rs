@@ -3,6 +3,7 @@
 use super::v2::ErrorMessage;
 use super::v2::extension::exec::{Report, Submission};
 use super::v2::extension::terminal::Activity;
+use super::v2::extension::typed::AnswerCodec;
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId, Version, WindowId};
 use crate::model::registry::{Registry, RegistryEntry};
@@ -35,6 +36,12 @@ pub enum Topic {
     },
     /// The commands that are running in terminals, then all further activity.
     Terminals,
+}
+
+impl Topic {
+    /// Internal: the answers to [`Self::Saves`], which have the fields of [`Event::SavePending`].
+    #[doc(hidden)]
+    pub const SAVES_CODEC: AnswerCodec<(u64, BufferId, Version)> = AnswerCodec::new();
 }
 
 /// An event.

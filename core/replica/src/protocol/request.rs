@@ -19,6 +19,7 @@ use super::v2::extension::history::HistoryRequest;
 use super::v2::extension::presence::PresenceRequest;
 use super::v2::extension::shell::{Login, Mention, Origin};
 use super::v2::extension::timeline::TimelineRequest;
+use super::v2::extension::typed::{AnswerCodec, Payload};
 use super::v2::extension::versions::VersionRequest;
 use super::v2::extension::{terminal, trust};
 use super::v2::{Pipe, Run, SessionName, ToolOrder};
@@ -27,6 +28,7 @@ use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, ProcessId, Seq, Shard, TermId, Version, WindowId,
 };
 use crate::model::access::Access;
+use crate::model::decoration::Diagnostic;
 use crate::model::entry::SaveCause;
 use crate::text::Span;
 
@@ -324,6 +326,12 @@ pub enum TerminalRequest {
     Terminate(Option<TermId>),
 }
 
+impl TerminalRequest {
+    /// Internal: the answers to [`Self::OpenForTool`].
+    #[doc(hidden)]
+    pub const OPEN_FOR_TOOL_CODEC: AnswerCodec<ToolTerminalReply> = AnswerCodec::new();
+}
+
 /// Internal: a program that a tool runs in a terminal.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -345,6 +353,8 @@ pub enum ToolTerminalReply {
     /// The exit code, once no process is left.
     Exited(i32),
 }
+
+impl Payload for ToolTerminalReply {}
 
 /// A request about the editor commands of scripts and tools.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -386,4 +396,10 @@ pub enum ToolRequest {
     /// its buffer's version.
     #[doc(hidden)]
     DiagnosticsOf(BTreeMap<BufferId, String>),
+}
+
+impl ToolRequest {
+    /// Internal: the answer to [`Self::DiagnosticsOf`].
+    #[doc(hidden)]
+    pub const DIAGNOSTICS_OF_CODEC: AnswerCodec<Vec<(Diagnostic, Version)>> = AnswerCodec::new();
 }

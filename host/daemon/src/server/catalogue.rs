@@ -2,8 +2,8 @@
 
 use std::process::Stdio;
 
-use apex_replica::protocol::v2::extension::catalogue::{CatalogueRequest, Listing};
-use apex_replica::protocol::v2::extension::{UPGRADE_COMMAND, payload};
+use apex_replica::protocol::v2::extension::UPGRADE_COMMAND;
+use apex_replica::protocol::v2::extension::catalogue::{CatalogueRequest, TypedCatalogueRequest};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use tokio::process::Command;
 
@@ -13,20 +13,20 @@ pub(super) async fn answer(
     request: CatalogueRequest,
     tools: ToolHandle,
 ) -> Result<Answer, ErrorMessage> {
-    match request {
-        CatalogueRequest::Search(words) => {
+    match request.into_typed() {
+        TypedCatalogueRequest::Search(words, codec) => {
             let files = tools
                 .list()
                 .await
                 .into_iter()
                 .map(|it| format!("--file={}", it.path));
             let options = files.chain(["--json".into()]).collect();
-            let listing =
-                serde_json::from_slice::<Listing>(&share("search", options, words).await?);
-            payload::encode(&listing.map_err(unusable)?)
+            let listing = serde_json::from_slice(&share("search", options, words).await?);
+            codec.encode(&listing.map_err(unusable)?)
         }
-        CatalogueRequest::Install(name) => {
-            share("get", Vec::new(), name).await.map(|_| Answer::Done)
+        TypedCatalogueRequest::Install(name, codec) => {
+            share("get", Vec::new(), name).await?;
+            codec.encode(&())
         }
     }
 }

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use apex_replica::ids::AttachmentId;
 use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::payload;
 use apex_replica::protocol::v2::extension::versions::{
-    Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, VersionRequest,
+    self, Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, SnapshotSummary,
+    TypedVersionRequest, VersionRequest,
 };
 use apex_sys::project;
 use jiff::tz::TimeZone;
@@ -58,51 +58,40 @@ pub(super) fn serve(
         check_on(keeper)?;
     }
     let author = keeper.recorder.author(from);
-    match request {
-        VersionRequest::Forget { path } => Ok(payload::encode(&forget(keeper, &resolve(&path)?)?)?),
-        VersionRequest::List { path } => Ok(payload::encode(&list(keeper, &resolve(&path)?)?)?),
-        VersionRequest::Read { path, id } => {
-            // This may exceed the limit of other payloads, but it fits in a frame.
-            let bytes = postcard::to_allocvec(&read(keeper, &resolve(&path)?, VersionId::new(id))?);
-            let bytes = bytes.expect("contents always encode").into();
-            Ok(Answer::Piece {
-                bytes,
-                is_last: true,
-            })
+    let answer = match request.into_typed() {
+        TypedVersionRequest::Forget(path, codec) => {
+            codec.encode(&forget(keeper, &resolve(&path)?)?)
         }
-        VersionRequest::Compare { id, show } => {
-            let path = show.description.path;
-            serve(keeper, from, VersionRequest::Read { path, id })
+        TypedVersionRequest::List(path, codec) => codec.encode(&list(keeper, &resolve(&path)?)?),
+        TypedVersionRequest::Read(path, id, codec) => {
+            codec.encode(&read(keeper, &resolve(&path)?, VersionId::new(id))?)
         }
-        VersionRequest::Changes { directory, since } => Ok(payload::encode(&project_changes(
-            keeper,
-            &root_of(&directory)?,
-            &since,
-        )?)?),
-        VersionRequest::Marks { directory } => {
+        TypedVersionRequest::Compare(..) => {
+            let message = "only a session can show a comparison";
+            return Err(HistoryError::Invalid(message.into()));
+        }
+        TypedVersionRequest::Changes(directory, since, codec) => {
+            let changes = project_changes(keeper, &root_of(&directory)?, &since)?;
+            codec.encode(&versions::Since::without_snapshot(changes))
+        }
+        TypedVersionRequest::Marks(directory, codec) => {
             let root = root_of(&directory)?;
             let marks = keeper.store.read(|db| marks::list(db, &root))?;
-            Ok(payload::encode(&Vec::from_iter(
-                marks.into_iter().map(|(mark, _)| mark),
-            ))?)
+            codec.encode(&Vec::from_iter(marks.into_iter().map(|(mark, _)| mark)))
         }
-        VersionRequest::Mark { directory, name } => {
+        TypedVersionRequest::Mark(directory, name, codec) => {
             let root = root_of(&directory)?;
             check_label(&name)?;
             keeper
                 .store
                 .write(|db| marks::set(db, &root, &name, &author, Marked::Time))?;
-            Ok(Answer::Done)
+            codec.encode(&SnapshotSummary::default())
         }
-        VersionRequest::Store { path, reason } => {
+        TypedVersionRequest::Store(path, reason, codec) => {
             let versions = present_versions(keeper, &resolve(&path)?, &reason)?;
-            store(keeper, versions)
+            codec.encode(&store(keeper, versions)?)
         }
-        VersionRequest::StoreContents {
-            path,
-            reason,
-            contents,
-        } => {
+        TypedVersionRequest::StoreContents(path, reason, contents, codec) => {
             let version = NewVersion {
                 kind: Kind::Elsewhere,
                 author,
@@ -113,9 +102,10 @@ pub(super) fn serve(
                     &reason,
                 )
             };
-            store(keeper, vec![version])
+            codec.encode(&store(keeper, vec![version])?)
         }
-    }
+    };
+    Ok(answer?)
 }
 
 fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
@@ -220,7 +210,7 @@ fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Result<Ve
     Ok(versions)
 }
 
-fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<Answer> {
+fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<()> {
     for version in &versions {
         check_label(&version.reason)?;
         admit(keeper, &version.path, version.bytes.len() as u64)?;
@@ -228,7 +218,7 @@ fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<Answer> {
     versions
         .into_iter()
         .for_each(|it| keeper.update(Update::Add(it)));
-    keeper.store.commit().map(|()| Answer::Done)
+    keeper.store.commit()
 }
 
 fn forget(keeper: &mut Keeper, path: &Path) -> Result<u64> {

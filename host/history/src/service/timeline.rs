@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc;
 
 use apex_replica::ids::AttachmentId;
-use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::protocol::v2::extension::versions::{Contents, FileChange, VersionRequest};
 
 use super::follower::EDITED;
@@ -418,11 +418,13 @@ impl Timeline {
     }
 
     /// Makes a request about versions.
-    pub(crate) fn ask(&self, request: VersionRequest) -> Result<Answer> {
+    pub(crate) fn ask<T: Payload>(&self, typed: Typed<VersionRequest, T>) -> Result<T> {
         let (done, result) = mpsc::channel();
         let answer = move |answer| drop(done.send(answer));
-        self.history.request(self.requester, request, answer);
-        result.recv().unwrap_or(Err(HistoryError::Stopped))
+        self.history.request(self.requester, typed.request, answer);
+
+        let answer = result.recv().unwrap_or(Err(HistoryError::Stopped))?;
+        Ok(typed.codec.decode(&answer)?)
     }
 
     fn read<T: Send + 'static>(

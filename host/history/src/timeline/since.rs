@@ -1,6 +1,5 @@
 //! Lists the files that differ from a mark or a time, as versions that buffers can be given.
 
-use apex_replica::protocol::v2::extension::payload;
 use apex_replica::protocol::v2::extension::timeline::{Remark, Since};
 use apex_replica::protocol::v2::extension::versions::{FileChange, ProjectChanges, VersionRequest};
 
@@ -29,13 +28,10 @@ pub(super) fn list(project: Project<'_>, moment: &str) -> Result<Since> {
     let Some((time, before)) = whole.filter(|(_, snapshot)| snapshot.extent == Extent::Whole)
     else {
         let root = name_of(&timeline.root);
-        let request = VersionRequest::Changes {
-            directory: root.clone(),
-            since: moment.into(),
-        };
+        let request = VersionRequest::changes(root.clone(), moment.into());
         let why = "the mark has no snapshot any more, so only files with versions are covered";
         return Ok(Since {
-            changes: payload::decode(&timeline.ask(request)?)?,
+            changes: timeline.ask(request)?.changes,
             has_snapshot: false,
             problems: Vec::from_iter(mark.map(|_| Remark::new(root, why))),
         });

@@ -33,7 +33,7 @@ pub(super) enum Callback {
 }
 
 /// A Put that waits for the tool's save hook.
-#[derive(Clone, Copy, Debug, serde::Deserialize)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct HeldPut {
     pub(super) id: u64,
     pub(super) buffer: u64,

@@ -10,21 +10,20 @@ use apex_daemon::channels::reply;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_replica::ids::{RequestId, TermId, Version};
 use apex_replica::model::decoration::{Diagnostic, Severity};
+use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
 use apex_replica::protocol::v2::extension::exec::Packet;
-use apex_replica::protocol::v2::extension::payload;
 use apex_replica::protocol::v2::extension::timeline::{
     ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
 };
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::{Contents, FileVersion};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 
 use super::bindings::exports::responses::Response;
 use super::bindings::{Code, Error, Result};
-use super::exports::Callback;
+use super::exports::{Callback, HeldPut};
 use super::stream::ChildEvent;
 
 /// The most unfinished requests, and the most that one call can make.
@@ -94,20 +93,21 @@ pub(super) struct ComparisonChange {
 }
 
 /// What the history answers a request with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug)]
 pub(super) enum HistoryAnswer {
+    /// The tool learns only whether the request has succeeded.
     Done,
-    List,
-    Text,
-    Summary,
-    Names,
-    Changes,
-    Texts,
+    List(AnswerCodec<Vec<FileVersion>>),
+    Text(AnswerCodec<Contents>),
+    Summary(AnswerCodec<SnapshotSummary>),
+    Names(AnswerCodec<Vec<String>>),
+    Changes(AnswerCodec<Vec<ChangedFile>>),
+    Texts(AnswerCodec<ChangedTexts>),
     /// One file has been taken back, or the answer is its problem.
-    Reverted,
-    Operations,
-    Note,
-    TakenBack,
+    Reverted(AnswerCodec<TakenBack>),
+    Operations(AnswerCodec<Timeline>),
+    Note(AnswerCodec<String>),
+    TakenBack(AnswerCodec<TakenBack>),
 }
 
 /// A reply that the tool can read through `answers`, during the call of `responses.finished`.
@@ -118,7 +118,7 @@ pub(super) struct Answered {
     pub(super) answer: Answer,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug)]
 pub(super) enum AnswerKind {
     Diagnostics,
     History(HistoryAnswer),
@@ -265,19 +265,21 @@ impl Requests {
         match self.pending.get_mut(&id)? {
             Pending::Diagnostics => return Some(self.finish(id, AnswerKind::Diagnostics, answer)),
             Pending::Terminal(task) => {
-                if let Ok(Ok(ToolTerminalReply::Started(term, _))) =
-                    answer.as_ref().map(payload::decode)
+                if let Ok(answer) = &answer
+                    && let Ok(ToolTerminalReply::Started(term, _)) =
+                        TerminalRequest::OPEN_FOR_TOOL_CODEC.decode(answer)
                 {
                     self.terminals.insert(term);
                 }
                 drop(task.try_send(answer));
                 return None;
             }
-            Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
+            Pending::Hook => return held_put(&answer.ok()?).map(Callback::BeforePut),
             &mut (Pending::History(kind) | Pending::Snapshot(kind)) => {
                 if let Some((directory, _)) = self.operations.remove(&id)
-                    && let Ok(Ok(SnapshotSummary { id: begun, .. })) =
-                        answer.as_ref().map(payload::decode)
+                    && let HistoryAnswer::Summary(codec) = kind
+                    && let Ok(answer) = &answer
+                    && let Ok(SnapshotSummary { id: begun, .. }) = codec.decode(answer)
                 {
                     self.operations.insert(id, (directory, Some(begun)));
                 }
@@ -377,9 +379,20 @@ fn response(answer: &Answer) -> Result<Response> {
     Ok(response)
 }
 
+fn held_put(answer: &Answer) -> Option<HeldPut> {
+    let (id, buffer, version) = Topic::SAVES_CODEC.decode(answer).ok()?;
+    Some(HeldPut {
+        id,
+        buffer: buffer.raw(),
+        version: version.raw(),
+    })
+}
+
 pub(super) fn diagnostics(answer: &Answer) -> Vec<(Diagnostic, Version)> {
     // A replay has none, and answers without a list.
-    payload::decode(answer).unwrap_or_default()
+    ToolRequest::DIAGNOSTICS_OF_CODEC
+        .decode(answer)
+        .unwrap_or_default()
 }
 
 fn diagnostics_output(answer: &Answer) -> String {
@@ -401,32 +414,35 @@ fn diagnostics_output(answer: &Answer) -> String {
 fn history_output(kind: HistoryAnswer, answer: &Answer) -> Result<String> {
     let output = match kind {
         HistoryAnswer::Done => Some(String::new()),
-        HistoryAnswer::List => json::<Vec<FileVersion>>(answer),
-        HistoryAnswer::Summary => json::<SnapshotSummary>(answer),
-        HistoryAnswer::Names => json::<Vec<String>>(answer),
-        HistoryAnswer::Changes => json::<Vec<ChangedFile>>(answer),
-        HistoryAnswer::Texts => json::<ChangedTexts>(answer),
-        HistoryAnswer::Operations => {
-            let found = payload::decode::<Timeline>(answer).ok();
+        HistoryAnswer::List(codec) => json(codec, answer),
+        HistoryAnswer::Summary(codec) => json(codec, answer),
+        HistoryAnswer::Names(codec) => json(codec, answer),
+        HistoryAnswer::Changes(codec) => json(codec, answer),
+        HistoryAnswer::Texts(codec) => json(codec, answer),
+        HistoryAnswer::Operations(codec) => {
+            let found = codec.decode(answer).ok();
             found.and_then(|it| serde_json::to_string(&it.operations).ok())
         }
-        HistoryAnswer::Note => payload::decode(answer).ok(),
-        HistoryAnswer::TakenBack => serde_json::to_string(&taken_back(answer)?).ok(),
-        HistoryAnswer::Reverted => {
-            let done = taken_back(answer)?.unwrap_or_default();
+        HistoryAnswer::Note(codec) => codec.decode(answer).ok(),
+        HistoryAnswer::TakenBack(codec) => serde_json::to_string(&taken_back(codec, answer)?).ok(),
+        HistoryAnswer::Reverted(codec) => {
+            let done = taken_back(codec, answer)?.unwrap_or_default();
             match done.problems.into_iter().chain(done.kept).next() {
                 Some(it) if it.conflict => return Err(Code::Conflict.error(it.reason)),
                 Some(it) => return Err(Code::Refused.error(it.reason)),
                 None => Some(String::new()),
             }
         }
-        HistoryAnswer::Text => payload::decode::<Contents>(answer).ok().map(|it| it.text()),
+        HistoryAnswer::Text(codec) => codec.decode(answer).ok().map(|contents| contents.text()),
     };
     output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))
 }
 
-pub(super) fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
-    match payload::decode(answer).map_err(convert)? {
+pub(super) fn taken_back(
+    codec: AnswerCodec<TakenBack>,
+    answer: &Answer,
+) -> Result<Option<Operation>> {
+    match codec.decode(answer).map_err(convert)? {
         TakenBack::Done(operation) => Ok(Some(*operation)),
         TakenBack::Nothing => Ok(None),
         TakenBack::Tool(tool, _) => {
@@ -438,8 +454,8 @@ pub(super) fn taken_back(answer: &Answer) -> Result<Option<Operation>> {
     }
 }
 
-fn json<T: Serialize + DeserializeOwned>(answer: &Answer) -> Option<String> {
-    serde_json::to_string(&payload::decode::<T>(answer).ok()?).ok()
+fn json<T: Payload>(codec: AnswerCodec<T>, answer: &Answer) -> Option<String> {
+    serde_json::to_string(&codec.decode(answer).ok()?).ok()
 }
 
 fn convert(failure: ErrorMessage) -> Error {

@@ -7,13 +7,13 @@ use apex_client::path::name_of;
 use apex_replica::ids::WindowId;
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 use apex_replica::protocol::v2::extension::timeline::{
     OnConflict, Operation, Period, Remark, Reversal, SnapshotSummary, TakenBack, Timeline,
     TimelineRequest, UnclearChanges,
 };
-use apex_replica::protocol::v2::extension::{Request, payload};
-use serde::de::DeserializeOwned;
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 
 use super::{History, Project, WHAT};
 use crate::error::CliError;
@@ -67,12 +67,12 @@ pub(super) async fn undo(history: &mut History<'_>, undo: Undo) -> Result<(), Cl
         ..Reversal::of(period)
     };
 
-    let mut answer = ask(history, &root, TimelineRequest::TakeBack(reversal.clone())).await?;
+    let mut answer = ask(history, &root, TimelineRequest::take_back(reversal.clone())).await?;
     if let TakenBack::Unclear(changes) = &answer {
         let question = format!("{}\n{}", changes.list(), UnclearChanges::QUESTION);
         if confirm(&question)? == Some(true) {
             reversal.on_conflict = OnConflict::Confirmed;
-            answer = ask(history, &root, TimelineRequest::TakeBack(reversal)).await?;
+            answer = ask(history, &root, TimelineRequest::take_back(reversal)).await?;
         }
     }
 
@@ -121,7 +121,7 @@ pub(super) async fn restore(
         on_conflict: OnConflict::Overwrite,
         ..Reversal::of(Period::SinceMark(mark.into()))
     };
-    let TakenBack::Done(done) = ask(history, root, TimelineRequest::TakeBack(reversal)).await?
+    let TakenBack::Done(done) = ask(history, root, TimelineRequest::take_back(reversal)).await?
     else {
         return Ok(Vec::new());
     };
@@ -202,15 +202,14 @@ async fn read(
     directory: &str,
     is_fresh: bool,
 ) -> Result<Timeline, CliError> {
-    ask(history, directory, TimelineRequest::List { is_fresh }).await
+    ask(history, directory, TimelineRequest::list(is_fresh)).await
 }
 
-async fn ask<T: DeserializeOwned>(
+async fn ask<T: Payload>(
     history: &mut History<'_>,
     directory: &str,
-    request: TimelineRequest,
+    request: Typed<TimelineRequest, T>,
 ) -> Result<T, CliError> {
-    let request = Request::Timeline(directory.into(), request);
-    let answer = history.following.ask_extension(WHAT, request).await?;
-    payload::decode(&answer).map_err(CliError::Answer)
+    let request = request.map(|request| Request::Timeline(directory.into(), request));
+    history.following.ask_typed(WHAT, request).await
 }

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_replica::ids::{BufferId, Version};
-use apex_replica::model::decoration::Diagnostic;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::agent::Content;
-use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_replica::replica::windows;
 use serde_json::{Value, json};
 
@@ -33,8 +32,8 @@ pub(super) async fn run(session: &mut Session, call: &Diagnostics) -> Result<Val
     });
     let before = versions(session, &buffers);
     let states = wait(session, &buffers).await?;
-    let answer = session.following.ask_extension(WHAT, Request::Diagnostics);
-    let mut all: Vec<Diagnostic> = payload::decode(&answer.await?)?;
+    let answer = session.following.ask_typed(WHAT, Request::DIAGNOSTICS);
+    let mut all = answer.await?;
     let after = versions(session, &buffers);
     buffers.retain(|id, _| after.contains_key(id));
     all.retain(|it| buffers.contains_key(&it.buffer));

@@ -6,7 +6,7 @@ use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, OnDisk};
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::typed::Typed;
 use serde_json::{Value, json};
 
 use super::calls::{Failure, warn};
@@ -18,12 +18,13 @@ pub(super) type Differences = BTreeMap<BufferId, OnDisk>;
 
 /// Compares the buffers at or under a path with their files.
 pub(super) async fn compare(session: &mut Session, path: &str) -> Result<Differences, Failure> {
-    match session.request(AgentRequest::Compare(path.into())).await {
+    let Typed { request, codec } = AgentRequest::compare(path.into());
+    match session.request(request).await {
         Err(CliError::Answer(error)) if error.code == ErrorCode::Protocol => {
             session.is_daemon_old = true;
             Ok(Differences::new())
         }
-        answer => Ok(payload::decode(&answer?)?),
+        answer => Ok(codec.decode(&answer?)?),
     }
 }
 

@@ -8,11 +8,11 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
-use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::replica::windows;
 use apex_replica::text::Text;
-use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use super::calls::Failure;
@@ -58,8 +58,8 @@ impl Session {
         hello.name = Role::Agent.attachment_name(&client);
         let asker = Asker::connect(context, Missing::Start).await?;
         let mut following = Following::join_as(asker, hello).await?;
-        let request = Request::Agent(root, AgentRequest::Root);
-        let answer = following.ask_extension(WHAT, request).await?;
+        let request = AgentRequest::root().map(|request| Request::Agent(root, request));
+        let root = following.ask_typed(WHAT, request).await?;
         Ok(Self {
             last_file: following
                 .node()
@@ -68,7 +68,7 @@ impl Session {
                 .and_then(|layout| layout.focus),
             client,
             following,
-            root: payload::decode(&answer).map_err(CliError::Answer)?,
+            root,
             versions: Versions::default(),
             is_daemon_old: false,
             borrowed: BTreeSet::new(),
@@ -127,11 +127,12 @@ impl Session {
         self.typed_at == before
     }
 
-    pub(super) async fn ask<T: DeserializeOwned>(
+    pub(super) async fn ask<T: Payload>(
         &mut self,
-        request: AgentRequest,
+        typed: Typed<AgentRequest, T>,
     ) -> Result<T, Failure> {
-        Ok(payload::decode(&self.request(request).await?)?)
+        let answer = self.request(typed.request).await?;
+        Ok(typed.codec.decode(&answer)?)
     }
 
     pub(super) async fn request(&mut self, request: AgentRequest) -> Result<Answer, CliError> {
@@ -143,7 +144,7 @@ impl Session {
 
     /// Returns the accessible buffers with their paths.
     pub(super) async fn buffers(&mut self) -> Result<BTreeMap<BufferId, String>, Failure> {
-        let files: Vec<File> = self.ask(AgentRequest::Buffers).await?;
+        let files = self.ask(AgentRequest::buffers()).await?;
         let open = |file: File| match file.content {
             Content::Open(id) if self.buffer(id).is_ok() => Some((id, file.path)),
             _ => None,
@@ -152,7 +153,7 @@ impl Session {
     }
 
     pub(super) async fn file(&mut self, path: &str) -> Result<File, Failure> {
-        self.ask(AgentRequest::File(path.into())).await
+        self.ask(AgentRequest::file(path.into())).await
     }
 
     pub(super) fn buffer(&self, id: BufferId) -> Result<&Buffer, Failure> {

@@ -3,9 +3,7 @@
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::limits;
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::extension::agent::{
-    self, AgentRequest, Content, File, Match, OnDisk,
-};
+use apex_replica::protocol::v2::extension::agent::{self, AgentRequest, Content, File, OnDisk};
 use apex_replica::text::edit::Splice;
 use apex_replica::text::{Span, Text};
 use serde_json::{Value, json};
@@ -49,20 +47,16 @@ pub(super) async fn run(session: &mut Session, call: Call) -> Result {
 
 async fn list_files(session: &mut Session, call: ListFiles) -> Result {
     let limit = page::result_count(call.limit);
-    let request = AgentRequest::List {
-        path: call.path,
-        is_recursive: call.recursive,
-        limit: limit + 1,
-    };
-    let mut paths: Vec<String> = session.ask(request).await?;
+    let request = AgentRequest::list(call.path, call.recursive, limit + 1);
+    let mut paths = session.ask(request).await?;
     let is_truncated = paths.len() > limit;
     paths.truncate(limit);
     Ok(json!({ "paths": paths, "truncated": is_truncated }))
 }
 
 async fn create_directory(session: &mut Session, call: CreateDirectory) -> Result {
-    let path: String = session
-        .ask(AgentRequest::CreateDirectory(call.path))
+    let path = session
+        .ask(AgentRequest::create_directory(call.path))
         .await?;
     Ok(json!({ "path": path }))
 }
@@ -173,7 +167,7 @@ async fn search(session: &mut Session, call: Search) -> Result {
         path: call.path.clone(),
         limit: limit + 1,
     };
-    let mut matches: Vec<Match> = session.ask(AgentRequest::Search(search)).await?;
+    let mut matches = session.ask(AgentRequest::search(search)).await?;
     let is_truncated = matches.len() > limit;
     matches.truncate(limit);
     let mut result = json!({ "matches": matches, "truncated": is_truncated });

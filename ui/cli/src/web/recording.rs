@@ -4,8 +4,9 @@ use std::path::Path;
 
 use apex_client::path::name_of;
 use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::timeline::{Plan, SnapshotSummary, TimelineRequest};
-use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::typed::Typed;
 use apex_sys::project;
 
 use crate::ask::{Asker, Context, Missing};
@@ -40,14 +41,14 @@ impl<'a> Recording<'a> {
             .unwrap_or(directory);
         let root = project::root(existing).unwrap_or(existing);
         let name = name_of(path.strip_prefix(root).unwrap_or(&path));
-        let request = TimelineRequest::Begin(Plan {
+        let Typed { request, codec } = TimelineRequest::begin(Plan {
             summary: format!("upload {name}"),
             paths: vec![name],
             is_confined: true,
             ..Plan::default()
         });
         let answer = self.ask(name_of(root), request).await;
-        match answer.and_then(|it| payload::decode(&it).map_err(CliError::Answer)) {
+        match answer.and_then(|answer| codec.decode(&answer).map_err(CliError::Answer)) {
             Ok(SnapshotSummary {
                 id, mut skipped, ..
             }) => {

@@ -13,7 +13,8 @@ use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::catalogue::{
     CatalogueRequest, ListedTool, Listing, ToolState,
 };
-use apex_replica::protocol::v2::extension::{self, Request, payload};
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::v2::extension::{self, Request};
 use apex_replica::protocol::v2::wording::is_optional_permission;
 use apex_replica::protocol::v2::{Answer, ClientMessage, ToolOrder};
 
@@ -56,7 +57,7 @@ pub(crate) fn tools(cx: &mut Context<'_>, call: &Call) -> Result {
 
 /// Fetches a tool, which does not run until its request is granted.
 fn install(cx: &mut Context<'_>, name: String, then: impl Then) -> Result {
-    ask(cx, CatalogueRequest::Install(name.clone()), |cx, _| {
+    ask(cx, CatalogueRequest::install(name.clone()), |cx, ()| {
         list(cx, String::new(), name, then)
     })
 }
@@ -128,8 +129,8 @@ fn usage() -> Error {
 }
 
 fn list(cx: &mut Context<'_>, words: String, current: String, then: impl Then) -> Result {
-    ask(cx, CatalogueRequest::Search(words), move |cx, answer| {
-        let rows = rows(&payload::decode(&answer)?);
+    ask(cx, CatalogueRequest::search(words), move |cx, listing| {
+        let rows = rows(&listing);
         if rows.is_empty() {
             return Err(Error::hint("no tool matches; `Tools` alone lists all"));
         }
@@ -269,11 +270,13 @@ fn order(cx: &mut Context<'_>, order: ToolOrder, then: impl ThenWith<Answer>) ->
     cx.ask(Purpose::Other, message, |cx, reply| then(cx, reply.answer?))
 }
 
-fn ask(cx: &mut Context<'_>, request: CatalogueRequest, then: impl ThenWith<Answer>) -> Result {
+fn ask<T: Payload>(
+    cx: &mut Context<'_>,
+    request: Typed<CatalogueRequest, T>,
+    then: impl ThenWith<T>,
+) -> Result {
     if !cx.env.has_extensions || !cx.env.node().daemon_features().has(Feature::Catalogue) {
         return Err(extension::unsupported().into());
     }
-    cx.ask_extension(Purpose::Query, Request::Catalogue(request), |cx, reply| {
-        then(cx, reply.answer?)
-    })
+    cx.ask_typed(Purpose::Query, request.map(Request::Catalogue), then)
 }

@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::buffer::Buffer;
-use apex_replica::model::comparison::{Description, Mode, Row};
+use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::ComparisonRequest;
-use apex_replica::protocol::v2::extension::history::{ChangeId, HistoryRequest, Reversal};
-use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::history::{ChangeId, HistoryRequest};
 use apex_replica::replica::rewriting::{self, Rewrite};
 use apex_replica::text::Span;
 use apex_replica::text::name::unquote;
@@ -40,9 +40,8 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
     if cx.task().script.is_none() {
         return open_list(cx, author);
     }
-    let request = Request::History(HistoryRequest::List(author.clone()));
-    cx.ask_extension(Purpose::Query, request, |cx, reply| {
-        let text: String = payload::decode(&reply.answer?)?;
+    let request = HistoryRequest::list(author.clone()).map(Request::History);
+    cx.ask_typed(Purpose::Query, request, |cx, text| {
         cx.capture(&text);
         if comparisons::is_available(&cx.env) {
             open_list(cx, author)?;
@@ -53,9 +52,8 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
 
 fn open_list(cx: &mut Context<'_>, author: String) -> Result {
     comparisons::require_support(&cx.env)?;
-    let request = Request::Comparison(ComparisonRequest::ListChanges(author));
-    cx.ask_extension(Purpose::Query, request, |cx, reply| {
-        let rows: Vec<Row> = payload::decode(&reply.answer?)?;
+    let request = ComparisonRequest::list_changes(author).map(Request::Comparison);
+    cx.ask_typed(Purpose::Query, request, |cx, rows| {
         let list = List {
             keys: &[("r", "Revert")],
             ..List::of_comparisons(LIST.into(), rows)
@@ -97,9 +95,8 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
 
     let id =
         id.ok_or_else(|| Error::alert("Revert needs the id of a change; Changes lists them"))?;
-    let request = Request::History(HistoryRequest::Revert(id));
-    cx.ask_extension(Purpose::Other, request, move |cx, reply| {
-        let reversals: Vec<Reversal> = payload::decode(&reply.answer?)?;
+    let request = HistoryRequest::revert(id).map(Request::History);
+    cx.ask_typed(Purpose::Other, request, move |cx, reversals| {
         let mut parts = Vec::new();
         for reversal in reversals {
             let (buffer, base) = (reversal.buffer, reversal.base);
@@ -144,9 +141,8 @@ pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
                 "this is not a file; run Merge in the file's window",
             ));
         }
-        let request = Request::History(HistoryRequest::Merge(id));
-        cx.ask_extension(Purpose::Get(id), request, move |cx, reply| {
-            let conflicts: usize = payload::decode(&reply.answer?)?;
+        let request = HistoryRequest::merge(id).map(Request::History);
+        cx.ask_typed(Purpose::Get(id), request, move |cx, conflicts| {
             disk::close(cx, id)?;
             if conflicts == 0 {
                 cx.say("merged without conflicts");

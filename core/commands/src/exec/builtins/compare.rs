@@ -8,10 +8,10 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::is_recovered_name;
 use apex_replica::model::comparison::{Description, Mode, Row};
 use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{
     ComparisonRequest, Content, NO_FILE, Pairing, Show, name_for, subject,
 };
-use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_replica::text::name;
 
 use super::lists::{self, List};
@@ -96,10 +96,8 @@ fn compare_paths(cx: &mut Context<'_>, paths: [String; 2]) -> Result {
 
 /// Continues if the paths can be compared.
 fn pair(cx: &mut Context<'_>, paths: [String; 2], then: impl ThenWith<Pairing>) -> Result {
-    let request = Request::Comparison(ComparisonRequest::Pair(paths));
-    cx.ask_extension(Purpose::Query, request, |cx, reply| {
-        then(cx, payload::decode(&reply.answer?)?)
-    })
+    let request = ComparisonRequest::pair(paths).map(Request::Comparison);
+    cx.ask_typed(Purpose::Query, request, then)
 }
 
 fn list(cx: &mut Context<'_>, name: String, rows: Vec<Row>) -> Result {

@@ -13,7 +13,8 @@ use apex_replica::model::buffer::{Buffer, is_errors_name};
 use apex_replica::model::decoration::Diagnostic;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::{Request, payload};
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::Typed;
 use apex_replica::replica::anchor::{Anchor, Gravity, Revision};
 use apex_replica::sam::address::user as address;
 use apex_replica::text::{Span, Text};
@@ -355,9 +356,10 @@ impl Step {
     }
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
-        cx.ask_extension(Purpose::Open, Request::Diagnostics, move |cx, reply| {
-            let all = reply.answer.and_then(|answer| payload::decode(&answer));
-            let mut all: Vec<Diagnostic> = all.unwrap_or_default();
+        let Typed { request, codec } = Request::DIAGNOSTICS;
+        cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+            let all = reply.answer.and_then(|answer| codec.decode(&answer));
+            let mut all = all.unwrap_or_default();
             let elsewhere = cx.elsewhere();
             let state = cx.env.state();
             all.retain(|found| {

@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::Mode;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::versions::VersionRequest;
 use apex_replica::replica::undo::Direction;
 use apex_replica::text::name;
@@ -138,14 +139,13 @@ fn mark(cx: &mut Context<'_>, name: String) -> Result {
     }
     let message = format!("marked; `History since {name}` will list the changes");
     let directory = cx.task().directory.clone();
-    send(
-        cx,
-        VersionRequest::Mark { directory, name },
-        move |cx, _| {
-            cx.say(&message);
-            Ok(())
-        },
-    )
+
+    // The answer is not decoded, because an older daemon sends no summary.
+    let request = Request::Versions(VersionRequest::Mark { directory, name });
+    send(cx, request, move |cx, _| {
+        cx.say(&message);
+        Ok(())
+    })
 }
 
 fn offer_to_forget(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
@@ -162,7 +162,8 @@ fn offer_to_forget(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result
 /// Erases the versions of a file or a directory, after the user has agreed.
 pub(crate) fn forget(cx: &mut Context<'_>, path: String) -> Result {
     cx.task().moves_focus = true;
-    ask(cx, VersionRequest::Forget { path }, |cx, count: usize| {
+    ask(cx, VersionRequest::forget(path), |cx, count| {
+        let count = usize::try_from(count).unwrap_or(usize::MAX);
         cx.say(&format!("forgot {}", counted(count, "version")));
         // Their comparisons may show the forgotten text.
         panels::close_except(cx, &[])

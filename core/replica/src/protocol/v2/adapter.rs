@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::extension::exec::Packet;
 use super::extension::shell::{Origin, ShellRequest};
-use super::extension::{self, ClientFrame, payload};
+use super::extension::{self, ClientFrame};
 use super::{Answer, ClientMessage, ErrorMessage, Query, SessionName};
 use crate::ids::{RequestId, SERVER};
 use crate::model::entry::SaveCause;
@@ -45,8 +45,13 @@ pub fn encode(event: Event) -> Result<Answer, ErrorMessage> {
         Event::RunCommand(id, submission) => Packet::Run(id, submission).to_answer(),
         Event::CancelCommand(id) => Packet::Cancel(id).to_answer(),
         Event::CommandFinished(report) => Packet::Finished(report).to_answer(),
-        Event::SavePending(id, buffer, version) => payload::encode(&(id, buffer, version))?,
-        Event::Terminal(term, activity) => payload::encode(&(term, activity))?,
+        Event::SavePending(id, buffer, version) => {
+            Topic::SAVES_CODEC.encode(&(id, buffer, version))?
+        }
+        Event::Terminal(term, activity) => {
+            let codec = extension::Request::WATCH_TERMINALS.codec;
+            codec.encode(&(term, activity))?
+        }
     })
 }
 

@@ -3,6 +3,8 @@
 //! They have their own frame kind, which older peers skip, so the released message enums never
 //! change. The daemon answers each request with an ordinary [`super::ServerMessage::Reply`].
 //! Variants are encoded by index: add new ones at the end only, each with a new [`Feature`].
+//!
+//! The module `typed` explains how a request is paired with the type of its answer.
 
 pub mod agent;
 pub mod call;
@@ -29,6 +31,8 @@ pub mod terminal;
 pub mod timeline;
 pub mod trust;
 #[doc(hidden)]
+pub mod typed;
+#[doc(hidden)]
 pub mod versions;
 
 use alloc::string::String;
@@ -36,10 +40,12 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use self::typed::Typed;
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, Epoch, RequestId, SessionId, TermId, WindowId};
 use crate::model::access::Access;
+use crate::model::decoration::Diagnostic;
 use crate::protocol::features::Feature;
 
 /// The shell command that replaces the running daemon with the installed one.
@@ -191,6 +197,15 @@ pub enum Request {
 }
 
 impl Request {
+    /// Internal: [`Self::Diagnostics`] with the type of its answer.
+    #[doc(hidden)]
+    pub const DIAGNOSTICS: Typed<Self, Vec<Diagnostic>> = Typed::new(Self::Diagnostics);
+
+    /// Internal: [`Self::WatchTerminals`] with the type of its answers.
+    #[doc(hidden)]
+    pub const WATCH_TERMINALS: Typed<Self, (TermId, terminal::Activity)> =
+        Typed::new(Self::WatchTerminals);
+
     /// Returns the request that decides about a project's code, or with a tool about its files.
     #[must_use]
     pub fn set_trust(

@@ -42,9 +42,10 @@ use apex_replica::model::state::State;
 use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::FileRequest;
 use apex_replica::protocol::v2::extension::agent::AgentRequest;
-use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_replica::protocol::v2::extension::history::HistoryRequest;
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::comparison::{
+    ComparisonRequest, Content, Show, TypedComparisonRequest,
+};
+use apex_replica::protocol::v2::extension::history::{HistoryRequest, TypedHistoryRequest};
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use tokio::time::Instant;
@@ -339,46 +340,47 @@ impl Files {
 
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {
         let (state, now) = (ctx.state().clone(), ctx.now());
-        match request {
-            HistoryRequest::List(filter) => {
+        match request.into_typed() {
+            TypedHistoryRequest::List(filter, codec) => {
                 let authors = self.authors.clone();
-                let list = move || payload::encode(&listing::list(&state, &authors, &filter, now));
+                let list = move || codec.encode(&listing::list(&state, &authors, &filter, now));
                 self.answer_later(reply, list);
             }
-            HistoryRequest::Revert(id) => {
-                self.answer_later(reply, move || payload::encode(&revert::plan(&state, id)?));
+            TypedHistoryRequest::Revert(id, codec) => {
+                self.answer_later(reply, move || codec.encode(&revert::plan(&state, id)?));
             }
-            HistoryRequest::Merge(_) if ctx.authority.is_watcher(reply.attachment) => {
+            TypedHistoryRequest::Merge(..) if ctx.authority.is_watcher(reply.attachment) => {
                 let message = "a watching UI cannot merge; take over first";
                 ctx.refuse(&reply, ErrorCode::Denied, message);
             }
-            HistoryRequest::Merge(buffer) => self.reloads.merge(ctx, reply, buffer),
-            _ => ctx.answer(&reply, Err(extension::unsupported())),
+            TypedHistoryRequest::Merge(buffer, codec) => {
+                self.reloads.merge(ctx, reply, buffer, codec);
+            }
         }
     }
 
     fn compare(&self, ctx: &mut Context, reply: Reply, request: ComparisonRequest) {
         let state = ctx.state().clone();
         let is_on_disk = |side: &Content| matches!(side, Content::Disk(_));
-        match request {
-            ComparisonRequest::Show(mut show) if show.sides.iter().any(is_on_disk) => {
+        match request.into_typed() {
+            TypedComparisonRequest::Show(mut show, _) if show.sides.iter().any(is_on_disk) => {
                 self.mailbox.post_result(move || {
                     let result = comparing::read_sides(&state, &mut show);
                     Work::Compare(reply, *show, result)
                 });
             }
-            ComparisonRequest::Show(show) => comparisons::show(ctx, reply, *show),
-            ComparisonRequest::Close(name) => comparisons::close(ctx, reply, &name),
-            ComparisonRequest::Pair(paths) => {
-                self.answer_later(reply, move || payload::encode(&comparing::pair(&paths)?));
+            TypedComparisonRequest::Show(show, _) => comparisons::show(ctx, reply, *show),
+            TypedComparisonRequest::Close(name, _) => comparisons::close(ctx, reply, &name),
+            TypedComparisonRequest::Pair(paths, codec) => {
+                self.answer_later(reply, move || codec.encode(&comparing::pair(&paths)?));
             }
-            ComparisonRequest::ListChanges(filter) => {
+            TypedComparisonRequest::ListChanges(filter, codec) => {
                 let authors = self.authors.clone();
                 let now = ctx.now();
-                let rows = move || payload::encode(&listing::rows(&state, &authors, &filter, now));
+                let rows = move || codec.encode(&listing::rows(&state, &authors, &filter, now));
                 self.answer_later(reply, rows);
             }
-            ComparisonRequest::ShowChange(id, buffer, description, mode) => {
+            TypedComparisonRequest::ShowChange(id, buffer, description, mode, _) => {
                 self.mailbox.post_result(move || {
                     match revert::preview(&state, id, buffer, *description, mode) {
                         Ok(show) => Work::Compare(reply, show, Ok(())),

@@ -8,8 +8,10 @@ use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::presence::PresenceRequest;
-use apex_replica::protocol::v2::extension::{self, payload};
+use apex_replica::protocol::v2::extension::presence::{
+    Participant, PresenceRequest, TypedPresenceRequest,
+};
+use apex_replica::protocol::v2::extension::typed::AnswerCodec;
 use apex_replica::replica::presence::Roster;
 use apex_replica::small_map::SmallMap;
 
@@ -23,11 +25,19 @@ const QUEUED_LEN_MAX: u64 = 64 << 10;
 #[derive(Debug, Default)]
 pub(in crate::session) struct Presence {
     roster: Roster,
-    /// The way to each UI, and the name that it asked for.
-    members: SmallMap<AttachmentId, (Reply, String)>,
+    members: SmallMap<AttachmentId, Member>,
     /// The file in which each UI is typing.
     typists: SmallMap<AttachmentId, BufferId>,
     typing: Typing,
+}
+
+/// A UI that has joined.
+#[derive(Debug)]
+struct Member {
+    reply: Reply,
+    codec: AnswerCodec<Vec<Participant>>,
+    /// The name that it asked for.
+    name: String,
 }
 
 impl Presence {
@@ -45,29 +55,27 @@ impl Presence {
         request: PresenceRequest,
     ) {
         let id = reply.attachment;
-        match request {
-            PresenceRequest::Join(name) => {
+        match request.into_typed() {
+            TypedPresenceRequest::Join(name, codec) => {
                 let attached = ctx.state().meta().attachments.get(&id);
                 let ui = attached.filter(|it| it.kind == AttachmentKind::Ui);
                 if ui.is_none() && !id.is_viewer() {
                     return ctx.refuse(&reply, ErrorCode::Denied, "only a UI has a presence");
                 }
-                let earlier = self.members.remove(&id).map(|(_, name)| name);
+                let earlier = self.members.remove(&id).map(|member| member.name);
                 let name = name.or(earlier).or_else(|| ui.map(|it| it.name.clone()));
                 let name = name.unwrap_or_default();
                 self.roster.join(id, &name);
-                self.members.insert(id, (reply, name));
+                self.members.insert(id, Member { reply, codec, name });
             }
-            PresenceRequest::Move(to) => self.roster.report(ctx.authority.node(), id, to),
-            _ => reply.send(Err(extension::unsupported())),
+            TypedPresenceRequest::Move(to, _) => self.roster.report(ctx.authority.node(), id, to),
         }
         self.share_typing(ctx.state());
     }
 
     pub(in crate::session) fn disconnect(&mut self, ctx: &Context, connection: ConnectionId) {
-        let is_gone = |_: &AttachmentId, (reply, _): &mut (Reply, String)| {
-            reply.connection() == Some(connection)
-        };
+        let is_gone =
+            |_: &AttachmentId, member: &mut Member| member.reply.connection() == Some(connection);
         for (id, _) in self.members.remove_if(is_gone) {
             self.roster.leave(id);
             self.typists.remove(&id);
@@ -97,15 +105,15 @@ impl Presence {
         if self.next_deadline().is_none() {
             return false;
         }
-        let reply = |id| self.members.get(&id).map(|(reply, _)| reply);
+        let reply = |id| self.members.get(&id).map(|member| &member.reply);
         let is_ready = |id| {
             let queue = reply(id).and_then(Reply::peer).and_then(Peer::socket);
             queue.is_none_or(|queue| queue.figures().len < QUEUED_LEN_MAX)
         };
         let updates = self.roster.take_updates(ctx.now(), ctx.state(), is_ready);
         for (id, participants) in &updates {
-            if let Some(reply) = reply(*id) {
-                reply.send(payload::encode(participants));
+            if let Some(member) = self.members.get(id) {
+                member.reply.send(member.codec.encode(participants));
             }
         }
         !updates.is_empty()

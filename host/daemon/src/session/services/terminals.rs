@@ -21,7 +21,7 @@ use apex_replica::model::term::Frame;
 use apex_replica::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
 use apex_replica::protocol::v2::extension::cause::Cause;
 use apex_replica::protocol::v2::extension::terminal::{Activity, Input};
-use apex_replica::protocol::v2::extension::{payload, unsupported};
+use apex_replica::protocol::v2::extension::unsupported;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_replica::replica::authority::Output;
 use apex_replica::replica::private::COMMAND_PLACEHOLDER;
@@ -468,7 +468,8 @@ impl Terminals {
         let (term, kind, resume) = match event {
             Event::Report { term, kind, resume } => (term, kind, resume),
             Event::Cleared(tool, code) => {
-                return ctx.answer(&tool, payload::encode(&ToolTerminalReply::Exited(code)));
+                let exited = ToolTerminalReply::Exited(code);
+                return ctx.answer(&tool, TerminalRequest::OPEN_FOR_TOOL_CODEC.encode(&exited));
             }
             Event::Activity(term, activity) => return self.activities.publish(ctx, term, activity),
             Event::Shell(..) => return,

@@ -7,7 +7,7 @@ use apex_history::error::HistoryError;
 use apex_history::service::{History, Report};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::typed::AnswerCodec;
 use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
@@ -30,7 +30,7 @@ pub(in crate::session) enum Event {
     /// The answer waits until the journal has dropped the forgotten text too.
     Forgotten(Reply, Box<Response>),
     /// The answer has the version for the first side.
-    Compared(Reply, Box<Response>, Box<Show>),
+    Compared(Reply, Box<Response>, AnswerCodec<Contents>, Box<Show>),
     Report(Report),
 }
 
@@ -68,12 +68,15 @@ impl Versions {
                 "the file history is busy; try again",
             );
         }
-        let show = match &request {
-            VersionRequest::Compare { show, .. } => Some(show.clone()),
-            _ => None,
+        let (request, comparison) = match request {
+            VersionRequest::Compare { id, show } => {
+                let read = VersionRequest::read(show.description.path.clone(), id);
+                (read.request, Some((read.codec, show)))
+            }
+            other => (other, None),
         };
-        let event = move |reply, answer| match show {
-            Some(show) => Event::Compared(reply, answer, show),
+        let event = move |reply, answer| match comparison {
+            Some((codec, show)) => Event::Compared(reply, answer, codec, show),
             None if is_forget => Event::Forgotten(reply, answer),
             None => Event::Answer(reply, answer),
         };
@@ -95,9 +98,10 @@ impl Versions {
                 self.request_count -= 1;
                 ctx.answer(&reply, *answer);
             }
-            Event::Compared(reply, answer, show) => {
+            Event::Compared(reply, answer, codec, show) => {
                 self.request_count -= 1;
-                compare(ctx, reply, *answer, *show);
+                let version = answer.and_then(|answer| codec.decode(&answer));
+                compare(ctx, reply, version, *show);
             }
             Event::Forgotten(reply, mut answer) => {
                 let rewritten = journal.rewrite();
@@ -146,8 +150,13 @@ pub(in crate::session) fn admit(ctx: &mut Context, reply: &Reply, is_for_tools: 
     is_allowed
 }
 
-fn compare(ctx: &mut Context, reply: Reply, version: Response, mut show: Show) {
-    match version.and_then(|it| payload::decode::<Contents>(&it)) {
+fn compare(
+    ctx: &mut Context,
+    reply: Reply,
+    version: Result<Contents, ErrorMessage>,
+    mut show: Show,
+) {
+    match version {
         Ok(contents) => {
             show.sides[0] = Content::Text(contents.text());
             show.is_private = true;

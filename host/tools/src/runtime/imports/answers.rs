@@ -2,32 +2,45 @@
 
 use apex_replica::ids::Version;
 use apex_replica::model::decoration::{Diagnostic, Severity};
-use apex_replica::protocol::v2::Answer;
-use apex_replica::protocol::v2::extension::payload;
 use apex_replica::protocol::v2::extension::timeline::{
-    ChangedFile, ChangedTexts, Operation, OperationKind, Remark, SnapshotSummary, Timeline,
+    ChangedFile, ChangedTexts, Operation, OperationKind, Remark,
 };
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::FileVersion;
-use serde::de::DeserializeOwned;
 
 use crate::runtime::bindings::wit::answers::{self as wit, Host};
-use crate::runtime::bindings::{Code, Result};
+use crate::runtime::bindings::{Code, Error, Result};
 use crate::runtime::guest::Guest;
-use crate::runtime::requests::{self, AnswerKind, HistoryAnswer};
+use crate::runtime::requests::{self, AnswerKind, Answered, HistoryAnswer};
 
 impl Host for Guest {
     fn diagnostics(&mut self, request: u64) -> Result<Vec<wit::Diagnostic>> {
-        let found = requests::diagnostics(answer(self, request, AnswerKind::Diagnostics)?);
+        let answered = answered(self, request)?;
+        let AnswerKind::Diagnostics = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let found = requests::diagnostics(&answered.answer);
         Ok(found.into_iter().map(diagnostic).collect())
     }
 
     fn versions(&mut self, request: u64) -> Result<Vec<wit::FileVersion>> {
-        let found: Vec<FileVersion> = decode(self, request, HistoryAnswer::List)?;
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::List(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let found = decode(codec, answered)?;
         Ok(found.into_iter().map(file_version).collect())
     }
 
     fn snapshot(&mut self, request: u64) -> Result<wit::SnapshotSummary> {
-        let summary: SnapshotSummary = decode(self, request, HistoryAnswer::Summary)?;
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::Summary(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let summary = decode(codec, answered)?;
         let skipped_file = |(path, reason)| wit::SkippedFile { path, reason };
         Ok(wit::SnapshotSummary {
             id: summary.id,
@@ -38,48 +51,73 @@ impl Host for Guest {
     }
 
     fn snapshots(&mut self, request: u64) -> Result<Vec<String>> {
-        decode(self, request, HistoryAnswer::Names)
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::Names(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        decode(codec, answered)
     }
 
     fn changes(&mut self, request: u64) -> Result<Vec<wit::ChangedFile>> {
-        let found: Vec<ChangedFile> = decode(self, request, HistoryAnswer::Changes)?;
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::Changes(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let found = decode(codec, answered)?;
         Ok(found.into_iter().map(changed_file).collect())
     }
 
     fn changed_texts(&mut self, request: u64) -> Result<wit::Texts> {
-        let ChangedTexts { before, after } = decode(self, request, HistoryAnswer::Texts)?;
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::Texts(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let ChangedTexts { before, after } = decode(codec, answered)?;
         Ok(wit::Texts { before, after })
     }
 
     fn operations(&mut self, request: u64) -> Result<Vec<wit::Operation>> {
-        let timeline: Timeline = decode(self, request, HistoryAnswer::Operations)?;
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::Operations(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        let timeline = decode(codec, answered)?;
         Ok(timeline.operations.into_iter().map(operation).collect())
     }
 
     fn taken_back(&mut self, request: u64) -> Result<Option<wit::Operation>> {
-        let answer = answer(self, request, AnswerKind::History(HistoryAnswer::TakenBack))?;
-        Ok(requests::taken_back(answer)?.map(operation))
+        let answered = answered(self, request)?;
+        let AnswerKind::History(HistoryAnswer::TakenBack(codec)) = answered.kind else {
+            return Err(other_kind(request));
+        };
+
+        Ok(requests::taken_back(codec, &answered.answer)?.map(operation))
     }
 }
 
-fn answer(guest: &Guest, request: u64, kind: AnswerKind) -> Result<&Answer> {
+fn answered(guest: &Guest, request: u64) -> Result<&Answered> {
     let answered = guest.requests.answered.as_ref();
     let Some(answered) = answered.filter(|answered| answered.request == request) else {
         let advice = "read it while responses.finished reports its success";
         return Err(Code::NotFound.error(format!("request {request} has no answer now; {advice}")));
     };
-    if answered.kind != kind {
-        let advice = "see its function's documentation";
-        return Err(Code::NotFound.error(format!(
-            "request {request} has another kind of answer; {advice}"
-        )));
-    }
-    Ok(&answered.answer)
+    Ok(answered)
 }
 
-fn decode<T: DeserializeOwned>(guest: &Guest, request: u64, kind: HistoryAnswer) -> Result<T> {
-    let answer = answer(guest, request, AnswerKind::History(kind))?;
-    payload::decode(answer).map_err(|error| Code::Failed.error(error.message))
+fn other_kind(request: u64) -> Error {
+    let advice = "see its function's documentation";
+    Code::NotFound.error(format!(
+        "request {request} has another kind of answer; {advice}"
+    ))
+}
+
+fn decode<T: Payload>(codec: AnswerCodec<T>, answered: &Answered) -> Result<T> {
+    let value = codec.decode(&answered.answer);
+    value.map_err(|error| Code::Failed.error(error.message))
 }
 
 fn diagnostic((found, version): (Diagnostic, Version)) -> wit::Diagnostic {

@@ -7,6 +7,7 @@ use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::protocol::v2::extension::timeline::{
     OnConflict, Period, Reversal, TimelineRequest,
 };
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Typed};
 use apex_replica::protocol::v2::extension::versions::{
     CONTENTS_LEN_MAX, LABEL_LEN_MAX, VersionRequest,
 };
@@ -22,8 +23,8 @@ impl wit::history::Host for Guest {
         let path = writable(self, &path, &reason)?;
         ask(
             self,
-            HistoryAnswer::Done,
-            VersionRequest::Store { path, reason },
+            |_| HistoryAnswer::Done,
+            VersionRequest::store(path, reason),
         )
     }
 
@@ -33,32 +34,27 @@ impl wit::history::Host for Guest {
             let message = format!("{path} is too large for the history");
             return Err(Code::Refused.error(message));
         }
-        let contents = bytes.into();
-        let request = VersionRequest::StoreContents {
-            path,
-            reason,
-            contents,
-        };
-        ask(self, HistoryAnswer::Done, request)
+        let request = VersionRequest::store_contents(path, reason, bytes.into());
+        ask(self, |_| HistoryAnswer::Done, request)
     }
 
     fn mark(&mut self, directory: String, name: String) -> Result<u64> {
         let directory = writable(self, &directory, &name)?;
         ask(
             self,
-            HistoryAnswer::Done,
-            VersionRequest::Mark { directory, name },
+            |_| HistoryAnswer::Done,
+            VersionRequest::mark(directory, name),
         )
     }
 
     fn versions(&mut self, path: String) -> Result<u64> {
         let path = resolve(self, &path, Cap::ReadHistory)?;
-        ask(self, HistoryAnswer::List, VersionRequest::List { path })
+        ask(self, HistoryAnswer::List, VersionRequest::list(path))
     }
 
     fn read(&mut self, path: String, id: u64) -> Result<u64> {
         let path = resolve(self, &path, Cap::ReadHistory)?;
-        ask(self, HistoryAnswer::Text, VersionRequest::Read { path, id })
+        ask(self, HistoryAnswer::Text, VersionRequest::read(path, id))
     }
 
     fn snapshot(&mut self, directory: String, name: String) -> Result<u64> {
@@ -67,7 +63,7 @@ impl wit::history::Host for Guest {
             self,
             &directory,
             HistoryAnswer::Summary,
-            TimelineRequest::Mark(name),
+            TimelineRequest::mark(name),
         )
     }
 
@@ -76,12 +72,12 @@ impl wit::history::Host for Guest {
             self,
             &directory,
             HistoryAnswer::Names,
-            TimelineRequest::Names,
+            TimelineRequest::names(),
         )
     }
 
     fn changes(&mut self, during: wit::history::Interval) -> Result<u64> {
-        let request = TimelineRequest::Changes(interval(&during)?);
+        let request = TimelineRequest::changes(interval(&during)?);
         ask_snapshots(self, &during.directory, HistoryAnswer::Changes, request)
     }
 
@@ -91,7 +87,7 @@ impl wit::history::Host for Guest {
             &format!("{}/{path}", during.directory),
             Cap::ReadHistory,
         )?;
-        let request = TimelineRequest::Texts(interval(&during)?, path);
+        let request = TimelineRequest::texts(interval(&during)?, path);
         ask_snapshots(self, &during.directory, HistoryAnswer::Texts, request)
     }
 
@@ -107,7 +103,7 @@ impl wit::history::Host for Guest {
             // It stands for everything in it.
             check_buffers_under(self, &file)?;
         }
-        let request = TimelineRequest::TakeBack(Reversal {
+        let request = TimelineRequest::take_back(Reversal {
             paths: vec![path],
             on_conflict: if is_forced {
                 OnConflict::Overwrite
@@ -126,16 +122,16 @@ fn interval(given: &wit::history::Interval) -> Result<Period> {
     Ok(Period::Marks(given.first.clone(), given.last.clone()))
 }
 
-pub(super) fn ask_snapshots(
+pub(super) fn ask_snapshots<T>(
     guest: &mut Guest,
     directory: &str,
-    answer: HistoryAnswer,
-    request: TimelineRequest,
+    answer: fn(AnswerCodec<T>) -> HistoryAnswer,
+    typed: Typed<TimelineRequest, T>,
 ) -> Result<u64> {
     let directory = resolve(guest, directory, Cap::ReadHistory)?;
     guest.ask(
-        Pending::Snapshot(answer),
-        Request::File(FileRequest::Timeline(directory, request)),
+        Pending::Snapshot(answer(typed.codec)),
+        Request::File(FileRequest::Timeline(directory, typed.request)),
     )
 }
 
@@ -158,6 +154,13 @@ pub(super) fn resolve(guest: &mut Guest, path: &str, cap: Cap) -> Result<String>
     Ok(name_of(&files::permitted(guest, path, cap)?))
 }
 
-fn ask(guest: &mut Guest, answer: HistoryAnswer, request: VersionRequest) -> Result<u64> {
-    guest.ask(Pending::History(answer), Request::Versions(request))
+fn ask<T>(
+    guest: &mut Guest,
+    answer: fn(AnswerCodec<T>) -> HistoryAnswer,
+    typed: Typed<VersionRequest, T>,
+) -> Result<u64> {
+    guest.ask(
+        Pending::History(answer(typed.codec)),
+        Request::Versions(typed.request),
+    )
 }

@@ -26,11 +26,10 @@ impl wit::Host for Guest {
             "running operations",
         )?;
         let (directory, plan) = plan(self, given)?;
-        let request = Request::File(FileRequest::Timeline(
-            directory.clone(),
-            TimelineRequest::Begin(plan),
-        ));
-        let id = self.ask(Pending::Snapshot(HistoryAnswer::Summary), request)?;
+        let begin = TimelineRequest::begin(plan);
+        let pending = Pending::Snapshot(HistoryAnswer::Summary(begin.codec));
+        let request = Request::File(FileRequest::Timeline(directory.clone(), begin.request));
+        let id = self.ask(pending, request)?;
         self.requests.operations.insert(id, (directory, None));
         Ok(id)
     }
@@ -54,7 +53,8 @@ impl wit::Host for Guest {
     }
 
     fn operations(&mut self, directory: String) -> Result<u64> {
-        let request = TimelineRequest::List { is_fresh: false };
+        let is_fresh = false;
+        let request = TimelineRequest::list(is_fresh);
         ask_snapshots(self, &directory, HistoryAnswer::Operations, request)
     }
 
@@ -63,7 +63,7 @@ impl wit::Host for Guest {
             self,
             &directory,
             HistoryAnswer::Note,
-            TimelineRequest::Note(id),
+            TimelineRequest::note(id),
         )
     }
 
@@ -90,7 +90,7 @@ impl wit::Host for Guest {
             2 => OnConflict::Overwrite,
             other => return Err(Code::Unsupported.error(format!("unknown on-conflict {other}"))),
         };
-        let request = TimelineRequest::TakeBack(Reversal {
+        let request = TimelineRequest::take_back(Reversal {
             period,
             paths: given.paths,
             on_conflict,

@@ -1,17 +1,17 @@
 //! The daemon's reports on terminals that are not part of the session: the commands that they are
 //! running, their notifications, and who typed in them last.
 
-use apex_replica::ids::{AttachmentId, RequestId, TermId};
+use apex_replica::ids::{AttachmentId, TermId};
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::terminal::Activity;
-use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::small_map::SmallMap;
 
-use super::session::Session;
+use super::session::{Asked, Session};
 
 #[derive(Debug, Default)]
 pub(crate) struct Activities {
-    subscription: Option<RequestId>,
+    subscription: Option<Asked<(TermId, Activity)>>,
     /// The program that each shell is running in the foreground.
     pub(crate) running: SmallMap<TermId, String>,
     /// The latest notification of each terminal that the user has not looked at since.
@@ -34,7 +34,7 @@ impl Activities {
         self.typists.retain(|id, _| state.term(*id).is_some());
         self.notifications.retain(|id, _| state.term(*id).is_some());
         if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
-            self.subscription = Some(session.ask(Request::WatchTerminals));
+            self.subscription = Some(session.ask_typed(Request::WATCH_TERMINALS));
         }
     }
 
@@ -49,19 +49,17 @@ impl Activities {
             ClientEvent::Reply {
                 request,
                 answer: Ok(answer),
-            } if self.subscription == Some(*request) => {
-                match payload::decode::<(TermId, Activity)>(answer).ok()? {
-                    (term, Activity::Running(Some(name))) => drop(self.running.insert(term, name)),
-                    (term, Activity::Running(None)) => drop(self.running.remove(&term)),
-                    (term, Activity::Typist(Some(ui))) => _ = self.typists.insert(term, ui),
-                    (term, Activity::Typist(None)) => _ = self.typists.remove(&term),
-                    (term, Activity::Notification(text)) => {
-                        self.notifications.insert(term, text.clone());
-                        return Some((term, text));
-                    }
-                    _ => {}
+            } => match self.subscription.as_ref()?.decode(*request, answer)? {
+                (term, Activity::Running(Some(name))) => drop(self.running.insert(term, name)),
+                (term, Activity::Running(None)) => drop(self.running.remove(&term)),
+                (term, Activity::Typist(Some(ui))) => _ = self.typists.insert(term, ui),
+                (term, Activity::Typist(None)) => _ = self.typists.remove(&term),
+                (term, Activity::Notification(text)) => {
+                    self.notifications.insert(term, text.clone());
+                    return Some((term, text));
                 }
-            }
+                _ => {}
+            },
             _ => {}
         }
         None

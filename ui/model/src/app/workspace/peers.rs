@@ -1,19 +1,19 @@
 //! The session's other UIs, as the daemon last listed them.
 
-use apex_replica::ids::{AttachmentId, RequestId, WindowId};
+use apex_replica::ids::{AttachmentId, WindowId};
 use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::presence::{Participant, Position, PresenceRequest};
-use apex_replica::protocol::v2::extension::{Request, payload};
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::replica::node::Node;
 
-use super::session::Session;
+use super::session::{Asked, Session};
 
 #[derive(Debug, Default)]
 pub(crate) struct Peers {
     /// The name that the user chose for this UI.
     pub(crate) name: Option<String>,
-    subscription: Option<RequestId>,
+    subscription: Option<Asked<Vec<Participant>>>,
     /// Empty while offline.
     pub(crate) others: Vec<Participant>,
     /// The position that the daemon has of this UI.
@@ -30,17 +30,18 @@ impl Peers {
                 if session.client.daemon_features().has(Feature::Presence) =>
             {
                 let name = self.name.clone();
-                let join = Request::Presence(PresenceRequest::Join(name));
-                self.subscription = Some(session.ask(join));
+                let join = PresenceRequest::join(name).map(Request::Presence);
+                self.subscription = Some(session.ask_typed(join));
                 self.reported = Position::default();
                 None
             }
             ClientEvent::Reply {
                 request,
                 answer: Ok(answer),
-            } if self.subscription == Some(*request) => {
+            } => {
+                let all = self.subscription.as_ref()?.decode(*request, answer)?;
                 let followed = self.followed().map(|peer| peer.name.clone());
-                self.others = payload::decode(answer).ok()?;
+                self.others = all;
                 self.others
                     .retain(|peer| peer.id != session.node().attachment());
                 if self.others.is_empty() {

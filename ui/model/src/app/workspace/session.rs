@@ -6,7 +6,8 @@ use apex_replica::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::records::{RETURNED_AS, SUCCESSOR};
 use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::{ClientMessage, Hello, Query, Takeover};
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload, Typed};
+use apex_replica::protocol::v2::{Answer, ClientMessage, Hello, Query, Takeover};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::node::Node;
 use apex_replica::replica::sharing;
@@ -16,6 +17,23 @@ use super::delivery::{Delivery, Outgoing};
 use crate::progress::Progress;
 
 pub(crate) const TAKE_OVER_HINT: &str = "; press F2 to take over";
+
+/// A request that has been sent, and whose answers are of type `T`.
+#[derive(Debug)]
+pub(crate) struct Asked<T> {
+    id: RequestId,
+    codec: AnswerCodec<T>,
+}
+
+impl<T: Payload> Asked<T> {
+    /// Returns the value in an answer, unless it is for another request or cannot be decoded.
+    pub(crate) fn decode(&self, request: RequestId, answer: &Answer) -> Option<T> {
+        if request != self.id {
+            return None;
+        }
+        self.codec.decode(answer).ok()
+    }
+}
 
 #[derive(Debug)]
 pub(crate) struct Session {
@@ -188,6 +206,13 @@ impl Session {
         let id = self.client.next_request();
         self.extensions.push((id, request));
         id
+    }
+
+    pub(crate) fn ask_typed<T>(&mut self, typed: Typed<Request, T>) -> Asked<T> {
+        Asked {
+            id: self.ask(typed.request),
+            codec: typed.codec,
+        }
     }
 
     /// Queues an extension request that has no reply.

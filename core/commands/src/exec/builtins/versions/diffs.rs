@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::versions::{Contents, FileVersion, VersionRequest};
+use apex_replica::protocol::v2::extension::versions::{FileVersion, VersionRequest};
 use apex_replica::text::diff;
 
 use super::requests::ask;
@@ -14,8 +14,8 @@ use crate::exec::error::Result;
 const DIFF_COUNT_MAX: usize = 20;
 
 pub(super) fn print(cx: &mut Context<'_>, path: String) -> Result {
-    let request = VersionRequest::List { path: path.clone() };
-    ask(cx, request, |cx, mut versions: Vec<FileVersion>| {
+    let request = VersionRequest::list(path.clone());
+    ask(cx, request, |cx, mut versions| {
         versions.truncate(DIFF_COUNT_MAX + 1);
         print_oldest(cx, path, versions, None)
     })
@@ -38,11 +38,8 @@ fn print_oldest(
         return Ok(());
     };
     cx.capture(&format!("version {id}  {time}  {author}  {reason}"));
-    let request = VersionRequest::Read {
-        path: path.clone(),
-        id,
-    };
-    ask(cx, request, |cx, contents: Contents| {
+    let request = VersionRequest::read(path.clone(), id);
+    ask(cx, request, |cx, contents| {
         let text = contents.text();
         cx.job(
             |_| (previous.map(|old| changes(&old, &text)), text),

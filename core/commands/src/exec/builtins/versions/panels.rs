@@ -10,11 +10,10 @@ use apex_replica::model::comparison::{Description, Mode, Row};
 use apex_replica::model::panel::Check;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
-use apex_replica::protocol::v2::extension::timeline::Since;
-use apex_replica::protocol::v2::extension::versions::{FileVersion, VersionRequest};
+use apex_replica::protocol::v2::extension::versions::{Since, VersionRequest};
 use apex_replica::text::name;
 
-use super::requests::{ask, send};
+use super::requests::ask;
 use super::restore::{self, Options, Target};
 use super::rows::{self, SUFFIX, Subject};
 use crate::exec::builtins::comparisons;
@@ -35,8 +34,8 @@ const PROJECT_KEYS: Keys = &[
 const MOMENTS: &str = "+Since";
 
 pub(super) fn list_versions(cx: &mut Context<'_>, path: String) -> Result {
-    let request = VersionRequest::List { path: path.clone() };
-    ask(cx, request, move |cx, versions: Vec<FileVersion>| {
+    let request = VersionRequest::list(path.clone());
+    ask(cx, request, move |cx, versions| {
         if versions.is_empty() {
             return Err(Error::hint(format!(
                 "{} has no versions yet",
@@ -53,7 +52,7 @@ pub(super) fn list_versions(cx: &mut Context<'_>, path: String) -> Result {
 pub(super) fn list_moments(cx: &mut Context<'_>) -> Result {
     let directory = cx.task().directory.clone();
     let name = format!("{directory}{MOMENTS}");
-    ask(cx, VersionRequest::Marks { directory }, |cx, marks| {
+    ask(cx, VersionRequest::marks(directory), |cx, marks| {
         cx.status("Enter lists the files that have changed since then");
         let list = List {
             activate: "History -moment",
@@ -72,25 +71,22 @@ pub(super) fn choose_moment(cx: &mut Context<'_>, view: ViewId) -> Result {
 
 pub(super) fn list_changes(cx: &mut Context<'_>, since: String) -> Result {
     let directory = cx.task().directory.clone();
-    send(
-        cx,
-        VersionRequest::Changes { directory, since },
-        |cx, answer| {
-            let Since {
-                changes, problems, ..
-            } = Since::decode(&answer)?;
-            if changes.files.is_empty() && problems.is_empty() {
-                return Err(Error::hint(format!(
-                    "no file has changed since {}",
-                    changes.since
-                )));
-            }
-            let root = format!("{}/", changes.root.trim_end_matches('/'));
-            let mut all = rows::of_changes(&changes, &root);
-            all.extend(rows::of_problems(&problems, &root));
-            open(cx, new_list(format!("{root}{SUFFIX}"), all))
-        },
-    )
+    let request = VersionRequest::changes(directory, since);
+    ask(cx, request, |cx, answer| {
+        let Since {
+            changes, problems, ..
+        } = answer;
+        if changes.files.is_empty() && problems.is_empty() {
+            return Err(Error::hint(format!(
+                "no file has changed since {}",
+                changes.since
+            )));
+        }
+        let root = format!("{}/", changes.root.trim_end_matches('/'));
+        let mut all = rows::of_changes(&changes, &root);
+        all.extend(rows::of_problems(&problems, &root));
+        open(cx, new_list(format!("{root}{SUFFIX}"), all))
+    })
 }
 
 fn new_list(name: String, rows: Vec<Row>) -> List {

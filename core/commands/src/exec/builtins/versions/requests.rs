@@ -8,56 +8,42 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::protocol::v2::extension::versions::VersionRequest;
-use apex_replica::protocol::v2::extension::{self, Request, payload};
-use serde::de::DeserializeOwned;
+use apex_replica::protocol::v2::extension::{self, Request};
 
 use crate::exec::context::{Context, Purpose, ThenWith};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result, Severity};
 
-/// Continues with the payload of the answer.
-pub(super) fn ask<T: DeserializeOwned>(
+pub(super) fn ask<T: Payload>(
     cx: &mut Context<'_>,
-    request: VersionRequest,
+    Typed { request, codec }: Typed<VersionRequest, T>,
     then: impl ThenWith<T>,
 ) -> Result {
-    send(cx, request, |cx, answer| {
-        then(cx, payload::decode(&answer)?)
+    send(cx, Request::Versions(request), move |cx, answer| {
+        then(cx, codec.decode(&answer)?)
     })
 }
 
-pub(super) fn send(
-    cx: &mut Context<'_>,
-    request: VersionRequest,
-    then: impl ThenWith<Answer>,
-) -> Result {
-    send_any(cx, Request::Versions(request), then)
-}
-
 /// Asks the timeline of the project that contains a directory.
-pub(super) fn ask_timeline<T: DeserializeOwned>(
+pub(super) fn ask_timeline<T: Payload>(
     cx: &mut Context<'_>,
     directory: &str,
-    request: TimelineRequest,
+    Typed { request, codec }: Typed<TimelineRequest, T>,
     then: impl ThenWith<T>,
 ) -> Result {
-    send_any(
-        cx,
-        Request::Timeline(directory.into(), request),
-        |cx, answer| then(cx, payload::decode(&answer)?),
-    )
+    let request = Request::Timeline(directory.into(), request);
+    send(cx, request, move |cx, answer| {
+        then(cx, codec.decode(&answer)?)
+    })
 }
 
 pub(super) fn has_timeline(env: &Env<'_>) -> bool {
     env.node().daemon_features().has(Feature::Timeline)
 }
 
-pub(super) fn send_any(
-    cx: &mut Context<'_>,
-    request: Request,
-    then: impl ThenWith<Answer>,
-) -> Result {
+pub(super) fn send(cx: &mut Context<'_>, request: Request, then: impl ThenWith<Answer>) -> Result {
     if !cx.env.has_extensions || !cx.env.node().daemon_features().has(request.feature()) {
         return Err(extension::unsupported().into());
     }

@@ -10,14 +10,13 @@ use core::mem;
 
 use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::entry::BufferKind;
-use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
 use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_replica::replica::windows::{self, Placement};
 use apex_replica::sort::Sort;
 use apex_replica::text::{Span, name};
 
-use super::requests::{ask, counted, has_timeline, send_any};
+use super::requests::{ask, ask_timeline, counted, has_timeline};
 use crate::exec::builtins::{comparisons, files, lists, open};
 use crate::exec::context::{Context, Then, ThenWith};
 use crate::exec::error::{Error, Result};
@@ -83,10 +82,7 @@ fn in_batches<T: Send + 'static>(
 
 /// Reads a version. If its file has a window, this also computes the edit.
 fn fetch(cx: &mut Context<'_>, Target { id, path }: Target) -> Result {
-    let request = VersionRequest::Read {
-        path: path.clone(),
-        id,
-    };
+    let request = VersionRequest::read(path.clone(), id);
     match shown_buffer(cx, &path) {
         Some(buffer) => begin(cx, buffer, move |cx, start| {
             ask(cx, request, move |cx, contents| {
@@ -177,14 +173,10 @@ pub(super) fn read(
     restoration: Restoration,
     then: impl ThenWith<Restoration>,
 ) -> Result {
-    ask(
-        cx,
-        VersionRequest::Read { path, id },
-        move |cx, contents: Contents| {
-            cx.job(move |_| restoration.towards(id, contents), then);
-            Ok(())
-        },
-    )
+    ask(cx, VersionRequest::read(path, id), move |cx, contents| {
+        cx.job(move |_| restoration.towards(id, contents), then);
+        Ok(())
+    })
 }
 
 /// Makes the edits once their leases have arrived.
@@ -260,10 +252,8 @@ fn save(cx: &mut Context<'_>, all: Vec<Restoration>, saves_all: bool) -> Result 
             if is_missing && has_timeline(&cx.env) {
                 // Saving keeps the permissions with which this creates the file.
                 let path = String::from(cx.env.name(done.buffer));
-                let request = TimelineRequest::Recreate(path.clone(), done.version);
-                cx.attempt(|cx| {
-                    send_any(cx, Request::Timeline(path, request), move |cx, _| put(cx))
-                });
+                let request = TimelineRequest::recreate(path.clone(), done.version);
+                cx.attempt(|cx| ask_timeline(cx, &path, request, move |cx, ()| put(cx)));
             } else if saves_all || is_missing {
                 cx.attempt(put);
             }

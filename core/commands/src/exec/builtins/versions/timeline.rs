@@ -47,7 +47,8 @@ struct Chosen {
 
 pub(super) fn list(cx: &mut Context<'_>) -> Result {
     let directory = cx.task().directory.clone();
-    let request = TimelineRequest::List { is_fresh: true };
+    let is_fresh = true;
+    let request = TimelineRequest::list(is_fresh);
     ask_timeline(
         cx,
         &directory,
@@ -98,7 +99,7 @@ pub(super) fn list_named(cx: &mut Context<'_>, argument: &str) -> Result {
 }
 
 fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Result {
-    let request = TimelineRequest::Changes(Period::Operations(vec![id]));
+    let request = TimelineRequest::changes(Period::Operations(vec![id]));
     ask_timeline(
         cx,
         &root.clone(),
@@ -246,7 +247,7 @@ fn request(cx: &mut Context<'_>, view: ViewId, root: &str, reversal: Reversal) -
     ask_timeline(
         cx,
         root,
-        TimelineRequest::TakeBack(reversal),
+        TimelineRequest::take_back(reversal),
         move |cx, answer| {
             let done = match answer {
                 TakenBack::Done(operation) => operation,

@@ -29,7 +29,7 @@ pub(super) fn go(
         .retain(|id, _| cx.env.state().buffer(*id).is_some());
     cx.after_load(cx.env.buffer(body)?.0, move |cx| {
         let start = Restoration::new(&cx.env, body)?;
-        ask(cx, VersionRequest::List { path }, move |cx, versions| {
+        ask(cx, VersionRequest::list(path), move |cx, versions| {
             step(cx, start, versions, direction, distance)
         })
     })

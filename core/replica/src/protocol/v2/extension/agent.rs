@@ -1,10 +1,13 @@
 //! File access for `apex mcp`. The daemon confines it to a project, because the files may be on
 //! another machine. These types are encoded by position, so their fields cannot change.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::typed::{Payload, answer_types};
 use crate::ids::BufferId;
 
 /// The directory that an agent may access.
@@ -48,6 +51,23 @@ pub enum AgentRequest {
     /// Releases a buffer that the client loaded without a window. The answer has no payload.
     Unload(BufferId),
 }
+
+answer_types! {
+    AgentRequest => TypedAgentRequest;
+    root: Root -> String;
+    buffers: Buffers -> Vec<File>;
+    file: File(path: String) -> File;
+    search: Search(search: Search) -> Vec<Match>;
+    compare: Compare(path: String) -> BTreeMap<BufferId, OnDisk>;
+    reload: Reload(buffer: BufferId) -> ();
+    list: List { path: String, is_recursive: bool, limit: usize } -> Vec<String>;
+    create_directory: CreateDirectory(path: String) -> String;
+    unload: Unload(buffer: BufferId) -> ();
+}
+
+/// Internal: the default encoding.
+#[doc(hidden)]
+impl Payload for File {}
 
 /// How a file differs from what its buffer last loaded or saved. Add variants at the end only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,13 +6,23 @@ use alloc::{format, vec};
 
 use serde::{Deserialize, Serialize};
 
+use super::typed::{Payload, answer_types};
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CatalogueRequest {
-    /// The [payload](super::payload) of the answer is a [`Listing`] of the tools with these words.
+    /// Lists the tools with these words.
     Search(String),
     /// Installs or updates a tool, and grants nothing.
     Install(String),
 }
+
+answer_types! {
+    CatalogueRequest => TypedCatalogueRequest;
+    search: Search(words: String) -> Listing;
+    install: Install(name: String) -> ();
+}
+
+impl Payload for Listing {}
 
 /// Also the output of `apex tool search --json`. Every text is one printable line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::history::ChangeId;
+use super::typed::{Payload, answer_types};
 use crate::ids::BufferId;
 use crate::model::comparison::{Description, Mode, Row};
 use crate::text::name::quote;
@@ -16,20 +17,31 @@ use crate::text::name::quote;
 /// Stands for a file that one side lacks, as it does for git.
 pub const NO_FILE: &str = "/dev/null";
 
-/// Unless a variant says otherwise, the answer is `Done` once the leader has carried it out.
+/// A request that shows or closes something is answered once the leader has carried it out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ComparisonRequest {
     Show(Box<Show>),
     /// Closes the asking UI's comparison with this name, or else every one with it.
     Close(String),
-    /// Finds what there is to compare at two absolute paths. The payload is a [`Pairing`].
+    /// Finds what there is to compare at two absolute paths.
     Pair([String; 2]),
-    /// Lists recent changes whose author contains this word. The payload is a `Vec<Row>`, and each
-    /// id is a change and a buffer, separated by a space.
+    /// Lists recent changes whose author contains this word. Each row's id is a change and a
+    /// buffer, separated by a space.
     ListChanges(String),
     /// Shows a change of a buffer. The daemon fills in the path and the labels.
     ShowChange(ChangeId, BufferId, Box<Description>, Mode),
 }
+
+answer_types! {
+    ComparisonRequest => TypedComparisonRequest;
+    show: Show(show: Box<Show>) -> ();
+    close: Close(name: String) -> ();
+    pair: Pair(paths: [String; 2]) -> Pairing;
+    list_changes: ListChanges(author: String) -> Vec<Row>;
+    show_change: ShowChange(id: ChangeId, of: BufferId, about: Box<Description>, mode: Mode) -> ();
+}
+
+impl Payload for Pairing {}
 
 /// A comparison to open or replace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,6 +6,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::typed::answer_types;
 use crate::ids::{AttachmentId, BufferId, GroupId, Version};
 use crate::limits;
 use crate::text::edit::Splice;
@@ -20,6 +21,13 @@ pub enum HistoryRequest {
     Revert(ChangeId),
     /// Merges a buffer's file into it. The payload is the number of conflicts, a `usize`.
     Merge(BufferId),
+}
+
+answer_types! {
+    HistoryRequest => TypedHistoryRequest;
+    list: List(author: String) -> String;
+    revert: Revert(change: ChangeId) -> Vec<Reversal>;
+    merge: Merge(buffer: BufferId) -> usize;
 }
 
 /// The edit that reverts a change in one buffer.

@@ -1,4 +1,6 @@
 //! Typed answers to extension requests, carried in an [`Answer::Piece`].
+//!
+//! These functions take any type. apex's own crates use them only through the module `typed`.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::call::SelectionList;
+use super::typed::{NoReply, answer_types};
 use crate::ids::{AttachmentId, WindowId};
 
 /// The most selections in a position.
@@ -26,6 +27,12 @@ pub enum PresenceRequest {
     Join(Option<String>),
     /// Reports a position, after the entries that it refers to. There is no reply.
     Move(Position),
+}
+
+answer_types! {
+    PresenceRequest => TypedPresenceRequest;
+    join: Join(name: Option<String>) -> Vec<Participant>;
+    move_to: Move(position: Position) -> NoReply;
 }
 
 /// A connected UI.

@@ -11,9 +11,8 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::comparison::Show;
-use super::payload;
-use super::versions::ProjectChanges;
-use crate::protocol::v2::{Answer, ErrorMessage};
+use super::typed::{Payload, answer_types};
+pub use super::versions::{Remark, Since, SnapshotSummary};
 use crate::text::name;
 
 /// Encoded by index: add variants at the end only.
@@ -21,7 +20,7 @@ use crate::text::name;
 /// The errors are those of other requests to the history, and `ChangedOnDisk` for a conflict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TimelineRequest {
-    /// Takes the snapshot before an operation. The payload is a [`SnapshotSummary`].
+    /// Takes the snapshot before an operation.
     Begin(Plan),
     /// Takes the snapshot after it. An empty summary stays as it was.
     End {
@@ -33,30 +32,52 @@ pub enum TimelineRequest {
     Cancel(u64),
     /// Adds an operation that has changed no file.
     Record(Plan),
-    /// Takes a snapshot under a name. The payload is a [`SnapshotSummary`].
+    /// Takes a snapshot under a name.
     Mark(String),
-    /// The payload is a `Vec<String>` of the marks that have a snapshot, newest first.
+    /// Lists the marks that have a snapshot, newest first.
     Names,
-    /// The payload is a [`Timeline`].
+    /// Lists the operations.
     List {
         /// Whether to look for changes since the last operation first.
         is_fresh: bool,
     },
-    /// The payload is the note of one of the requester's operations.
+    /// Reads the note of one of the requester's operations.
     Note(u64),
-    /// The payload is a `Vec<ChangedFile>`.
+    /// Lists the files that have changed.
     Changes(Period),
-    /// The payload is a file's [`ChangedTexts`].
+    /// Reads a file's texts before and after.
     Texts(Period, String),
     /// Shows those texts as the sides of a comparison.
     Compare(Period, String, Box<Show>),
-    /// The payload is a [`TakenBack`].
+    /// Takes changes back, as a new operation.
     TakeBack(Reversal),
-    /// The payload is the [`Since`] of a mark or a time.
+    /// Lists the files that have changed since a mark or a time.
     Since(String),
     /// Creates the file at an absolute path from a version, with its permissions, if it is missing.
     Recreate(String, u64),
 }
+
+answer_types! {
+    TimelineRequest => TypedTimelineRequest;
+    begin: Begin(plan: Plan) -> SnapshotSummary;
+    end: End { id: u64, summary: String, note: String } -> ();
+    cancel: Cancel(id: u64) -> ();
+    record: Record(plan: Plan) -> ();
+    mark: Mark(name: String) -> SnapshotSummary;
+    names: Names -> Vec<String>;
+    list: List { is_fresh: bool } -> Timeline;
+    note: Note(id: u64) -> String;
+    changes: Changes(period: Period) -> Vec<ChangedFile>;
+    texts: Texts(period: Period, path: String) -> ChangedTexts;
+    compare: Compare(period: Period, path: String, show: Box<Show>) -> ();
+    take_back: TakeBack(reversal: Reversal) -> TakenBack;
+    since: Since(moment: String) -> Since;
+    recreate: Recreate(path: String, version: u64) -> ();
+}
+
+impl Payload for Timeline {}
+impl Payload for ChangedTexts {}
+impl Payload for TakenBack {}
 
 /// An operation that is about to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -246,42 +267,6 @@ pub enum OperationKind {
     Undo,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Remark {
-    pub path: String,
-    pub reason: String,
-    /// Whether later changes are in the way.
-    pub conflict: bool,
-}
-
-impl Remark {
-    #[must_use]
-    pub fn new(path: impl Into<String>, reason: impl Into<String>) -> Self {
-        Self {
-            path: path.into(),
-            reason: reason.into(),
-            conflict: false,
-        }
-    }
-
-    /// Returns a line for each, such as "a.txt was not restored: it is private".
-    #[must_use]
-    pub fn lines(all: &[Self], fate: &str) -> Vec<String> {
-        let line = |it: &Self| format!("{} {fate}: {}", name::one_line(&it.path), it.reason);
-        all.iter().map(line).collect()
-    }
-}
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub struct SnapshotSummary {
-    /// The operation.
-    pub id: u64,
-    pub stored_count: u64,
-    pub skipped_count: u64,
-    /// The first of those paths, each with the reason. Without a mark, only the plan's paths count.
-    pub skipped: Vec<(String, String)>,
-}
-
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ChangedFile {
     pub path: String,
@@ -297,30 +282,4 @@ pub struct ChangedFile {
 pub struct ChangedTexts {
     pub before: String,
     pub after: String,
-}
-
-/// It starts with the answer that clients without the feature `timeline` read.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct Since {
-    pub changes: ProjectChanges,
-    /// Whether the moment has a snapshot. Otherwise only the files that apex has seen are covered.
-    pub has_snapshot: bool,
-    /// The changes that no version can take back, by absolute path.
-    pub problems: Vec<Remark>,
-}
-
-impl Since {
-    /// Also reads the answer of a daemon without the feature `timeline`.
-    ///
-    /// # Errors
-    /// The answer holds something else.
-    pub fn decode(answer: &Answer) -> Result<Self, ErrorMessage> {
-        payload::decode(answer).or_else(|_| {
-            Ok(Self {
-                changes: payload::decode(answer)?,
-                has_snapshot: false,
-                problems: Vec::new(),
-            })
-        })
-    }
 }

@@ -4,14 +4,19 @@
 //! also their JSON form.
 
 use alloc::boxed::Box;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
 use super::comparison::Show;
+use super::payload;
+use super::typed::{AnswerCodec, Payload, answer_types};
 use crate::bytes::Bytes;
+use crate::protocol::v2::{Answer, ErrorMessage};
 use crate::text::charset::Charset;
+use crate::text::name;
 
 /// The longest reason or name of a mark, in bytes.
 pub const LABEL_LEN_MAX: usize = 64;
@@ -26,16 +31,17 @@ pub const CONTENTS_LEN_MAX: u64 = 8_000_000;
 /// gets no versions, `Limit` for an invalid argument, `NotFound`, or `System` if the store fails.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum VersionRequest {
-    /// The payload is a `Vec<FileVersion>`, newest first. It includes the latest edits.
+    /// Lists a file's versions, newest first. That includes the latest edits.
     List { path: String },
-    /// The payload is [`Contents`].
+    /// Reads one version.
     Read { path: String, id: u64 },
-    /// The payload is the [`ProjectChanges`] of the project that contains a directory.
+    /// Lists the changed files of the project that contains a directory.
     /// `since` is the name of a mark, or else a time such as `1h` or `14:30`.
     Changes { directory: String, since: String },
-    /// The payload is that project's `Vec<HistoryMark>`, newest first.
+    /// Lists that project's marks, newest first.
     Marks { directory: String },
     /// Names the present moment in that project. A mark with the same name moves.
+    /// A daemon without the feature `timeline` answers `Done`.
     Mark { directory: String, name: String },
     /// Stores a file as it is on disk, and its unsaved buffer.
     Store { path: String, reason: String },
@@ -46,10 +52,23 @@ pub enum VersionRequest {
         contents: Bytes,
     },
     /// Erases the versions of a file, or of all files under a directory, even if history is off.
-    /// The payload is their number, a `u64`.
+    /// The answer is their number.
     Forget { path: String },
     /// Shows a comparison with a version of its file in place of the first side.
     Compare { id: u64, show: Box<Show> },
+}
+
+answer_types! {
+    VersionRequest => TypedVersionRequest;
+    list: List { path: String } -> Vec<FileVersion>;
+    read: Read { path: String, id: u64 } -> Contents;
+    changes: Changes { directory: String, since: String } -> Since;
+    marks: Marks { directory: String } -> Vec<HistoryMark>;
+    mark: Mark { directory: String, name: String } -> SnapshotSummary;
+    store: Store { path: String, reason: String } -> ();
+    store_contents: StoreContents { path: String, reason: String, contents: Bytes } -> ();
+    forget: Forget { path: String } -> u64;
+    compare: Compare { id: u64, show: Box<Show> } -> ();
 }
 
 /// One version of a file.
@@ -100,6 +119,17 @@ impl Contents {
     }
 }
 
+impl Payload for Contents {
+    /// Contents may exceed the limit of other payloads, but they fit in a frame.
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        let bytes = postcard::to_allocvec(self).expect("contents always encode");
+        Ok(Answer::Piece {
+            bytes: bytes.into(),
+            is_last: true,
+        })
+    }
+}
+
 /// The files of a project that differ from what they were at some moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProjectChanges {
@@ -146,4 +176,70 @@ pub struct HistoryMark {
     pub time_ms: u64,
     pub time: String,
     pub author: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Remark {
+    pub path: String,
+    pub reason: String,
+    /// Whether later changes are in the way.
+    pub conflict: bool,
+}
+
+impl Remark {
+    #[must_use]
+    pub fn new(path: impl Into<String>, reason: impl Into<String>) -> Self {
+        Self {
+            path: path.into(),
+            reason: reason.into(),
+            conflict: false,
+        }
+    }
+
+    /// Returns a line for each, such as "a.txt was not restored: it is private".
+    #[must_use]
+    pub fn lines(all: &[Self], fate: &str) -> Vec<String> {
+        let line = |it: &Self| format!("{} {fate}: {}", name::one_line(&it.path), it.reason);
+        all.iter().map(line).collect()
+    }
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct SnapshotSummary {
+    /// The operation.
+    pub id: u64,
+    pub stored_count: u64,
+    pub skipped_count: u64,
+    /// The first of those paths, each with the reason. Without a mark, only the plan's paths count.
+    pub skipped: Vec<(String, String)>,
+}
+
+impl Payload for SnapshotSummary {}
+
+/// It starts with the answer that clients without the feature `timeline` read.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Since {
+    pub changes: ProjectChanges,
+    /// Whether the moment has a snapshot. Otherwise only the files that apex has seen are covered.
+    pub has_snapshot: bool,
+    /// The changes that no version can take back, by absolute path.
+    pub problems: Vec<Remark>,
+}
+
+impl Payload for Since {
+    /// Also reads the answer of a daemon without the feature `timeline`.
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        payload::decode(answer).or_else(|_| payload::decode(answer).map(Self::without_snapshot))
+    }
+}
+
+impl Since {
+    #[must_use]
+    pub const fn without_snapshot(changes: ProjectChanges) -> Self {
+        Self {
+            changes,
+            has_snapshot: false,
+            problems: Vec::new(),
+        }
+    }
 }

@@ -12,10 +12,10 @@ use apex_replica::limits;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension;
 use apex_replica::protocol::v2::extension::agent::{
-    self, AgentRequest, Content, File, Match, OnDisk, Root,
+    self, AgentRequest, Content, File, Match, OnDisk, Root, TypedAgentRequest,
 };
-use apex_replica::protocol::v2::extension::{self, payload};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::sort::Sort;
@@ -88,21 +88,22 @@ fn answer(
         .collect();
     let root = resolve_root(root)?;
     let scope = Scope { state, root, open };
-    match request {
-        AgentRequest::Root => payload::encode(&name_of(&scope.root)),
-        AgentRequest::Buffers => payload::encode(&scope.buffers()),
-        AgentRequest::File(name) => payload::encode(&scope.file(&name)?),
-        AgentRequest::Search(search) => payload::encode(&scope.search(search)?),
-        AgentRequest::Compare(name) => payload::encode(&scope.compare(loaded, &name)?),
-        AgentRequest::List {
-            path,
-            is_recursive,
-            limit,
-        } => payload::encode(&scope.list(&path, is_recursive, limit)?),
-        AgentRequest::CreateDirectory(name) => {
-            payload::encode(&scope.create_directory(&name, umasks)?)
+    match request.into_typed() {
+        TypedAgentRequest::Root(codec) => codec.encode(&name_of(&scope.root)),
+        TypedAgentRequest::Buffers(codec) => codec.encode(&scope.buffers()),
+        TypedAgentRequest::File(name, codec) => codec.encode(&scope.file(&name)?),
+        TypedAgentRequest::Search(search, codec) => codec.encode(&scope.search(search)?),
+        TypedAgentRequest::Compare(name, codec) => codec.encode(&scope.compare(loaded, &name)?),
+        TypedAgentRequest::List(path, is_recursive, limit, codec) => {
+            codec.encode(&scope.list(&path, is_recursive, limit)?)
         }
-        _ => Err(extension::unsupported()),
+        TypedAgentRequest::CreateDirectory(name, codec) => {
+            codec.encode(&scope.create_directory(&name, umasks)?)
+        }
+        // These change the session, so the file service does not hand them to a job.
+        TypedAgentRequest::Reload(..) | TypedAgentRequest::Unload(..) => {
+            Err(extension::unsupported())
+        }
     }
 }
 

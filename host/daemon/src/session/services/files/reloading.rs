@@ -18,7 +18,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause, Saved};
 use apex_replica::model::format::ENCODING;
 use apex_replica::model::proposal::{Change, Outcome, Refusal};
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::v2::extension::typed::AnswerCodec;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use self::compare::{Difference, Goal, compare};
@@ -57,7 +57,8 @@ struct Requests {
     version: Version,
     /// Set when the leader turned out to be too old to record an encoding.
     is_raw: bool,
-    is_merge: bool,
+    /// Set if one of them is a merge, which is answered with the number of conflicts.
+    merge: Option<AnswerCodec<usize>>,
 }
 
 #[derive(Debug)]
@@ -86,7 +87,7 @@ impl Reload {
                 base,
                 splices,
             });
-            if self.requests.is_merge {
+            if self.requests.merge.is_some() {
                 changes.extend(merge_mark::changes(buffer, base));
             }
             self.version = base.next();
@@ -135,9 +136,15 @@ impl Reloads {
         waiting.clients.push(client);
     }
 
-    pub(super) fn merge(&mut self, ctx: &Context, client: Reply, id: BufferId) {
+    pub(super) fn merge(
+        &mut self,
+        ctx: &Context,
+        client: Reply,
+        id: BufferId,
+        codec: AnswerCodec<usize>,
+    ) {
         self.reload(ctx, client, id);
-        self.waiting.entry(id).or_default().is_merge = true;
+        self.waiting.entry(id).or_default().merge = Some(codec);
     }
 
     /// Reloads a version of a buffer. The open continues whether or not that succeeds.
@@ -184,7 +191,7 @@ impl Reloads {
             Err(error) => return self.finish(ctx, id, requests, &Err(error)),
         };
         let (listed, is_raw) = (tracker.listing(id, buffer), requests.is_raw);
-        let goal = if requests.is_merge {
+        let goal = if requests.merge.is_some() {
             Goal::Merge(tracker.merge_base(id))
         } else {
             let may_assume = tracker.known.take_assumed_growth(id);
@@ -306,8 +313,10 @@ impl Reloads {
                 tracker.set_merge_base(id, &reload.difference.disk);
             }
         }
-        let conflicts = reload.difference.conflicts.as_ref();
-        let answer = conflicts.map_or(Ok(Answer::Done), payload::encode);
+        let answer = match reload.requests.merge.zip(reload.difference.conflicts) {
+            Some((codec, conflicts)) => codec.encode(&conflicts),
+            None => Ok(Answer::Done),
+        };
         self.finish(ctx, id, reload.requests, &answer);
     }
 
@@ -316,7 +325,7 @@ impl Reloads {
         waiting.clients.extend(reload.requests.clients);
         waiting.opens.extend(reload.requests.opens);
         waiting.is_raw |= reload.requests.is_raw;
-        waiting.is_merge |= reload.requests.is_merge;
+        waiting.merge = waiting.merge.or(reload.requests.merge);
     }
 
     fn finish(&mut self, ctx: &mut Context, id: BufferId, requests: Requests, answer: &Response) {
@@ -351,7 +360,7 @@ fn reloadable<'a>(
     if tracker.loader.is_loading(id) {
         return fail(ErrorCode::Retry, format!("{name} is still being read"));
     }
-    if buffer.is_modified() && buffer.version() != requests.version && !requests.is_merge {
+    if buffer.is_modified() && buffer.version() != requests.version && requests.merge.is_none() {
         return Err(edited(name));
     }
     Ok(buffer)

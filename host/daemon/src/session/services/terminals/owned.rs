@@ -3,8 +3,7 @@
 
 use apex_replica::ids::{AttachmentId, TermId, ViewId};
 use apex_replica::model::proposal::Change;
-use apex_replica::protocol::request::ToolTerminalReply;
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::request::{TerminalRequest, ToolTerminalReply};
 use apex_replica::small_map::SmallMap;
 use rustix::process::Pid;
 
@@ -34,7 +33,7 @@ impl OwnedTerminals {
         takes_focus: bool,
     ) {
         let started = ToolTerminalReply::Started(term, pid.as_raw_pid());
-        ctx.answer(tool, payload::encode(&started));
+        ctx.answer(tool, TerminalRequest::OPEN_FOR_TOOL_CODEC.encode(&started));
         let change = if takes_focus {
             Change::Show {
                 buffer: term.text(),

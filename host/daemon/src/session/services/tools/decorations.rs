@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
-use apex_replica::protocol::v2::extension::payload;
+use apex_replica::protocol::request::ToolRequest;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::node::decorations::Store;
@@ -155,7 +157,7 @@ impl Decorations {
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
         self.advance(node);
-        encode_diagnostics(&self.store.diagnostics(node))
+        encode_diagnostics(Request::DIAGNOSTICS.codec, &self.store.diagnostics(node))
     }
 
     pub(super) fn diagnostics_of(
@@ -169,11 +171,13 @@ impl Decorations {
             let is_wanted = names.get(&it.buffer) == Some(&it.name) && !buffer.is_private();
             is_wanted.then(|| (it, buffer.version()))
         });
-        encode_diagnostics(&found.collect::<Vec<_>>())
+        encode_diagnostics(ToolRequest::DIAGNOSTICS_OF_CODEC, &found.collect())
     }
 }
 
-fn encode_diagnostics(all: &impl serde::Serialize) -> Result<Answer, ErrorMessage> {
+fn encode_diagnostics<T: Payload>(codec: AnswerCodec<T>, all: &T) -> Result<Answer, ErrorMessage> {
     let message = "the diagnostics exceed 4 MiB; close some files and try again";
-    payload::encode(all).map_err(|_| ErrorMessage::new(ErrorCode::Limit, message))
+    codec
+        .encode(all)
+        .map_err(|_| ErrorMessage::new(ErrorCode::Limit, message))
 }

@@ -4,11 +4,11 @@ use apex_config::actions::Place;
 use apex_config::settings::{self, SETTINGS};
 use apex_replica::ids::RequestId;
 use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::catalogue::{
     CatalogueRequest, ListedTool, Listing, ToolState,
 };
 use apex_replica::protocol::v2::extension::overlay::Item;
-use apex_replica::protocol::v2::extension::{Request, payload};
 
 use super::list::{List, item};
 use super::setting_list::{self, Listed};
@@ -18,6 +18,7 @@ use crate::app::bindings::Bindings;
 use crate::app::part::Reply;
 use crate::app::table::{ArgumentPrompt, Row};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 use crate::input::Input;
 use crate::input::keymap::Binding;
 
@@ -34,7 +35,7 @@ pub(super) struct Palette {
     /// The labels of the rows that were chosen, the latest first.
     recent: Vec<String>,
     /// The request for the catalogue's tools. An open palette makes at most one.
-    request: Option<RequestId>,
+    request: Option<Asked<Listing>>,
 }
 
 impl Palette {
@@ -59,18 +60,17 @@ impl Palette {
             ws.session.client.daemon_features().has(Feature::Catalogue) && ws.session.is_live();
         let is_wanted = query.len() >= CATALOGUE_QUERY_LEN_MIN && !list.has_exact_match();
         if self.request.is_none() && can_ask && is_wanted {
-            let search = CatalogueRequest::Search(String::new());
-            self.request = Some(ws.session.ask(Request::Catalogue(search)));
+            let search = CatalogueRequest::search(String::new());
+            self.request = Some(ws.session.ask_typed(search.map(Request::Catalogue)));
         }
     }
 
     /// Returns the rows for the tools that the user does not have. A failure only leaves them out.
     pub(super) fn on_reply(&self, request: RequestId, reply: &Reply) -> Vec<Entry> {
-        let answer = reply
-            .as_ref()
-            .ok()
-            .filter(|_answer| self.request == Some(request));
-        let listing = answer.and_then(|answer| payload::decode::<Listing>(answer).ok());
+        let listing = match (&self.request, reply) {
+            (Some(asked), Ok(answer)) => asked.decode(request, answer),
+            _ => None,
+        };
         let tools = listing.into_iter().flat_map(|listing| listing.tools);
         tools.filter_map(tool_entry).collect()
     }

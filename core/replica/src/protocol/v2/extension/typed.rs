@@ -1,0 +1,172 @@
+//! Internal: pairs each request with the type of its answer.
+//!
+//! On the wire, a request is a variant of an enum and its answer is bytes that do not say what they
+//! hold. So each enum of requests is followed by a table, in which a row names one answer's type:
+//!
+//! ```text
+//! list: List { path: String } -> Vec<FileVersion>;
+//! ```
+//!
+//! Both ends get an [`AnswerCodec`] from that row, and cannot make one themselves:
+//!
+//! - A client calls `VersionRequest::list(path)`, which returns the request with its codec.
+//! - The daemon matches on `request.into_typed()`, which is `List(path, codec)`.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::marker::PhantomData;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::payload;
+use crate::protocol::v2::{Answer, ErrorMessage};
+
+/// A request of the enum `R` whose answer is a `T`.
+#[derive(Debug)]
+pub struct Typed<R, T> {
+    pub request: R,
+    pub codec: AnswerCodec<T>,
+}
+
+impl<R, T> Typed<R, T> {
+    pub(crate) const fn new(request: R) -> Self {
+        Self {
+            request,
+            codec: AnswerCodec::new(),
+        }
+    }
+
+    /// Puts the request into an outer one, as in `.map(Request::Versions)`.
+    pub fn map<Outer>(self, wrap: impl FnOnce(R) -> Outer) -> Typed<Outer, T> {
+        Typed::new(wrap(self.request))
+    }
+}
+
+/// Encodes and decodes the answers to one request. It takes no memory.
+#[derive(Debug)]
+pub struct AnswerCodec<T>(PhantomData<fn(T) -> T>);
+
+impl<T> AnswerCodec<T> {
+    pub(crate) const fn new() -> Self {
+        Self(PhantomData)
+    }
+
+    /// Returns another request, after proving that its answer can serve as this one's.
+    pub fn delegate<R>(self, other: Typed<R, T>) -> R {
+        other.request
+    }
+}
+
+impl<T: Payload> AnswerCodec<T> {
+    /// Fails if the value is too large.
+    pub fn encode(self, value: &T) -> Result<Answer, ErrorMessage> {
+        value.to_answer(self)
+    }
+
+    /// Fails if the answer holds something else.
+    pub fn decode(self, answer: &Answer) -> Result<T, ErrorMessage> {
+        T::from_answer(answer, self)
+    }
+}
+
+// A derive would require the same of `T`.
+impl<T> Copy for AnswerCodec<T> {}
+
+impl<T> Clone for AnswerCodec<T> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+/// A type that an answer can have. Most keep the default encoding.
+///
+/// The methods take a codec so that they cannot be used to get around the tables.
+pub trait Payload: Serialize + DeserializeOwned + 'static {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        payload::encode(self)
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        payload::decode(answer)
+    }
+}
+
+/// [`Answer::Done`]. A client takes any success for it, so a later daemon may say more.
+impl Payload for () {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(Answer::Done)
+    }
+
+    fn from_answer(_: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        Ok(())
+    }
+}
+
+impl Payload for u64 {}
+impl Payload for usize {}
+impl Payload for String {}
+impl<T> Payload for Vec<T> where Self: Serialize + DeserializeOwned + 'static {}
+impl<K, V> Payload for BTreeMap<K, V> where Self: Serialize + DeserializeOwned + 'static {}
+impl<A, B> Payload for (A, B) where Self: Serialize + DeserializeOwned + 'static {}
+impl<A, B, C> Payload for (A, B, C) where Self: Serialize + DeserializeOwned + 'static {}
+
+/// The answer's type for a request that gets none.
+#[derive(Debug)]
+pub enum NoReply {}
+
+/// Turns a table into a constructor for each request, and an enum for the daemon to match on.
+///
+/// A variant without a row does not compile.
+macro_rules! answer_types {
+    (
+        $requests:ident => $typed:ident;
+        $(
+            $constructor:ident: $variant:ident
+            $(( $($item:ident: $item_type:ty),* ))?
+            $({ $($field:ident: $field_type:ty),* })?
+            -> $answer:ty;
+        )*
+    ) => {
+        /// Internal: a request's fields in order, and then the codec for its answer.
+        #[doc(hidden)]
+        #[derive(Debug)]
+        pub enum $typed {
+            $($variant(
+                $($($item_type,)*)?
+                $($($field_type,)*)?
+                $crate::protocol::v2::extension::typed::AnswerCodec<$answer>,
+            ),)*
+        }
+
+        impl $requests {
+            $(
+                /// Internal: returns the request with the codec for its answer.
+                #[doc(hidden)]
+                #[inline]
+                pub const fn $constructor(
+                    $($($item: $item_type),*)?
+                    $($($field: $field_type),*)?
+                ) -> $crate::protocol::v2::extension::typed::Typed<Self, $answer> {
+                    let request = Self::$variant $(( $($item),* ))? $({ $($field),* })?;
+                    $crate::protocol::v2::extension::typed::Typed::new(request)
+                }
+            )*
+
+            /// Internal: adds the codec with which the daemon answers.
+            #[doc(hidden)]
+            pub fn into_typed(self) -> $typed {
+                match self {
+                    $(Self::$variant $(( $($item),* ))? $({ $($field),* })? => $typed::$variant(
+                        $($($item,)*)?
+                        $($($field,)*)?
+                        $crate::protocol::v2::extension::typed::AnswerCodec::new(),
+                    ),)*
+                }
+            }
+        }
+    };
+}
+
+pub(super) use answer_types;
