@@ -1,5 +1,6 @@
 //! The rules of the house that no lint can hold, held against every file of the checkout.
 
+mod answers;
 mod core_crates;
 mod frozen;
 mod history;

@@ -1,0 +1,21 @@
+//! The type of an answer comes from its request, and is never chosen by a sender or a handler.
+
+use super::{code, hold, rules};
+
+/// Defines the codecs, and the messages that decode themselves.
+const EXTENSION_FOLDER: &str = "core/replica/src/protocol/v2/extension/";
+/// The ways to name the functions that encode or decode any type.
+const UNTYPED: [&str; 2] = ["payload::", "extension::payload"];
+
+#[test]
+fn only_the_protocol_encodes_and_decodes_payloads_of_any_type() {
+    let mut code = Vec::from_iter(["config", "core", "host", "ui"].into_iter().flat_map(code));
+    code.retain(|source| {
+        let is_compat = source.path.contains("/compat");
+        !source.is_test() && !is_compat && !source.path.starts_with(EXTENSION_FOLDER)
+    });
+
+    hold(&code, |path, text| {
+        rules::banned_names(path, text, &UNTYPED)
+    });
+}
