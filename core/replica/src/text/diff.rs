@@ -4,6 +4,7 @@
 //! Lines are compared first, and then the words of the lines that differ. The cost is bounded by
 //! counting work, not time, so the same texts always give the same edit.
 
+mod blank_lines;
 pub mod cautious;
 mod matcher;
 #[cfg(test)]
@@ -77,10 +78,13 @@ pub fn splices(old: &Text, new: &Text) -> Vec<Splice> {
 
 /// Returns where two texts differ. The closest hunks are joined until `count_max` are left.
 pub(crate) fn hunks(old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
-    hunks_by(Matcher::new(Unit::Line), old, new, count_max)
+    hunks_by(&mut blank_lines::align, old, new, count_max)
 }
 
-fn hunks_by(line_matcher: Matcher, old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
+/// Cuts two texts into runs of lines that differ and runs that are equal, in turn.
+type Align<'f> = &'f mut dyn for<'a> FnMut(Pair<'a>) -> Vec<Pair<'a>>;
+
+fn hunks_by(align: Align<'_>, old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
     let Some((from, to)) = edit::differing(old, new) else {
         return Vec::new();
     };
@@ -93,7 +97,7 @@ fn hunks_by(line_matcher: Matcher, old: &Text, new: &Text, count_max: usize) -> 
         old: &old_lines,
         new: &new_lines,
     };
-    hunks.compare(line_matcher, texts);
+    hunks.compare(align(texts));
     let mut hunks = hunks.found;
     attach_new_lines(&mut hunks, old, new);
     join_closest(&mut hunks, count_max);
@@ -116,10 +120,10 @@ impl Hunks {
         }
     }
 
-    fn compare(&mut self, mut line_matcher: Matcher, texts: Pair<'_>) {
+    fn compare(&mut self, parts: Vec<Pair<'_>>) {
         let mut word_matcher = Matcher::new(Unit::Word);
         let mut room = REFINED_LEN_MAX;
-        for lines in line_matcher.align(texts) {
+        for lines in parts {
             let len = lines.old.len() + lines.new.len();
             if lines.old == lines.new || lines.is_one_sided() || len > room {
                 self.pass(lines);

@@ -76,8 +76,9 @@ fn anchored_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
     };
     let before = old.slice(Span::new(at.q0.saturating_sub(CONTEXT_COUNT), at.q0));
     let after = old.slice(Span::new(at.q1, at.q1 + CONTEXT_COUNT));
+    let mut matcher = Matcher::patient(before + &after);
     hunks_by(
-        Matcher::patient(before + &after),
+        &mut |lines| matcher.align(lines),
         old,
         new,
         SPLICE_COUNT_MAX,

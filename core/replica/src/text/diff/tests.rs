@@ -53,6 +53,20 @@ fn a_cursor_stays_with_its_text() {
 }
 
 #[test]
+fn blank_lines_do_not_take_a_cursor_to_another_line() {
+    let text = |line: &dyn Fn(usize) -> String, cursor: usize| {
+        let all = String::from_iter((0..10).map(line));
+        all.replace(&format!("v{cursor}"), &format!("v|{cursor}"))
+    };
+    for cursor in 0..10 {
+        let loose = text(&|n| format!("let   v{n}={n}\n\n\n"), cursor);
+        let formatted = text(&|n| format!("let v{n} = {n};\n\n"), cursor);
+        check_cursor(&loose, &formatted);
+        check_cursor(&formatted, &loose);
+    }
+}
+
+#[test]
 fn a_cursor_survives_changes_that_are_longer_than_a_window() {
     let kept = rows("kept", 3000).replace("kept 1500", "ke|pt 1500");
     let old = format!("{kept}{}", rows("deleted", 5000));
