@@ -42,8 +42,8 @@ const CORE_BANNED: [&str; 8] = [
 ];
 
 fn dependencies(folder: &str) -> BTreeSet<String> {
-    let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
-    rules::dependencies(&manifest)
+    let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml"));
+    rules::dependencies(&manifest.expect("a crate has a manifest"))
 }
 
 /// Returns which of apex's own crates a crate depends on.

@@ -23,7 +23,7 @@ pub(crate) fn wide_lines(path: &str, text: &str) -> Vec<String> {
 
 /// Says when a file is too long.
 pub(crate) fn long_file(path: &str, text: &str) -> Vec<String> {
-    let count = code_count(text.lines());
+    let count = code_count(&Vec::from_iter(text.lines()));
     let is_long = count > FILE_LINES_MAX;
     is_long
         .then(|| format!("{path}: {count} lines, not {FILE_LINES_MAX}"))
@@ -40,7 +40,7 @@ pub(crate) fn long_functions(path: &str, text: &str) -> Vec<String> {
             continue;
         };
         let own = &lines[index..index + function_lines(&lines[index..])];
-        let count = code_count(own.iter().copied());
+        let count = code_count(own);
         if count > FUNCTION_LINES_MAX {
             let number = index + 1;
             found.push(format!(
@@ -52,9 +52,9 @@ pub(crate) fn long_functions(path: &str, text: &str) -> Vec<String> {
 }
 
 /// Blank lines and comments do not count, so that a limit never discourages them.
-fn code_count<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
+fn code_count(lines: &[&str]) -> usize {
     let is_code = |line: &&str| !line.is_empty() && !line.starts_with("//");
-    lines.map(str::trim).filter(is_code).count()
+    lines.iter().map(|line| line.trim()).filter(is_code).count()
 }
 
 /// Words that say that something is not done, spelled so that this file does not hold them.
