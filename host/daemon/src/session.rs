@@ -36,8 +36,9 @@ use apex_replica::protocol::request::{
     FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::extension::typed::{Lines, Piece};
 use apex_replica::protocol::v2::extension::versions::{TypedVersionRequest, VersionRequest};
-use apex_replica::protocol::v2::extension::{self, ClientFrame};
+use apex_replica::protocol::v2::extension::{self, ClientFrame, TypedRequest};
 use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
 };
@@ -651,11 +652,14 @@ impl Session {
         let answer = match what {
             Inspection::Summary => Ok(ctx.authority.summary()),
             Inspection::Entries(shard, from) => ctx.authority.entries(shard, from),
-            Inspection::UnsavedPrivate => Ok(Answer::Lines(rescue::unsaved_private(ctx.state()))),
+            Inspection::UnsavedPrivate => {
+                let names = rescue::unsaved_private(ctx.state());
+                TypedRequest::unsaved_private().encode(&Lines(names))
+            }
             Inspection::Excerpt(rows) => {
                 let excerpt = ctx.state().to_excerpt(rows).map(Into::into);
                 let is_last = true;
-                Ok(excerpt.map_or(Answer::Done, |bytes| Answer::Piece { bytes, is_last }))
+                TypedRequest::excerpt().encode(&excerpt.map(|bytes| Piece { bytes, is_last }))
             }
             Inspection::Text(name) => return self.files.send_text(ctx, reply, &name),
             Inspection::Export => return self.journal.export(ctx, reply),

@@ -16,6 +16,7 @@ use apex_replica::ids::RequestId;
 use apex_replica::model::registry::RegistryOp;
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 use apex_replica::protocol::v2::{
     Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
 };
@@ -215,6 +216,16 @@ impl Asker {
     ) -> Result<Answer, CliError> {
         let id = self.send_extension(request)?;
         within(ANSWER_SECONDS, what, self.answer(id)).await
+    }
+
+    /// Like [`Self::ask_extension`]. An answer of another type is [`CliError::Unexpected`].
+    pub(crate) async fn ask_typed<T: Payload>(
+        &mut self,
+        what: &'static str,
+        Typed { request, codec }: Typed<Request, T>,
+    ) -> Result<T, CliError> {
+        let answer = self.ask_extension(what, request).await?;
+        codec.decode(&answer).or(Err(CliError::Unexpected(what)))
     }
 
     /// Fails if the daemon would journal a private buffer like any other.

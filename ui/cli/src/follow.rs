@@ -20,7 +20,7 @@ use apex_replica::model::proposal::{Change, Landed, Outcome, Refusal};
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::v2::extension::typed::{self, Payload, Typed};
 use apex_replica::protocol::v2::wording::is_file_error;
 use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
@@ -210,14 +210,17 @@ impl Following {
             path: path.into(),
         };
         let known: BTreeSet<BufferId> = self.node().state().buffers().map(|(id, _)| id).collect();
-        let answer = if is_private {
-            self.ask_extension(what, Request::OpenPrivate(path.into()))
-                .await?
+        let file = if is_private {
+            let Typed { request, codec } = Request::open_private(path.into());
+            codec.decode(&self.ask_extension(what, request).await?).ok()
         } else {
-            self.asker.ask(what, message).await?
+            match self.asker.ask(what, message).await? {
+                Answer::Opened { buffer, is_new } => Some(typed::Opened { buffer, is_new }),
+                _ => None,
+            }
         };
         self.catch_up()?;
-        let Answer::Opened { buffer, is_new } = answer else {
+        let Some(typed::Opened { buffer, is_new }) = file else {
             return Err(CliError::Unexpected(what));
         };
         let found = self.node().state().buffer(buffer);

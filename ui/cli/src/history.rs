@@ -7,12 +7,12 @@ use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use apex_replica::ids::WindowId;
+use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 use apex_replica::protocol::v2::extension::timeline::{Remark, Since};
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::v2::extension::typed::{Lines, Payload, Typed};
 use apex_replica::protocol::v2::extension::versions::VersionRequest;
-use apex_replica::protocol::v2::{Answer, ErrorCode};
 use apex_replica::text::name;
 use serde::Serialize;
 use serde_json::json;
@@ -328,9 +328,10 @@ impl History<'_> {
     /// Returns canonical paths, as the daemon's answers have them.
     async fn resolve(&mut self, names: &[String]) -> Result<Vec<String>, CliError> {
         let paths = names.iter().map(|it| self.context.absolute(it));
-        let request = Request::ResolvePaths(paths.collect::<Result<_, _>>()?);
-        match self.following.ask_extension(WHAT, request).await? {
-            Answer::Lines(paths) if paths.len() == names.len() => Ok(paths),
+        let Typed { request, codec } = Request::resolve_paths(paths.collect::<Result<_, _>>()?);
+        let answer = self.following.ask_extension(WHAT, request).await?;
+        match codec.decode(&answer) {
+            Ok(Lines(paths)) if paths.len() == names.len() => Ok(paths),
             _ => Err(CliError::Unexpected(WHAT)),
         }
     }

@@ -2,9 +2,9 @@
 
 use apex_client::link::LinkError;
 use apex_config::settings;
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::extension::typed::Lines;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -28,12 +28,8 @@ pub(super) async fn select(
         connected => connected?,
     };
     let what = "the project lookup";
-    let answer = asker
-        .ask_extension(what, Request::Shell(ShellRequest::Project(path)))
-        .await?;
-    let Answer::Lines(mut lines) = answer else {
-        return Err(CliError::Unexpected(what));
-    };
+    let request = ShellRequest::project(path).map(Request::Shell);
+    let Lines(mut lines) = asker.ask_typed(what, request).await?;
     context.session = lines.pop().ok_or(CliError::Unexpected(what))?;
     context.first.replace(Some(asker));
     Ok(())

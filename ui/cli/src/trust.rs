@@ -1,9 +1,9 @@
 //! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
 
 use apex_replica::model::access::{Access, AccessKind};
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::v2::extension::typed::Lines;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
@@ -72,21 +72,19 @@ pub(super) async fn run(
         .as_deref()
         .filter(|name| !name.is_empty());
     let request = if arguments.list {
-        Request::ListTrust
+        Request::list_trust()
     } else if let Some((tool, kind)) = arguments.requester() {
         let target = match (kind, named) {
             (AccessKind::Read | AccessKind::Change, Some(folder)) => context.absolute(folder)?,
             _ => named.unwrap_or_default().into(),
         };
-        Request::SetAccess(tool, Access { kind, target }, action)
+        Request::set_access(tool, Access { kind, target }, action)
     } else {
         let directory = context.absolute(named.unwrap_or("."))?;
-        Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
+        Request::set_trust_typed(arguments.files.clone(), action, directory, named.is_some())
     };
     let what = "the trust request";
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    match asker.ask_extension(what, request).await? {
-        Answer::Lines(lines) => lines.iter().try_for_each(|line| output.line(line)),
-        _ => Err(CliError::Unexpected(what)),
-    }
+    let Lines(lines) = asker.ask_typed(what, request).await?;
+    lines.iter().try_for_each(|line| output.line(line))
 }

@@ -10,8 +10,8 @@ use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::DIALOG_COMMANDS;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::Typed;
 use apex_replica::settings::claims;
 use apex_replica::text::name;
 
@@ -78,10 +78,13 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
     }
     // Later keys wait, because they could change the selection that the command acts on.
     cx.task().moves_focus = true;
-    let request = Request::RequireTrust(cx.task().directory.clone());
-    cx.ask_extension(Purpose::Query, request, |cx, reply| {
+    let Typed { request, codec } = Request::require_trust(cx.task().directory.clone());
+    cx.ask_extension(Purpose::Query, request, move |cx, reply| {
         cx.task().moves_focus = false;
-        decide(cx, !matches!(reply.answer, Ok(Answer::Done)))
+        let is_trusted = reply
+            .answer
+            .is_ok_and(|answer| codec.decode(&answer).is_ok());
+        decide(cx, !is_trusted)
     })
 }
 

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use apex_replica::ids::{RequestId, SERVER, Shard, ViewId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{AttachmentKind, MetaOp, Op};
-use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::v2::extension::{Request, TypedRequest};
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::text::Span;
 
@@ -37,9 +37,9 @@ impl Subscription {
             }
             ClientEvent::Reply {
                 answer: Ok(answer), ..
-            } => match Packet::from_answer(answer) {
-                Some(Packet::Run(id, submission)) => submit(cx, id, submission),
-                Some(Packet::Cancel(id)) => withdraw(cx, id),
+            } => match TypedRequest::serve_commands().decode(answer) {
+                Ok(Packet::Run(id, submission)) => submit(cx, id, submission),
+                Ok(Packet::Cancel(id)) => withdraw(cx, id),
                 _ => {}
             },
             ClientEvent::Entries(records) => run_logged(cx, records),

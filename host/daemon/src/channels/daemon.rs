@@ -4,6 +4,9 @@ use std::sync::Arc;
 
 use apex_replica::ids::SessionId;
 use apex_replica::protocol::request::DaemonRequest;
+use apex_replica::protocol::v2::extension::TypedRequest;
+use apex_replica::protocol::v2::extension::shell::TypedShellRequest;
+use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Confirmed, Lines};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
@@ -79,22 +82,35 @@ impl DaemonHandle {
     pub(crate) async fn request(&self, reply: Reply, request: DaemonRequest) {
         let trust = self.trust.clone().ok_or_else(extension::unsupported);
         let answer = match request {
-            DaemonRequest::ExistingFiles(names) => lines(|| Ok(files::existing(names))).await,
+            DaemonRequest::ExistingFiles(names) => {
+                blocking(|| Ok(Answer::Lines(files::existing(names)))).await
+            }
             DaemonRequest::ResolvePaths(names) => {
-                lines(move || Ok(paths::canonical_names(&names))).await
+                let resolve = move || Ok(paths::canonical_names(&names));
+                lines(TypedRequest::resolve_paths(), resolve).await
             }
             DaemonRequest::FindProject(directory) => {
-                lines(move || Ok(locate::project(&directory))).await
+                let find = move || Ok(locate::project(&directory));
+                lines(TypedShellRequest::project(), find).await
             }
-            DaemonRequest::ListTrust => lines(move || Ok(trust?.list()?)).await,
+            DaemonRequest::ListTrust => {
+                lines(TypedRequest::list_trust(), move || Ok(trust?.list()?)).await
+            }
             DaemonRequest::RequireTrust(directory) => {
-                blocking(move || Ok(trust?.require(&directory).map(|()| Answer::Done)?)).await
+                let require = move || {
+                    trust?.require(&directory)?;
+                    TypedRequest::require_trust().encode(&Confirmed)
+                };
+                blocking(require).await
             }
             DaemonRequest::SetTrust {
                 action,
                 directory,
                 is_explicit,
-            } => lines(move || Ok(vec![trust?.update(action, &directory, is_explicit)?])).await,
+            } => {
+                let update = move || Ok(vec![trust?.update(action, &directory, is_explicit)?]);
+                lines(TypedRequest::set_project_trust(), update).await
+            }
             DaemonRequest::SetFileAccess {
                 tool,
                 action,
@@ -109,10 +125,11 @@ impl DaemonHandle {
                         is_explicit,
                     )?])
                 };
-                lines(update).await
+                lines(TypedRequest::set_file_access(), update).await
             }
             DaemonRequest::SetAccess(tool, access, action) => {
-                lines(move || Ok(vec![trust?.update_access(&tool, access, action)?])).await
+                let update = move || Ok(vec![trust?.update_access(&tool, access, action)?]);
+                lines(TypedRequest::set_access(), update).await
             }
             request => return self.send(Input::Request(reply, request)).await,
         };
@@ -136,11 +153,11 @@ impl DaemonHandle {
 }
 
 /// Like [`blocking`], for an answer of lines.
-async fn lines<F>(work: F) -> Response
+async fn lines<F>(codec: AnswerCodec<Lines>, work: F) -> Response
 where
     F: FnOnce() -> Result<Vec<String>, ErrorMessage> + Send + 'static,
 {
-    blocking(|| work().map(Answer::Lines)).await
+    blocking(move || codec.encode(&Lines(work()?))).await
 }
 
 /// Runs blocking work on another thread.

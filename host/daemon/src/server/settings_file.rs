@@ -4,7 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use apex_config::{settings, settings_file};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::extension::TypedRequest;
+use apex_replica::protocol::v2::extension::typed::Lines;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::private;
 use tokio::sync::oneshot;
 
@@ -34,7 +36,7 @@ pub(super) async fn create(path: PathBuf) -> Response {
         create_missing(&path)
     })
     .await?;
-    Ok(Answer::Lines(vec![name]))
+    TypedRequest::settings_file().encode(&Lines(vec![name]))
 }
 
 impl Writer {
@@ -63,7 +65,7 @@ impl Writer {
             }
             let result = run(failure, move || write(&file, &key, &value)).await;
             drop(turn);
-            result.map(|()| Answer::Done)
+            result.and_then(|()| TypedRequest::keep_setting().encode(&()))
         }
     }
 }

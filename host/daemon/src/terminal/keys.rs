@@ -6,6 +6,7 @@ use std::os::fd::OwnedFd;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use apex_replica::protocol::v2::extension::TypedRequest;
 use apex_replica::protocol::v2::extension::terminal::{Input, Position};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use rustix::io::Errno;
@@ -73,7 +74,8 @@ impl Keys {
             .fetch_or(!input.bytes.is_empty(), Ordering::Relaxed);
         self.note(&input.bytes);
         match self.accept(input.position, &input.bytes) {
-            Ok(()) => input.wants_reply.then_some(Ok(Answer::Done)),
+            Ok(()) if input.wants_reply => Some(TypedRequest::terminal_input().encode(&())),
+            Ok(()) => None,
             Err(error) => Some(Err(ErrorMessage::new(ErrorCode::Limit, error.to_string()))),
         }
     }

@@ -2,8 +2,8 @@
 
 use apex_replica::ids::SessionId;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::Lines;
 
 use crate::ask::Asker;
 use crate::error::CliError;
@@ -35,12 +35,9 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
 
 /// Returns the names of a session's unsaved private buffers.
 pub(crate) async fn unsaved_private(asker: &mut Asker, session: SessionId) -> Vec<String> {
-    let request = Request::UnsavedPrivate(session);
-    match asker
-        .ask_extension("the private buffer request", request)
-        .await
-    {
-        Ok(Answer::Lines(names)) => names,
-        _ => Vec::new(),
+    let request = Request::unsaved_private(session);
+    match asker.ask_typed("the private buffer request", request).await {
+        Ok(Lines(names)) => names,
+        Err(_) => Vec::new(),
     }
 }

@@ -32,7 +32,7 @@ pub(super) async fn run(session: &mut Session, call: &Diagnostics) -> Result<Val
     });
     let before = versions(session, &buffers);
     let states = wait(session, &buffers).await?;
-    let answer = session.following.ask_typed(WHAT, Request::DIAGNOSTICS);
+    let answer = session.following.ask_typed(WHAT, Request::diagnostics());
     let mut all = answer.await?;
     let after = versions(session, &buffers);
     buffers.retain(|id, _| after.contains_key(id));

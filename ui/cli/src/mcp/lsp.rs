@@ -8,6 +8,7 @@ use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::v2::extension::typed::Typed;
 use apex_replica::replica::windows;
 use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Site};
@@ -203,7 +204,8 @@ pub(super) async fn run(
     text: String,
 ) -> Result<String, Failure> {
     let (following, mode) = (&mut session.following, Mode::Wait);
-    following.begin_request(Request::RunCommand(Submission { window, text, mode }))?;
+    let Typed { request, codec } = Request::run_command(Submission { window, text, mode });
+    following.begin_request(request)?;
     let reply = async {
         loop {
             match following.take_reply() {
@@ -212,9 +214,9 @@ pub(super) async fn run(
             }
         }
     };
-    let answer = within(DECIDE_SECONDS, WHAT, reply).await?.ok();
-    Ok(match answer.as_ref().and_then(Packet::from_answer) {
-        Some(Packet::Finished(report)) => report.output,
+    let answer = within(DECIDE_SECONDS, WHAT, reply).await?;
+    Ok(match answer.and_then(|answer| codec.decode(&answer)) {
+        Ok(Packet::Finished(report)) => report.output,
         _ => String::new(),
     })
 }

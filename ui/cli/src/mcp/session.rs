@@ -10,7 +10,7 @@ use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
-use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::protocol::v2::extension::typed::{Opened, Payload, Typed};
 use apex_replica::replica::windows;
 use apex_replica::text::Text;
 use tokio::time::Instant;
@@ -216,13 +216,11 @@ impl Session {
     }
 
     async fn load(&mut self, name: String) -> Result<BufferId, Failure> {
-        match self
-            .following
-            .ask_extension(WHAT, Request::LoadFile(name))
-            .await?
-        {
-            Answer::Opened { buffer, .. } => Ok(buffer),
-            _ => Err(CliError::Unexpected(WHAT).into()),
+        let Typed { request, codec } = Request::load_file(name);
+        let answer = self.following.ask_extension(WHAT, request).await?;
+        match codec.decode(&answer) {
+            Ok(Opened { buffer, .. }) => Ok(buffer),
+            Err(_) => Err(CliError::Unexpected(WHAT).into()),
         }
     }
 

@@ -9,6 +9,7 @@ use apex_replica::model::entry::{Exec, MetaOp, Op};
 use apex_replica::model::proposal::Change;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_replica::protocol::v2::extension::typed::Typed;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use crate::error::CliError;
@@ -67,7 +68,8 @@ pub(crate) async fn run(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let mut exits = Exits::default();
-    following.begin_request(Request::RunCommand(submission.clone()))?;
+    let Typed { request, codec } = Request::run_command(submission.clone());
+    following.begin_request(request)?;
     let answer = loop {
         match following.take_reply() {
             None => exits.step(following).await?,
@@ -80,7 +82,7 @@ pub(crate) async fn run(
             Some(answer) => break answer.map_err(CliError::Answer)?,
         }
     };
-    let Some(Packet::Finished(report)) = Packet::from_answer(&answer) else {
+    let Ok(Packet::Finished(report)) = codec.decode(&answer) else {
         return Err(CliError::Unexpected("the command"));
     };
     output.buffer_text(&report.output)?;

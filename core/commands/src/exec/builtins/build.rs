@@ -7,9 +7,10 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::OPENED_PATH;
 use apex_replica::model::state::State;
+use apex_replica::protocol::v2::Run;
 use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, ShellRequest};
+use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
 use apex_replica::protocol::v2::extension::{Request, unsupported};
-use apex_replica::protocol::v2::{Answer, Run};
 use apex_replica::text::name;
 
 use super::shell;
@@ -28,9 +29,9 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     let variables = (!is_private).then(|| shell::variables(&cx.env, call.view, false));
     let mut run = shell::describe(cx, &call.argument, variables.unwrap_or_default());
-    let request = Request::Shell(ShellRequest::Project(run.directory.clone()));
+    let Typed { request, codec } = ShellRequest::project(run.directory.clone()).map(Request::Shell);
     cx.ask_extension(Purpose::Query, request, move |cx, reply| {
-        let Answer::Lines(lines) = reply.answer? else {
+        let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
             return Err(unsupported().into());
         };
         run.directory = lines.into_iter().next().ok_or_else(unsupported)?;

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::protocol::features::Feature;
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::{Mention, Origin, ShellRequest};
+use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
 use apex_replica::text::name;
 
 use crate::exec::context::{Context, Purpose, ThenWith};
@@ -68,13 +68,12 @@ pub(super) fn first(
     }
     let mentions = references.iter();
     let mentions = mentions.map(|(location, origin)| (mention(location), origin.clone()));
-    let request = Request::Shell(ShellRequest::LocateFrom {
-        directory: directory.clone(),
-        mentions: mentions.collect(),
-    });
+    let typed = ShellRequest::locate_from(directory.clone(), mentions.collect());
+    let Typed { request, codec } = typed.map(Request::Shell);
     cx.ask_extension(Purpose::Open, request, move |cx, reply| {
         if let Ok(answer) = reply.answer {
-            return then(cx, decode(&references, &answer));
+            let lines = codec.decode(&answer).ok();
+            return then(cx, lines.and_then(|lines| parse(&references, &lines)));
         }
         // An older daemon cannot be told origins, so it is given the likeliest paths.
         let mention = |(location, origin): &Reference| {
@@ -86,13 +85,11 @@ pub(super) fn first(
             mention
         };
         let mentions = references.iter().map(mention).collect();
-        let request = Request::Shell(ShellRequest::Locate {
-            directory,
-            mentions,
-        });
+        let typed = ShellRequest::locate(directory, mentions);
+        let Typed { request, codec } = typed.map(Request::Shell);
         cx.ask_extension(Purpose::Open, request, move |cx, reply| {
-            let answer = reply.answer.ok();
-            then(cx, answer.and_then(|answer| decode(&references, &answer)))
+            let lines = reply.answer.and_then(|answer| codec.decode(&answer)).ok();
+            then(cx, lines.and_then(|lines| parse(&references, &lines)))
         })
     })
 }
@@ -126,10 +123,7 @@ fn mention(location: &Location) -> Mention {
     }
 }
 
-fn decode(references: &[Reference], answer: &Answer) -> Option<Found> {
-    let Answer::Lines(lines) = answer else {
-        return None;
-    };
+fn parse(references: &[Reference], Lines(lines): &Lines) -> Option<Found> {
     let (index, paths) = lines.split_first().filter(|(_, paths)| !paths.is_empty())?;
     let index: usize = index.parse().ok()?;
     Some(Found {

@@ -356,7 +356,7 @@ impl Step {
     }
 
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
-        let Typed { request, codec } = Request::DIAGNOSTICS;
+        let Typed { request, codec } = Request::diagnostics();
         cx.ask_extension(Purpose::Open, request, move |cx, reply| {
             let all = reply.answer.and_then(|answer| codec.decode(&answer));
             let mut all = all.unwrap_or_default();

@@ -12,6 +12,7 @@ use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
 use apex_replica::model::records::PROJECT_TERMINAL;
 use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::typed::{Lines, Opened, Typed};
 use apex_replica::protocol::v2::extension::{self, Request};
 use apex_replica::protocol::v2::{Answer, ClientMessage};
 use apex_replica::replica::anchor::{Anchor, Gravity};
@@ -83,17 +84,25 @@ pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Ta
         }
         cx.task().is_private = true;
     }
-    let private = target.is_private.then(|| join(directory, path));
-    let then = |cx: &mut Context<'_>, reply| opened(cx, reply, target);
-    if let Some(path) = private {
-        return cx.ask_extension(Purpose::Open, Request::OpenPrivate(path), then);
+
+    if target.is_private {
+        let Typed { request, codec } = Request::open_private(join(directory, path));
+        return cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+            let Ok(file) = codec.decode(&reply.answer?) else {
+                return Ok(());
+            };
+            show_on_arrival(cx, file, target)
+        });
     }
+
     let message = |request| ClientMessage::FileOpen {
         request,
         directory: directory.into(),
         path: path.into(),
     };
-    cx.ask(Purpose::Open, message, then)
+    cx.ask(Purpose::Open, message, |cx, reply| {
+        opened(cx, reply, target)
+    })
 }
 
 /// Runs `Settings`. The file is on the daemon's machine.
@@ -107,14 +116,14 @@ pub(crate) fn settings_file(cx: &mut Context<'_>, call: &Call) -> Result {
     if !cx.env.node().daemon_features().has(Feature::SettingsFile) {
         return Err(extension::unsupported().into());
     }
-    cx.ask_extension(
-        Purpose::Open,
-        Request::SettingsFile,
-        |cx, reply| match reply.answer? {
-            Answer::Lines(lines) => open(cx, "/", &lines.concat(), Target::default()),
-            _ => Ok(()),
-        },
-    )
+
+    let Typed { request, codec } = Request::settings_file();
+    cx.ask_extension(Purpose::Open, request, move |cx, reply| {
+        let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
+            return Ok(());
+        };
+        open(cx, "/", &lines.concat(), Target::default())
+    })
 }
 
 /// Opens each `FILE[:ADDRESS]` of a list. An existing file whose name ends like an address takes
@@ -150,6 +159,11 @@ pub(super) fn opened(cx: &mut Context<'_>, reply: Reply, target: Target) -> Resu
     let Answer::Opened { buffer, is_new } = reply.answer? else {
         return Ok(());
     };
+    show_on_arrival(cx, Opened { buffer, is_new }, target)
+}
+
+fn show_on_arrival(cx: &mut Context<'_>, file: Opened, target: Target) -> Result {
+    let Opened { buffer, is_new } = file;
     if is_new {
         cx.status("a new file");
     }

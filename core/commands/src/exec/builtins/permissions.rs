@@ -15,13 +15,14 @@ use apex_replica::model::released_tools::{FORMATTER, TIDIER};
 use apex_replica::model::reserved;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::trust::Action;
+use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
 use apex_replica::protocol::v2::wording::Availability;
 use apex_replica::protocol::v2::{Answer, ClientMessage, Query, ToolInfo, ToolOrder};
 use apex_replica::text::Span;
 use apex_replica::text::name::{one_line, quote, split_quoted, unquote};
 
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home};
@@ -164,7 +165,7 @@ pub fn files_answer(tool: &str, root: &str) -> String {
 pub(crate) fn trust(cx: &mut Context<'_>, call: &Call) -> Result {
     let argument = call.argument.trim();
     match argument.split_once(' ').unwrap_or((argument, "")) {
-        ("--list", "") => cx.ask_extension(Purpose::Query, Request::ListTrust, show_trust),
+        ("--list", "") => ask_trust(cx, Purpose::Query, Request::list_trust()),
         ("--revoke", rest) => set_trust(cx, call, Action::Revoke, rest),
         _ => set_trust(cx, call, Action::Trust, argument),
     }
@@ -197,8 +198,8 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) 
     }
 
     let named = unquote(named);
-    let request = Request::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
-    cx.ask_extension(Purpose::Other, request, show_trust)
+    let request = Request::set_trust_typed(tool, action, absolute(cx, &named), !named.is_empty());
+    ask_trust(cx, Purpose::Other, request)
 }
 
 fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments: &str) -> Result {
@@ -214,8 +215,8 @@ fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments:
         AccessKind::Connect => named.into(),
         AccessKind::Read | AccessKind::Change => absolute(cx, &named),
     };
-    let request = Request::SetAccess(tool, Access { kind, target }, action);
-    cx.ask_extension(Purpose::Other, request, show_trust)
+    let request = Request::set_access(tool, Access { kind, target }, action);
+    ask_trust(cx, Purpose::Other, request)
 }
 
 /// Returns a tool's name, which may be quoted, and the rest of the arguments.
@@ -270,16 +271,23 @@ fn answer_in_question(env: &Env<'_>, call: &Call) -> Result<String> {
         .ok_or_else(|| Error::alert("name the project, or middle-click one of the answers"))
 }
 
-fn show_trust(cx: &mut Context<'_>, reply: Reply) -> Result {
-    let Answer::Lines(lines) = reply.answer.map_err(|error| Error::alert(error.message))? else {
-        return Ok(());
-    };
+fn ask_trust(cx: &mut Context<'_>, purpose: Purpose, typed: Typed<Request, Lines>) -> Result {
+    let Typed { request, codec } = typed;
+    cx.ask_extension(purpose, request, move |cx, reply| {
+        let answer = reply.answer.map_err(|error| Error::alert(error.message))?;
+        if let Ok(Lines(lines)) = codec.decode(&answer) {
+            show_trust(cx, &lines);
+        }
+        Ok(())
+    })
+}
+
+fn show_trust(cx: &mut Context<'_>, lines: &[String]) {
     match lines.len() {
         0 => cx.status("no project is trusted or denied"),
         2.. if cx.env.is_leading() => cx.print(&lines.join("\n"), false),
         _ => cx.say(&lines.join("; ")),
     }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use apex_replica::model::entry::{Body, WindowOp};
 use apex_replica::model::records;
 use apex_replica::model::term::program_of;
 use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::typed::{Opened, Typed};
 use apex_replica::protocol::v2::{Answer, ClientMessage, Pipe, PipeInput, PipeOutput, Run};
 use apex_replica::text::Span;
 
@@ -230,9 +231,9 @@ fn open_terminal(cx: &mut Context<'_>, run: Run, target: Target) -> Result {
 pub(crate) fn restart(cx: &mut Context<'_>, view: ViewId) -> Result {
     cx.env.require_lead()?;
     let old = cx.env.buffer(view)?.0;
-    let request = Request::RestartShell(old.term());
+    let Typed { request, codec } = Request::restart_shell(old.term());
     cx.ask_extension(Purpose::Open, request, move |cx, reply| {
-        let Answer::Opened { buffer, .. } = reply.answer? else {
+        let Ok(Opened { buffer, .. }) = codec.decode(&reply.answer?) else {
             return Ok(());
         };
         cx.task().moves_focus = true;

@@ -4,7 +4,8 @@ use alloc::vec::Vec;
 
 use super::extension::exec::Packet;
 use super::extension::shell::{Origin, ShellRequest};
-use super::extension::{self, ClientFrame};
+use super::extension::typed::Piece;
+use super::extension::{self, ClientFrame, TypedRequest};
 use super::{Answer, ClientMessage, ErrorMessage, Query, SessionName};
 use crate::ids::{RequestId, SERVER};
 use crate::model::entry::SaveCause;
@@ -38,19 +39,26 @@ pub fn encode(event: Event) -> Result<Answer, ErrorMessage> {
         Event::Sessions(registry) => Answer::Registry(registry),
         Event::SessionChanged(entry) => Answer::Registered(entry),
         Event::FileFailed(error) => return Err(error),
-        Event::WindowInput(bytes) | Event::FromTool(bytes) => Answer::Piece {
+        Event::WindowInput(bytes) => {
+            let is_last = false;
+            TypedRequest::listen_to_window().encode(&Some(Piece { bytes, is_last }))?
+        }
+        Event::FromTool(bytes) => Answer::Piece {
             bytes,
             is_last: false,
         },
-        Event::RunCommand(id, submission) => Packet::Run(id, submission).to_answer(),
-        Event::CancelCommand(id) => Packet::Cancel(id).to_answer(),
-        Event::CommandFinished(report) => Packet::Finished(report).to_answer(),
+        Event::RunCommand(id, submission) => {
+            TypedRequest::serve_commands().encode(&Packet::Run(id, submission))?
+        }
+        Event::CancelCommand(id) => TypedRequest::serve_commands().encode(&Packet::Cancel(id))?,
+        Event::CommandFinished(report) => {
+            TypedRequest::run_command().encode(&Packet::Finished(report))?
+        }
         Event::SavePending(id, buffer, version) => {
             Topic::SAVES_CODEC.encode(&(id, buffer, version))?
         }
         Event::Terminal(term, activity) => {
-            let codec = extension::Request::WATCH_TERMINALS.codec;
-            codec.encode(&(term, activity))?
+            TypedRequest::watch_terminals().encode(&(term, activity))?
         }
     })
 }

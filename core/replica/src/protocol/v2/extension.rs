@@ -40,7 +40,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use self::typed::Typed;
+use self::typed::{Confirmed, Lines, Nested, NoReply, Opened, Piece, Typed, answer_types};
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, Epoch, RequestId, SessionId, TermId, WindowId};
@@ -68,17 +68,17 @@ pub enum Request {
         /// Whether the user named the directory, which is required for the home directory and `/`.
         is_explicit: bool,
     },
-    /// Resolves absolute names on the daemon's machine. Needs no session. The answer is
-    /// [`super::Answer::Lines`] with the canonical path of each name.
+    /// Resolves absolute names on the daemon's machine. Needs no session. The answer has the
+    /// canonical path of each name.
     ResolvePaths(Vec<String>),
     /// Waits for the buffer's next failed load or save, and replies with its error. There is no
     /// reply otherwise. A connection waits for one buffer at a time.
     NextFileError(BufferId),
     /// Like [`Self::NextFileError`], but replies at once if the buffer has already failed to load.
     LoadError(BufferId),
-    /// Opens the file at an absolute path as a private buffer, and replies like `FileOpen`.
+    /// Opens the file at an absolute path as a private buffer.
     OpenPrivate(String),
-    /// Lists a session's unsaved private buffers as `Answer::Lines`. It needs no `Hello`.
+    /// Lists a session's unsaved private buffers. It needs no `Hello`.
     UnsavedPrivate(SessionId),
     /// Subscribes to a window's direct input: `Answer::Done`, then an `Answer::Piece` for each.
     ListenToWindow(WindowId),
@@ -92,28 +92,28 @@ pub enum Request {
     /// Runs a command in the leading UI, or in the daemon if there is none, at most once. The reply
     /// is [`exec::Packet::Finished`], or an error if the command was interrupted or never started.
     RunCommand(exec::Submission),
-    /// Subscribes a UI to the commands of scripts, which arrive as [`exec::Packet`] replies.
+    /// Subscribes a UI to the commands of scripts.
     ServeCommands,
-    /// Reports the result of an [`exec::Packet::Run`]. There is no reply.
+    /// Reports the result of an [`exec::Packet::Run`].
     CommandFinished(u64, exec::Report),
-    /// Subscribes a UI to messages from tools, which arrive as [`channel::ToUi`] replies.
+    /// Subscribes a UI to messages from tools.
     OpenChannel,
     /// Sends a message from a subscribed UI to tools. There is a reply only if it is too long.
     ToTool(channel::ToTool),
-    /// Reads part of a file for a picker's preview. The answer is [`super::Answer::Lines`].
+    /// Reads part of a file for a picker's preview.
     Preview {
         /// An absolute path.
         path: String,
         /// The number of lines to skip.
         skip: u32,
     },
-    /// Lists, reverts or merges changes. The answer is a [`payload`].
+    /// Lists, reverts or merges changes.
     History(history::HistoryRequest),
-    /// Accesses a project for an agent. The answer is a [`payload`].
+    /// Accesses a project for an agent.
     Agent(agent::Root, agent::AgentRequest),
     /// A request about environments, projects or builds.
     Shell(shell::ShellRequest),
-    /// Loads an existing file without a window, and replies like `FileOpen` once it is complete.
+    /// Loads an existing file without a window, and replies once it is complete.
     /// The buffer is deleted when the client disconnects, unless it was edited or shown.
     LoadFile(String),
     /// Types into a terminal. A UI must share or lead the session.
@@ -127,16 +127,14 @@ pub enum Request {
         /// The height of the screen.
         rows: u16,
     },
-    /// Lists the diagnostics of all buffers. The [`payload`] is a `Vec<Diagnostic>`.
+    /// Lists the diagnostics of all buffers.
     Diagnostics,
-    /// Creates the daemon's `settings.toml` unless it exists. Needs no session. The answer is
-    /// [`super::Answer::Lines`] with its path.
+    /// Creates the daemon's `settings.toml` unless it exists. Needs no session. The answer is its
+    /// path.
     SettingsFile,
-    /// Subscribes to the activity of terminals. Each [`payload`] is a terminal's id and a
-    /// [`terminal::Activity`].
+    /// Subscribes to the activity of terminals.
     WatchTerminals,
-    /// Starts a terminal with the shell, directory and text of one whose shell has exited. Replies
-    /// like `TermNew`.
+    /// Starts a terminal with the shell, directory and text of one whose shell has exited.
     RestartShell(TermId),
     /// Like [`Self::SetTrust`], for one tool's access to the project's files.
     SetFileAccess {
@@ -150,9 +148,9 @@ pub enum Request {
         is_explicit: bool,
     },
     /// Says, before `Hello`, that this UI shares the session with other UIs instead of taking it
-    /// over. There is no reply.
+    /// over.
     Share,
-    /// Says that the user of a sharing UI has acted, with this buffer focused. There is no reply.
+    /// Says that the user of a sharing UI has acted, with this buffer focused.
     Active(Option<BufferId>),
     /// Before `Hello`, makes the connection that of a [viewer](crate::replica::viewer) of an
     /// existing session, for good. There is no reply: a failure closes the connection. An older
@@ -160,7 +158,7 @@ pub enum Request {
     Restrict(super::SessionName),
     /// Tells the session's other UIs about this one.
     Presence(presence::PresenceRequest),
-    /// Internal: replies `Answer::Done` only if this absolute directory is in a trusted project.
+    /// Internal: succeeds only if this absolute directory is in a trusted project.
     #[doc(hidden)]
     RequireTrust(String),
     /// Internal: controls the order in which a remote UI gets bulk data.
@@ -196,16 +194,55 @@ pub enum Request {
     },
 }
 
+answer_types! {
+    Request => TypedRequest;
+    unknown: Unknown -> NoReply;
+    list_trust: ListTrust -> Lines;
+    set_project_trust:
+        SetTrust { action: trust::Action, directory: String, is_explicit: bool } -> Lines;
+    resolve_paths: ResolvePaths(names: Vec<String>) -> Lines;
+    next_file_error: NextFileError(buffer: BufferId) -> NoReply;
+    load_error: LoadError(buffer: BufferId) -> NoReply;
+    open_private: OpenPrivate(path: String) -> Opened;
+    unsaved_private: UnsavedPrivate(session: SessionId) -> Lines;
+    listen_to_window: ListenToWindow(window: WindowId) -> Option<Piece>;
+    window_input: WindowInput { window: WindowId, bytes: Bytes } -> ();
+    run_command: RunCommand(submission: exec::Submission) -> exec::Packet;
+    serve_commands: ServeCommands -> exec::Packet;
+    command_finished: CommandFinished(id: u64, report: exec::Report) -> NoReply;
+    open_channel: OpenChannel -> channel::ToUi;
+    tell_tool: ToTool(message: channel::ToTool) -> NoReply;
+    preview: Preview { path: String, skip: u32 } -> Lines;
+    history: History(request: history::HistoryRequest) -> Nested;
+    agent: Agent(root: agent::Root, request: agent::AgentRequest) -> Nested;
+    shell: Shell(request: shell::ShellRequest) -> Nested;
+    load_file: LoadFile(path: String) -> Opened;
+    terminal_input: TerminalInput(input: terminal::Input) -> ();
+    excerpt: Excerpt { session: super::SessionName, rows: u16 } -> Option<Piece>;
+    diagnostics: Diagnostics -> Vec<Diagnostic>;
+    settings_file: SettingsFile -> Lines;
+    watch_terminals: WatchTerminals -> (TermId, terminal::Activity);
+    restart_shell: RestartShell(term: TermId) -> Opened;
+    set_file_access:
+        SetFileAccess { tool: String, action: trust::Action, directory: String, is_explicit: bool }
+        -> Lines;
+    share: Share -> NoReply;
+    active: Active(buffer: Option<BufferId>) -> NoReply;
+    restrict: Restrict(session: super::SessionName) -> NoReply;
+    presence: Presence(request: presence::PresenceRequest) -> Nested;
+    require_trust: RequireTrust(directory: String) -> Confirmed;
+    feed: Feed(request: feed::FeedRequest) -> NoReply;
+    sudo_save: SudoSave(save: sudo::SudoSave, epoch: Epoch) -> ();
+    comparison: Comparison(request: comparison::ComparisonRequest) -> Nested;
+    versions: Versions(request: versions::VersionRequest) -> Nested;
+    catalogue: Catalogue(request: catalogue::CatalogueRequest) -> Nested;
+    keep_theme: KeepTheme(name: String) -> ();
+    timeline: Timeline(directory: String, request: timeline::TimelineRequest) -> Nested;
+    set_access: SetAccess(tool: String, access: Access, action: trust::Action) -> Lines;
+    keep_setting: KeepSetting { key: String, value: String, root: Option<String> } -> ();
+}
+
 impl Request {
-    /// Internal: [`Self::Diagnostics`] with the type of its answer.
-    #[doc(hidden)]
-    pub const DIAGNOSTICS: Typed<Self, Vec<Diagnostic>> = Typed::new(Self::Diagnostics);
-
-    /// Internal: [`Self::WatchTerminals`] with the type of its answers.
-    #[doc(hidden)]
-    pub const WATCH_TERMINALS: Typed<Self, (TermId, terminal::Activity)> =
-        Typed::new(Self::WatchTerminals);
-
     /// Returns the request that decides about a project's code, or with a tool about its files.
     #[must_use]
     pub fn set_trust(
@@ -214,18 +251,20 @@ impl Request {
         directory: String,
         is_explicit: bool,
     ) -> Self {
+        Self::set_trust_typed(tool, action, directory, is_explicit).request
+    }
+
+    /// Internal: [`Self::set_trust`] with the codec for its answer.
+    #[doc(hidden)]
+    pub fn set_trust_typed(
+        tool: Option<String>,
+        action: trust::Action,
+        directory: String,
+        is_explicit: bool,
+    ) -> Typed<Self, Lines> {
         match tool {
-            Some(tool) => Self::SetFileAccess {
-                tool,
-                action,
-                directory,
-                is_explicit,
-            },
-            None => Self::SetTrust {
-                action,
-                directory,
-                is_explicit,
-            },
+            Some(tool) => Self::set_file_access(tool, action, directory, is_explicit),
+            None => Self::set_project_trust(action, directory, is_explicit),
         }
     }
 

@@ -46,7 +46,9 @@ use apex_replica::protocol::v2::extension::comparison::{
     ComparisonRequest, Content, Show, TypedComparisonRequest,
 };
 use apex_replica::protocol::v2::extension::history::{HistoryRequest, TypedHistoryRequest};
+use apex_replica::protocol::v2::extension::shell::TypedShellRequest;
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
+use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use tokio::time::Instant;
 
@@ -250,7 +252,8 @@ impl Files {
                 self.answer_later(reply, job);
             }
             FileRequest::Locate(directory, mentions) => self.answer_later(reply, move || {
-                Ok(Answer::Lines(locate::locate(&directory, &mentions)))
+                let lines = locate::locate(&directory, &mentions);
+                TypedShellRequest::locate_from().encode(&Lines(lines))
             }),
             _ => ctx.answer(&reply, Err(extension::unsupported())),
         }

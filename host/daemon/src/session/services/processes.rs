@@ -16,7 +16,7 @@ use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::Change;
 use apex_replica::protocol::request::ProcessRequest;
 use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::extension::shell::BUILD_WINDOW;
+use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, TypedShellRequest};
 use apex_replica::protocol::v2::extension::unsupported;
 use apex_replica::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run,
@@ -128,7 +128,7 @@ impl Processes {
             }
             ProcessRequest::ResetVariables => {
                 self.launcher.environments.clear_overrides();
-                Ok(Answer::Done)
+                TypedShellRequest::reset_variables().encode(&())
             }
             _ => Err(unsupported()),
         };

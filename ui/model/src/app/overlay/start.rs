@@ -21,6 +21,7 @@ use crate::app::part::Reply;
 use crate::app::screen::sheet::Sheet;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 use crate::browser::parts::{Button, Group, Part};
 use crate::input::Input;
 use crate::input::control::{Command, Control};
@@ -49,7 +50,7 @@ pub(crate) struct Start {
     unasked: Vec<(String, String)>,
     /// The request that finds out whether tools may run programs here without asking the user.
     trust: Option<RequestId>,
-    asked: Vec<(RequestId, String)>,
+    asked: Vec<(Asked<Packet>, String)>,
 }
 
 #[derive(Clone, Debug)]
@@ -129,8 +130,8 @@ impl Start {
         let offered = Vec::from_iter(self.unasked.extract_if(.., is_offered));
         for (heading, text) in offered {
             let mode = Mode::Execute;
-            let request = Request::RunCommand(Submission { window, text, mode });
-            self.asked.push((ws.session.ask(request), heading));
+            let request = Request::run_command(Submission { window, text, mode });
+            self.asked.push((ws.session.ask_typed(request), heading));
         }
     }
 
@@ -138,10 +139,13 @@ impl Start {
         if self.trust.take_if(|trust| *trust == id).is_some() && reply.is_err() {
             self.unasked.clear();
         }
-        let Some(index) = self.asked.iter().position(|(request, _)| *request == id) else {
+        let Some(index) = self.asked.iter().position(|(asked, _)| asked.id == id) else {
             return;
         };
-        if let Ok(Some(Packet::Finished(report))) = reply.as_ref().map(Packet::from_answer) {
+        let (asked, _) = &self.asked[index];
+        if let Ok(answer) = reply
+            && let Ok(Packet::Finished(report)) = asked.codec.decode(answer)
+        {
             let (_, heading) = self.asked.remove(index);
             let paths = report.output.lines().filter(|line| line.starts_with('/'));
             self.add_files(ws, heading, paths.map(String::from));

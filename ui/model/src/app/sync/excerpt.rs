@@ -4,7 +4,8 @@ use apex_replica::ids::RequestId;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
+use apex_replica::protocol::v2::extension::typed::{Piece, Typed};
+use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_replica::replica::windows;
 
 use crate::app::bindings::Bindings;
@@ -12,12 +13,13 @@ use crate::app::input::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 use crate::view;
 use crate::view::metrics::Layout;
 
 #[derive(Debug, Default)]
 pub(crate) struct Excerpt {
-    requested: Option<(RequestId, Hello)>,
+    requested: Option<(Asked<Option<Piece>>, Hello)>,
     /// A workspace that is only ever painted.
     pub(crate) shown: Option<Box<Workspace>>,
 }
@@ -28,10 +30,10 @@ impl Excerpt {
             return None;
         };
         let id = ws.session.client.next_request();
-        let session = hello.session.clone();
-        self.requested = Some((id, hello));
         let rows = ws.geometry.size.height;
-        Some((id, Request::Excerpt { session, rows }))
+        let Typed { request, codec } = Request::excerpt(hello.session.clone(), rows);
+        self.requested = Some((Asked { id, codec }, hello));
+        Some((id, request))
     }
 
     /// Returns whether the message was the reply. Without an excerpt of the project that
@@ -45,11 +47,12 @@ impl Excerpt {
         let ServerMessage::Reply { request, answer } = message else {
             return false;
         };
-        let Some((_, hello)) = self.requested.take_if(|(id, _)| id == request) else {
+        let Some((asked, hello)) = self.requested.take_if(|(asked, _)| asked.id == *request) else {
             return false;
         };
-        if let Ok(Answer::Piece { bytes, .. }) = answer
-            && let Some(state) = State::from_excerpt(bytes)
+        if let Ok(answer) = answer
+            && let Ok(Some(piece)) = asked.codec.decode(answer)
+            && let Some(state) = State::from_excerpt(&piece.bytes)
             && !directory.is_some_and(|it| is_other_project(&state, it))
         {
             let mut shown = Box::new(Workspace::new(hello, ws.geometry.size));

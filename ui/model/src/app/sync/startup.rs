@@ -11,6 +11,7 @@ use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::command_for;
 use apex_replica::protocol::v2::extension::shell::ShellRequest;
+use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ClientMessage};
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::private::is_private_name;
@@ -26,6 +27,7 @@ use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::projects::Visit;
 use crate::app::workspace::kind::WindowKind;
+use crate::app::workspace::session::Asked;
 use crate::view::is_guide;
 
 /// How long input is held back while start-up makes no progress.
@@ -39,7 +41,7 @@ pub(crate) struct Startup {
     /// The working directory, until it is recorded in the session.
     directory: Option<String>,
     /// The request for the working directory's project, and that directory.
-    project: Option<(RequestId, String)>,
+    project: Option<(Asked<Lines>, String)>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -206,10 +208,8 @@ impl Startup {
         let subject = named.unwrap_or_else(|| path.clone());
         let can_ask = ws.session.client.daemon_features().has(Feature::Extensions);
         if subject != "/" && can_ask && !resumes {
-            let id = ws
-                .session
-                .ask(Request::Shell(ShellRequest::Project(subject)));
-            self.project = Some((id, path));
+            let request = ShellRequest::project(subject).map(Request::Shell);
+            self.project = Some((ws.session.ask_typed(request), path));
         }
     }
 
@@ -366,8 +366,9 @@ impl Part for Startup {
         answer: &Reply,
     ) -> Option<Intent> {
         // The answer is void if the user has switched projects meanwhile.
-        if let Some((_, directory)) = self.project.take_if(|(id, _)| *id == request)
-            && let Ok(Answer::Lines(lines)) = answer
+        if let Some((asked, directory)) = self.project.take_if(|(asked, _)| asked.id == request)
+            && let Ok(answer) = answer
+            && let Ok(Lines(lines)) = asked.codec.decode(answer)
             && let Some(root) = lines.first()
             && ws
                 .home

@@ -9,7 +9,7 @@ use apex_replica::replica::client::ClientEvent;
 use crate::app::connection::Connection;
 use crate::app::events::Effect;
 use crate::app::workspace::Workspace;
-use crate::app::workspace::session::Session;
+use crate::app::workspace::session::{Asked, Session};
 
 #[derive(Debug)]
 pub(crate) enum Received {
@@ -22,7 +22,7 @@ pub(crate) enum Received {
 
 #[derive(Debug, Default)]
 pub(crate) struct Channel {
-    subscription: Option<RequestId>,
+    subscription: Option<Asked<ToUi>>,
 }
 
 impl Channel {
@@ -33,11 +33,11 @@ impl Channel {
         connection: &Connection,
         event: &ClientEvent,
     ) -> Option<Received> {
-        if let (ClientEvent::Welcome, Connection::Up, Some(id)) =
-            (event, connection, self.subscription)
+        if let (ClientEvent::Welcome, Connection::Up, Some(asked)) =
+            (event, connection, &self.subscription)
             && session.client.daemon_features().has(Feature::Causes)
         {
-            session.extensions.push((id, Request::OpenChannel));
+            session.extensions.push((asked.id, Request::OpenChannel));
             return Some(Received::Refresh);
         }
         match event {
@@ -45,13 +45,13 @@ impl Channel {
             ClientEvent::Reply {
                 request,
                 answer: Ok(answer),
-            } if self.subscription == Some(*request) => match ToUi::from_answer(answer)? {
+            } => match self.subscription.as_ref()?.decode(*request, answer)? {
                 ToUi::Overflowed => {}
                 message => return Some(Received::Message(message)),
             },
             _ => return None,
         }
-        self.subscription = Some(session.ask(Request::OpenChannel));
+        self.subscription = Some(session.ask_typed(Request::open_channel()));
         Some(Received::Reset)
     }
 }

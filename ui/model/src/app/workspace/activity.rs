@@ -34,7 +34,7 @@ impl Activities {
         self.typists.retain(|id, _| state.term(*id).is_some());
         self.notifications.retain(|id, _| state.term(*id).is_some());
         if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
-            self.subscription = Some(session.ask_typed(Request::WATCH_TERMINALS));
+            self.subscription = Some(session.ask_typed(Request::watch_terminals()));
         }
     }
 

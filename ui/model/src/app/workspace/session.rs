@@ -21,8 +21,8 @@ pub(crate) const TAKE_OVER_HINT: &str = "; press F2 to take over";
 /// A request that has been sent, and whose answers are of type `T`.
 #[derive(Debug)]
 pub(crate) struct Asked<T> {
-    id: RequestId,
-    codec: AnswerCodec<T>,
+    pub(crate) id: RequestId,
+    pub(crate) codec: AnswerCodec<T>,
 }
 
 impl<T: Payload> Asked<T> {

@@ -10,11 +10,12 @@ use serde::{Deserialize, Serialize};
 /// Internal: both kinds of question have it.
 #[doc(hidden)]
 pub use super::overlay::ToolQuestion;
+use super::typed::{AnswerCodec, Payload};
 use super::{call, overlay, payload};
 use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
 use crate::model::decoration::{Layer, LayerId, Viewport};
-use crate::protocol::v2::Answer;
+use crate::protocol::v2::{Answer, ErrorMessage};
 
 /// A message to a UI, carried in a reply to [`super::Request::OpenChannel`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,6 +87,15 @@ pub enum ToTool {
     /// Internal: answers the [`ToolQuestion`] with this id by the index of a choice.
     #[doc(hidden)]
     Choice(AttachmentId, u64, usize),
+}
+
+impl Payload for ToUi {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(Answer::Piece {
+            bytes: self.encode().into(),
+            is_last: false,
+        })
+    }
 }
 
 impl ToUi {

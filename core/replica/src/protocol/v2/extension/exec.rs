@@ -5,6 +5,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::typed::{AnswerCodec, Payload};
 use crate::ids::{ProcessId, WindowId};
 use crate::protocol::v2::{Answer, ErrorMessage};
 use serde::{Deserialize, Serialize};
@@ -62,6 +63,12 @@ pub enum Packet {
     Cancel(u64),
     /// To the script: the result.
     Finished(Report),
+}
+
+impl Payload for Packet {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(self.to_answer())
+    }
 }
 
 impl Packet {

@@ -37,5 +37,9 @@ pub fn decode<T: DeserializeOwned>(answer: &Answer) -> Result<T, ErrorMessage> {
         Answer::Piece { bytes, .. } => postcard::from_bytes(bytes).ok(),
         _ => None,
     };
-    value.ok_or_else(|| ErrorMessage::new(ErrorCode::Protocol, "apexd sent an unexpected answer"))
+    value.ok_or_else(unexpected)
+}
+
+pub(super) fn unexpected() -> ErrorMessage {
+    ErrorMessage::new(ErrorCode::Protocol, "apexd sent an unexpected answer")
 }

@@ -8,6 +8,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::typed::{Lines, NoReply, Started, answer_types};
 use crate::protocol::v2::Run;
 
 /// The name of the window in a project root that shows the latest build.
@@ -101,10 +102,10 @@ pub enum Convention {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum ShellRequest {
-    /// Before `Hello`: the connection's environment. There is no reply.
+    /// Before `Hello`: the connection's environment.
     Login(Login),
     /// Before `Hello`: the client is a UI that the user started in this directory, so programs
-    /// should get its environment. There is no reply.
+    /// should get its environment.
     Interactive(String),
     /// Replies with the project root of a directory, then the name of that project's session.
     /// Needs no session.
@@ -117,7 +118,7 @@ pub enum ShellRequest {
         /// The mentions.
         mentions: Vec<Mention>,
     },
-    /// Starts a build in a project root, and replies like `Run`. An empty command repeats the last.
+    /// Starts a build in a project root. An empty command repeats the last.
     Build(Run),
     /// Evaluates shell assignments, and keeps the results for the session's later programs.
     SetVariables {
@@ -135,4 +136,16 @@ pub enum ShellRequest {
         /// The mentions.
         mentions: Vec<(Mention, Origin)>,
     },
+}
+
+answer_types! {
+    ShellRequest => TypedShellRequest;
+    login: Login(login: Login) -> NoReply;
+    interactive: Interactive(directory: String) -> NoReply;
+    project: Project(directory: String) -> Lines;
+    locate: Locate { directory: String, mentions: Vec<Mention> } -> Lines;
+    build: Build(run: Run) -> Started;
+    set_variables: SetVariables { run: Run, names: Vec<String> } -> ();
+    reset_variables: ResetVariables -> ();
+    locate_from: LocateFrom { directory: String, mentions: Vec<(Mention, Origin)> } -> Lines;
 }

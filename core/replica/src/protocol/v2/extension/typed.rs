@@ -1,7 +1,7 @@
 //! Internal: pairs each request with the type of its answer.
 //!
-//! On the wire, a request is a variant of an enum and its answer is bytes that do not say what they
-//! hold. So each enum of requests is followed by a table, in which a row names one answer's type:
+//! On the wire, a request is a variant of an enum and nothing says which answer belongs to it. So
+//! each enum of requests is followed by a table, in which a row names one answer's type:
 //!
 //! ```text
 //! list: List { path: String } -> Vec<FileVersion>;
@@ -11,16 +11,19 @@
 //!
 //! - A client calls `VersionRequest::list(path)`, which returns the request with its codec.
 //! - The daemon matches on `request.into_typed()`, which is `List(path, codec)`.
+//! - A handler whose request the adapter has translated names the row: `TypedRequest::preview()`.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use super::payload;
+use crate::bytes::Bytes;
+use crate::ids::{BufferId, ProcessId};
 use crate::protocol::v2::{Answer, ErrorMessage};
 
 /// A request of the enum `R` whose answer is a `T`.
@@ -112,9 +115,113 @@ impl<K, V> Payload for BTreeMap<K, V> where Self: Serialize + DeserializeOwned +
 impl<A, B> Payload for (A, B) where Self: Serialize + DeserializeOwned + 'static {}
 impl<A, B, C> Payload for (A, B, C) where Self: Serialize + DeserializeOwned + 'static {}
 
-/// The answer's type for a request that gets none.
+/// [`Answer::Done`] and no other success, for an answer that grants something.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Confirmed;
+
+impl Payload for Confirmed {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(Answer::Done)
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        match answer {
+            Answer::Done => Ok(Self),
+            _ => Err(payload::unexpected()),
+        }
+    }
+}
+
+/// [`Answer::Lines`].
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Lines(pub Vec<String>);
+
+impl Payload for Lines {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(Answer::Lines(self.0.clone()))
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        match answer {
+            Answer::Lines(lines) => Ok(Self(lines.clone())),
+            _ => Err(payload::unexpected()),
+        }
+    }
+}
+
+/// [`Answer::Opened`]. For a terminal, the buffer is its text.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Opened {
+    pub buffer: BufferId,
+    pub is_new: bool,
+}
+
+impl Payload for Opened {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        let Self { buffer, is_new } = *self;
+        Ok(Answer::Opened { buffer, is_new })
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        match *answer {
+            Answer::Opened { buffer, is_new } => Ok(Self { buffer, is_new }),
+            _ => Err(payload::unexpected()),
+        }
+    }
+}
+
+/// [`Answer::Started`].
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Started(pub ProcessId);
+
+impl Payload for Started {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(Answer::Started(self.0))
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        match *answer {
+            Answer::Started(process) => Ok(Self(process)),
+            _ => Err(payload::unexpected()),
+        }
+    }
+}
+
+/// An [`Answer::Piece`] whose bytes are passed on as they are.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Piece {
+    pub bytes: Bytes,
+    pub is_last: bool,
+}
+
+/// `None` is [`Answer::Done`].
+impl Payload for Option<Piece> {
+    fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
+        Ok(match self.clone() {
+            Some(Piece { bytes, is_last }) => Answer::Piece { bytes, is_last },
+            None => Answer::Done,
+        })
+    }
+
+    fn from_answer(answer: &Answer, _: AnswerCodec<Self>) -> Result<Self, ErrorMessage> {
+        match answer {
+            Answer::Piece { bytes, is_last } => Ok(Some(Piece {
+                bytes: bytes.clone(),
+                is_last: *is_last,
+            })),
+            Answer::Done => Ok(None),
+            _ => Err(payload::unexpected()),
+        }
+    }
+}
+
+/// The answer's type for a request that gets none, or only an error.
 #[derive(Debug)]
 pub enum NoReply {}
+
+/// The answer's type for a request that wraps another, whose own table decides.
+#[derive(Debug)]
+pub enum Nested {}
 
 /// Turns a table into a constructor for each request, and an enum for the daemon to match on.
 ///
@@ -140,6 +247,18 @@ macro_rules! answer_types {
             ),)*
         }
 
+        impl $typed {
+            $(
+                /// Internal: returns the row's codec, where the request is no longer at hand.
+                #[doc(hidden)]
+                #[inline]
+                pub const fn $constructor(
+                ) -> $crate::protocol::v2::extension::typed::AnswerCodec<$answer> {
+                    $crate::protocol::v2::extension::typed::AnswerCodec::new()
+                }
+            )*
+        }
+
         impl $requests {
             $(
                 /// Internal: returns the request with the codec for its answer.
@@ -156,6 +275,7 @@ macro_rules! answer_types {
 
             /// Internal: adds the codec with which the daemon answers.
             #[doc(hidden)]
+            #[inline]
             pub fn into_typed(self) -> $typed {
                 match self {
                     $(Self::$variant $(( $($item),* ))? $({ $($field),* })? => $typed::$variant(

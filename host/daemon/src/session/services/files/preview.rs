@@ -5,9 +5,11 @@ use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
 use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::TypedRequest;
 use apex_replica::protocol::v2::extension::overlay::{
     PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
 };
+use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::private::is_private_name;
 
@@ -23,9 +25,10 @@ pub(super) fn read(state: &State, name: &str, skip: u32) -> Result<Answer, Error
         let message = "no preview: the file is private";
         return Err(ErrorMessage::new(ErrorCode::Denied, message));
     }
-    lines(&path, skip)
-        .map(Answer::Lines)
-        .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, format!("no preview: {error}")))
+
+    let lines = lines(&path, skip)
+        .map_err(|error| ErrorMessage::new(ErrorCode::NotFound, format!("no preview: {error}")))?;
+    TypedRequest::preview().encode(&Lines(lines))
 }
 
 fn lines(path: &Path, skip: u32) -> io::Result<Vec<String>> {

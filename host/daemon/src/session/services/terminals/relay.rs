@@ -3,7 +3,8 @@
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::WindowId;
 use apex_replica::protocol::event::{Event, Topic};
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::extension::TypedRequest;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::access::{is_ui, may_type};
 use crate::channels::reply::{Reply, Response};
@@ -20,7 +21,7 @@ pub(in crate::session) fn subscribe(ctx: &mut Context, reply: &Reply, window: Wi
         Err(ErrorMessage::new(ErrorCode::Denied, message))
     } else {
         ctx.subscriptions.add(topic, reply.clone());
-        Ok(Answer::Done)
+        TypedRequest::listen_to_window().encode(&None)
     };
     ctx.answer(reply, answer);
 }
@@ -41,5 +42,5 @@ pub(super) fn forward(
         return Err(ErrorMessage::new(ErrorCode::NotFound, message));
     };
     ctx.emit(&subscriber, Event::WindowInput(keys));
-    Ok(Answer::Done)
+    TypedRequest::window_input().encode(&())
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use apex_replica::ids::{AttachmentId, BufferId};
 use apex_replica::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
 use apex_replica::protocol::request::ToolRequest;
-use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::TypedRequest;
 use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_replica::replica::node::Node;
@@ -157,7 +157,7 @@ impl Decorations {
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
         self.advance(node);
-        encode_diagnostics(Request::DIAGNOSTICS.codec, &self.store.diagnostics(node))
+        encode_diagnostics(TypedRequest::diagnostics(), &self.store.diagnostics(node))
     }
 
     pub(super) fn diagnostics_of(

@@ -215,8 +215,8 @@ impl Picker {
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
         self.preview.on_reply(request, answer);
         match self.lookup.on_reply(request, answer) {
-            Some(path) if self.unlisted == Unlisted::Folder => self.list.add_folder(path),
-            Some(path) => self.list.add_unlisted(path),
+            Some(path) if self.unlisted == Unlisted::Folder => self.list.add_folder(&path),
+            Some(path) => self.list.add_unlisted(&path),
             None => {}
         }
     }
@@ -228,7 +228,7 @@ impl Picker {
         }
         if ws.session.is_offline() {
             self.lookup = Lookup::Done;
-        } else if self.lookup == Lookup::Unsent {
+        } else if matches!(self.lookup, Lookup::Unsent) {
             let name = self.options.query.trim();
             let paths = match self.unlisted {
                 Unlisted::File => self.list.missing_paths(),
@@ -246,7 +246,7 @@ impl Picker {
             let is_folder = self.unlisted == Unlisted::Folder;
             self.lookup = Lookup::start(ws, &self.options.directory, &paths, is_folder);
         }
-        self.lookup == Lookup::Done
+        matches!(self.lookup, Lookup::Done)
     }
 
     /// Does a slice of work. Returns the user's choice once it is known.

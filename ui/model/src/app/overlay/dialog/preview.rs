@@ -6,12 +6,14 @@ use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::overlay::{
     Location, PREVIEW_LINE_COUNT_MAX, PREVIEW_LINE_LEN_MAX,
 };
+use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ErrorMessage};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::text::Span;
 
 use crate::app::tools::highlighting::FileColours;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 use crate::view::floating::dialog::Excerpt;
 
 #[derive(Debug, Default)]
@@ -19,7 +21,7 @@ pub(super) struct Preview {
     pub(super) excerpt: Option<Excerpt>,
     pub(super) colours: FileColours,
     /// Only one request is in flight, however fast the selection moves.
-    requested: Option<(RequestId, Location)>,
+    requested: Option<(Asked<Lines>, Location)>,
 }
 
 impl Preview {
@@ -56,8 +58,8 @@ impl Preview {
             *self = Self::default();
         } else if self.requested.is_none() {
             let path = location.path.clone();
-            let id = ws.session.ask(Request::Preview { path, skip });
-            self.requested = Some((id, location));
+            let asked = ws.session.ask_typed(Request::preview(path, skip));
+            self.requested = Some((asked, location));
         }
     }
 
@@ -70,10 +72,12 @@ impl Preview {
     }
 
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
-        if let Some((_, location)) = self.requested.take_if(|(id, _)| *id == request) {
+        if let Some((asked, location)) = self.requested.take_if(|(asked, _)| asked.id == request) {
             let lines = match answer {
-                Ok(Answer::Lines(lines)) => Ok(lines.clone()),
-                Ok(_) => Ok(Vec::new()),
+                Ok(answer) => match asked.codec.decode(answer) {
+                    Ok(Lines(lines)) => Ok(lines),
+                    Err(_) => Ok(Vec::new()),
+                },
                 Err(error) => Err(error.message.clone()),
             };
             self.set(location, lines);

@@ -3,19 +3,20 @@
 
 use apex_commands::exec::path::join;
 use apex_replica::ids::RequestId;
-use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::{Mention, ShellRequest};
+use apex_replica::protocol::v2::extension::typed::Lines;
 
 use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Asked;
 
 /// The state of the lookup for one query.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default)]
 pub(super) enum Lookup {
     #[default]
     Unsent,
-    Waiting(RequestId),
+    Waiting(Asked<Lines>),
     Done,
 }
 
@@ -43,32 +44,23 @@ impl Lookup {
         if names.is_empty() {
             return Self::Done;
         }
-        let request = ShellRequest::Locate {
-            directory: directory.into(),
-            // With a line, a directory does not match.
-            mentions: vec![Mention {
-                names,
-                has_line: !is_folder,
-            }],
-        };
-        let id = ws.session.ask(Request::Shell(request));
-        Self::Waiting(id)
+
+        // With a line, a directory does not match.
+        let has_line = !is_folder;
+        let request = ShellRequest::locate(directory.into(), vec![Mention { names, has_line }]);
+        Self::Waiting(ws.session.ask_typed(request.map(Request::Shell)))
     }
 
     /// Returns the file, if this is the awaited reply and the file exists.
-    pub(super) fn on_reply<'a>(
-        &mut self,
-        request: RequestId,
-        answer: &'a Reply,
-    ) -> Option<&'a String> {
-        if *self != Self::Waiting(request) {
-            return None;
-        }
+    pub(super) fn on_reply(&mut self, request: RequestId, answer: &Reply) -> Option<String> {
+        let codec = match self {
+            Self::Waiting(asked) if asked.id == request => asked.codec,
+            _ => return None,
+        };
         *self = Self::Done;
-        match answer {
-            Ok(Answer::Lines(lines)) => lines.get(1),
-            _ => None,
-        }
+
+        let Lines(lines) = codec.decode(answer.as_ref().ok()?).ok()?;
+        lines.into_iter().nth(1)
     }
 }
 

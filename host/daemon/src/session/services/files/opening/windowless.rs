@@ -14,7 +14,9 @@ use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::records::WINDOWLESS;
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::extension::TypedRequest;
+use apex_replica::protocol::v2::extension::typed::Opened;
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::{buffers, windows};
 
@@ -107,7 +109,8 @@ impl Windowless {
                 ctx.refuse(&client, ErrorCode::System, message);
             } else {
                 let is_new = false;
-                ctx.answer(&client, Ok(Answer::Opened { buffer, is_new }));
+                let answer = TypedRequest::load_file().encode(&Opened { buffer, is_new });
+                ctx.answer(&client, answer);
             }
         }
         self.released.extend(comparisons::take_unused(ctx));
