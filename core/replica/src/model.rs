@@ -32,6 +32,12 @@ pub mod released_tools;
 #[doc(hidden)]
 pub mod access;
 
+#[doc(hidden)]
+pub mod place;
+
+#[doc(hidden)]
+pub mod panes;
+
 pub mod records;
 
 pub mod proposal;
@@ -62,9 +68,6 @@ pub mod meta;
 pub mod plumb;
 
 pub mod state;
-
-#[doc(hidden)]
-pub mod place;
 
 pub mod preset;
 

@@ -11,6 +11,17 @@ pub(crate) mod agent {
     pub const NAME_PREFIX: &str = crate::model::role::AGENT_PREFIX;
 }
 
+/// These records were released before they had codecs.
+pub(crate) mod as_text {
+    use crate::model::records::{self, Record};
+
+    pub const INCLUDE_DIRECTORIES: Record<str> = records::INCLUDE_PATH.as_text();
+    pub const PANEL_WIDTHS: Record<str> = records::PANEL_SIZES.as_text();
+    pub const PANES: Record<str> = records::SHOWN_PANES.as_text();
+    pub const RECENT_FILES: Record<str> = records::RECENT_PATHS.as_text();
+    pub const TERMINAL_COLOURS: Record<str> = records::TERMINAL_PALETTE.as_text();
+}
+
 pub(crate) mod buffer {
     pub const OPENED_PATH: &str = super::records::OPENED_PATH.key();
 }

@@ -15,7 +15,7 @@ use crate::ids::{AttachmentId, BufferId, WindowId};
 /// The largest fixed text, in bytes.
 pub const TEXT_LEN_MAX: usize = 16 << 20;
 /// Separates the fields of a record. A path can contain any other character.
-pub const SEPARATOR: &str = "\0";
+const SEPARATOR: &str = "\0";
 
 /// What a comparison is about, apart from its texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,13 +134,13 @@ impl Description {
 }
 
 impl Comparison {
-    pub(crate) fn encode(&self) -> String {
+    pub(super) fn to_setting(&self) -> String {
         let [before, after] = self.windows.map(WindowId::raw);
         self.description
             .encode([before, after, self.ui.raw(), self.serial, self.mode as u64])
     }
 
-    pub(crate) fn decode(text: &str) -> Option<Self> {
+    pub(super) fn from_setting(text: &str) -> Option<Self> {
         let (description, [before, after, ui, serial, mode]) = Description::decode(text)?;
         Some(Self {
             description,
@@ -177,9 +177,9 @@ mod tests {
     #[test]
     fn the_record_keeps_its_encoding_and_later_fields_are_ignored() {
         let stored = "1|2|3|4|2|/+Diff|/a\tb\n|old|new|5|/+git|Stage\nGo on|git".replace('|', "\0");
-        let comparison = Comparison::decode(&(stored.clone() + "\0later")).unwrap();
+        let comparison = Comparison::from_setting(&(stored.clone() + "\0later")).unwrap();
         assert_eq!(comparison.description.path, "/a\tb\n");
         assert_eq!(comparison.description.commands, ["Stage", "Go on"]);
-        assert_eq!(comparison.encode(), stored);
+        assert_eq!(comparison.to_setting(), stored);
     }
 }

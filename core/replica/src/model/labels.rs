@@ -20,8 +20,8 @@ pub fn are_in(buffer: &Buffer) -> bool {
 pub fn have_edits(buffer: &Buffer) -> bool {
     let mut settled = LABELLED_LINES
         .members(buffer)
-        .filter_map(|(_, at)| at.parse().ok());
-    are_in(buffer) && settled.any(|version: u64| version != buffer.version().raw())
+        .filter_map(|(_, version)| version);
+    are_in(buffer) && settled.any(|version| version != buffer.version())
 }
 
 /// Returns whether replacing a span with `new` would change the label of a line that remains.

@@ -1,12 +1,7 @@
 //! Internal: where the user was in a file, so that it reopens there.
 
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::records::{FILE_PLACE, PathDigest};
-use super::state::State;
-use crate::ids::ViewId;
 use crate::text::Text;
 
 /// Lines and columns count from 0. They suit a file that has changed better than offsets do.
@@ -21,35 +16,10 @@ pub struct Place {
 }
 
 impl Place {
-    /// Returns the place that the session has for a path.
+    /// Returns whether a file opens like this anyway, so that it need not be stored.
     #[must_use]
-    pub fn stored(state: &State, path: &str) -> Option<Self> {
-        let top = state.buffer(state.buffer_of(ViewId::Top)?)?;
-        Self::decode(FILE_PLACE.at(PathDigest::of(path)).get(top)?)
-    }
-
-    fn decode(text: &str) -> Option<Self> {
-        let numbers = text.split_whitespace().map(|word| word.parse().ok());
-        let numbers: Vec<u64> = numbers.collect::<Option<_>>()?;
-        let (&[line, column, len], folds) = numbers.split_first_chunk()?;
-        Some(Self {
-            line,
-            column,
-            len,
-            folds: folds.as_chunks().0.into(),
-        })
-    }
-
-    /// Returns the text to store, or none if a file opens like this anyway.
-    #[must_use]
-    pub fn encode(&self) -> Option<String> {
-        let is_start = (self.line, self.column) == (0, 0) && self.folds.is_empty();
-        let folds = self
-            .folds
-            .iter()
-            .map(|[header, last]| format!(" {header} {last}"));
-        let folds = String::from_iter(folds);
-        (!is_start).then(|| format!("{} {} {}{folds}", self.line, self.column, self.len))
+    pub const fn is_start(&self) -> bool {
+        self.line == 0 && self.column == 0 && self.folds.is_empty()
     }
 
     /// Returns the nearest position that a text has.
@@ -64,19 +34,6 @@ impl Place {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    /// Sessions store this text, so it must keep its meaning.
-    #[test]
-    fn the_stored_form_is_read_and_written() {
-        let stored = include_str!("../../../../tests/data/file-place-1.txt").trim_end();
-        let place = Place::decode(stored).unwrap();
-        assert_eq!((place.line, place.column, place.len), (199, 4, 2592));
-        assert_eq!(place.folds, [[3, 9], [20, 31]]);
-        assert_eq!(place.encode().as_deref(), Some(stored));
-
-        assert_eq!(Place::default().encode(), None);
-        assert_eq!(Place::decode("1 x 3"), None);
-    }
 
     #[test]
     fn a_place_beyond_a_shorter_text_is_at_its_end() {

@@ -5,6 +5,8 @@
 
 mod access;
 mod codec;
+#[doc(hidden)]
+pub mod internal;
 mod spec;
 #[cfg(test)]
 mod tests;
@@ -14,12 +16,16 @@ pub use self::codec::{
     Buffers, Codec, FilesQuestion, KeyBindings, Offer, PathDigest, Question, ScopedCommand,
     WinInput, Words,
 };
+use self::internal::{AppliedVersion, Colours, Lines, PaneWords, RowIds, Unwritable};
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
 use crate::model::access::Access;
 use crate::model::alerts::Alerts;
+use crate::model::comparison::Comparison;
 use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
+use crate::model::panes::{PanelSizes, ProjectPanes};
+use crate::model::place::Place;
 use crate::model::rule::Rule;
 use crate::model::tool::{Coverage, Launch, Standing, ToolRole};
 
@@ -146,9 +152,10 @@ registry! {
     /// A value from a project's settings file, by the project's root and the key.
     PROJECT_SETTING: Family<(PathDigest, &'static str), str> = "project-setting.*",
         Session, Daemon, Mirror;
-    /// The colours with which the daemon answers the queries of programs in terminals. The leading
-    /// UI publishes them, and a script may in a session without one.
-    TERMINAL_COLOURS: Record<str> = "theme.colours", Session, User, Permanent;
+    /// Internal: the colours with which the daemon answers the queries of programs in terminals.
+    /// The leading UI publishes them, and a script may in a session without one.
+    #[doc(hidden)]
+    TERMINAL_PALETTE: Record<Colours> = "theme.colours", Session, User, Permanent;
     /// The commands that a tool offers where it has a language or a role.
     LANGUAGE_COMMANDS: Family<str, Words> = "tool.*.language-commands", Session, Tool, Attachment;
     /// A tool's commands that open a prompt or picker.
@@ -208,7 +215,7 @@ registry! {
     /// Internal: the cursor and the folds of a recent file, in format 1, by its path. They are
     /// stored in the top row's buffer.
     #[doc(hidden)]
-    FILE_PLACE: Family<PathDigest, str> = "file-place.1.*", Buffer, Leader, Permanent;
+    FILE_PLACE: Family<PathDigest, Place> = "file-place.1.*", Buffer, Leader, Permanent;
     /// Internal: exists if the buffer is read-only, and its later entries are not journaled.
     #[doc(hidden)]
     FIXED: Record<str> = "fixed", Buffer, Leader, Permanent;
@@ -221,17 +228,16 @@ registry! {
     /// Internal: the keys of a built-in list.
     #[doc(hidden)]
     LIST_KEYS: Record<KeyBindings> = "list.keys", Buffer, Leader, Memory;
-    /// Internal: the ids of a built-in list's rows, separated by NUL.
+    /// Internal: the ids of a built-in list's rows.
     #[doc(hidden)]
-    LIST_ROWS: Record<str> = "list.rows", Buffer, Leader, Memory;
+    LIST_ROWS: Record<RowIds> = "list.rows", Buffer, Leader, Memory;
     /// The topic that the help window shows.
     HELP_TOPIC: Record<str> = "help.topic", Buffer, Leader, Permanent;
     /// The version that was restored from a damaged journal.
     SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
-    /// Internal: exists if a tool's output has lines that start with `FILE:LINE:`. A number in it
-    /// is the version that has no edits to apply.
+    /// Internal: exists if a tool's output has lines that start with `FILE:LINE:`.
     #[doc(hidden)]
-    LABELLED_LINES: Family<str, str> = "tool.*.labelled-lines", Buffer, Tool, Permanent;
+    LABELLED_LINES: Family<str, AppliedVersion> = "tool.*.labelled-lines", Buffer, Tool, Permanent;
     /// The base version of the last merge that the text contains.
     MERGE: Record<Version> = "merge", Buffer, Daemon, Permanent, undoable;
     /// The base version of the last merge since the file was saved or reloaded, even if undone.
@@ -240,12 +246,13 @@ registry! {
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
     /// Exists if the buffer was loaded without a window, so that it is released after a crash.
     WINDOWLESS: Record<str> = "opened.windowless", Buffer, Daemon, Permanent;
-    /// The leading UI's splits and panel, as words among which are the ids of the visible windows.
-    /// It is stored in the top row's buffer, and absent while only the focused window is visible.
-    PANES: Record<str> = "panes", Buffer, Leader, Permanent;
-    /// The widths that the user has given the left and the right panels, or 0 for none, and
-    /// perhaps the height of the bottom one. They are stored in the top row's buffer.
-    PANEL_WIDTHS: Record<str> = "panes.widths", Buffer, Leader, Permanent;
+    /// Internal: the leading UI's splits and panel. It is stored in the top row's buffer, and
+    /// absent while only the focused window is visible.
+    #[doc(hidden)]
+    SHOWN_PANES: Record<PaneWords> = "panes", Buffer, Leader, Permanent;
+    /// Internal: the sizes that the user has given the panels, in the top row's buffer.
+    #[doc(hidden)]
+    PANEL_SIZES: Record<PanelSizes> = "panes.widths", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
     /// Makes a private buffer's chain hash unpredictable. Lease entries in the metalog carry that
@@ -262,12 +269,14 @@ registry! {
     /// Internal: the panes of a project, and its windows from outside its root, by that root. It
     /// is stored in the top row's buffer.
     #[doc(hidden)]
-    PROJECT_PANES: Family<PathDigest, str> = "project-panes.*", Buffer, Leader, Permanent;
+    PROJECT_PANES: Family<PathDigest, ProjectPanes<'static>> = "project-panes.*",
+        Buffer, Leader, Permanent;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
-    /// The paths of the files that were opened last, one per line and the latest first. They are
-    /// stored in the top row's buffer.
-    RECENT_FILES: Record<str> = "recent", Buffer, Leader, Permanent;
+    /// Internal: the paths of the files that were opened last, the latest first. They are stored
+    /// in the top row's buffer.
+    #[doc(hidden)]
+    RECENT_PATHS: Record<Lines> = "recent", Buffer, Leader, Permanent;
     /// Internal: a register, a mark or a history of vim keys, in format 1. They are stored in the
     /// top row's buffer.
     #[doc(hidden)]
@@ -284,15 +293,16 @@ registry! {
 
     /// Internal: why the user could not write the file when it was last read or saved.
     #[doc(hidden)]
-    UNWRITABLE: Record<str> = "unwritable", Buffer, Daemon, Permanent, optional;
+    UNWRITABLE: Record<Unwritable> = "unwritable", Buffer, Daemon, Permanent, optional;
     /// Internal: makes the window a side of a comparison.
     #[doc(hidden)]
-    COMPARISON: Record<str> = "comparison", Window, Leader, Permanent;
+    COMPARISON: Record<Comparison> = "comparison", Window, Leader, Permanent;
     /// Internal: the same if a side is private. Viewers do not get it.
     #[doc(hidden)]
-    PRIVATE_COMPARISON: Record<str> = "comparison.private", Window, Leader, Permanent;
-    /// The directories in which Look finds `<name>`, one per line.
-    INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
+    PRIVATE_COMPARISON: Record<Comparison> = "comparison.private", Window, Leader, Permanent;
+    /// Internal: the directories in which Look finds `<name>`.
+    #[doc(hidden)]
+    INCLUDE_PATH: Record<Lines> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.
     TAG_SEGMENT: Family<(AttachmentId, &'static str), str> = "segment.*", Window, Tool, Attachment;
     /// Internal: the root of the project whose panel shows the window's terminal.
@@ -317,3 +327,7 @@ pub(crate) fn undoable_keys() -> impl Iterator<Item = &'static str> {
     let undoable = ALL.iter().filter(|spec| spec.is_undoable);
     undoable.map(|spec| spec.pattern)
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::records::as_text::*;

@@ -43,6 +43,8 @@ use crate::model::entry::BufferKind;
 use crate::model::layout::Layout;
 use crate::model::meta::Meta;
 use crate::model::mru::MruMap;
+use crate::model::place::Place;
+use crate::model::records::{FILE_PLACE, PathDigest};
 use crate::model::term::Term;
 use crate::model::window::Window;
 
@@ -164,6 +166,14 @@ impl State {
             ViewId::Tag(window) => Some(self.window(window)?.tag),
             ViewId::Body(window) => Some(self.window(window)?.body.text()),
         }
+    }
+
+    /// Internal: returns where the user last was in a file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn place_in(&self, path: &str) -> Option<Place> {
+        let top = self.buffer(self.buffer_of(ViewId::Top)?)?;
+        FILE_PLACE.at(PathDigest::of(path)).get(top)
     }
 
     /// Returns the first buffer of a name that is no tag, or a terminal's text. Costs the logarithm

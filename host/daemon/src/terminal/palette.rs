@@ -9,35 +9,52 @@ use vte::ansi::{NamedColor, Rgb};
 use crate::lock::lock;
 
 /// The foreground and background until a UI has published its theme.
-const LIGHT: &str = "000000 ffffea";
-const DARK: &str = "e5e5e5 000000";
+const LIGHT: [[u8; 3]; 2] = [[0x00, 0x00, 0x00], [0xff, 0xff, 0xea]];
+const DARK: [[u8; 3]; 2] = [[0xe5, 0xe5, 0xe5], [0x00, 0x00, 0x00]];
 /// xterm's first 16 colours.
-const ANSI: &str = "000000 cd0000 00cd00 cdcd00 0000ee cd00cd 00cdcd e5e5e5 \
-                    7f7f7f ff0000 00ff00 ffff00 5c5cff ff00ff 00ffff ffffff";
+const ANSI: [[u8; 3]; 16] = [
+    [0x00, 0x00, 0x00],
+    [0xcd, 0x00, 0x00],
+    [0x00, 0xcd, 0x00],
+    [0xcd, 0xcd, 0x00],
+    [0x00, 0x00, 0xee],
+    [0xcd, 0x00, 0xcd],
+    [0x00, 0xcd, 0xcd],
+    [0xe5, 0xe5, 0xe5],
+    [0x7f, 0x7f, 0x7f],
+    [0xff, 0x00, 0x00],
+    [0x00, 0xff, 0x00],
+    [0xff, 0xff, 0x00],
+    [0x5c, 0x5c, 0xff],
+    [0xff, 0x00, 0xff],
+    [0x00, 0xff, 0xff],
+    [0xff, 0xff, 0xff],
+];
 
-/// The foreground, background and 16 ANSI colours, as `rrggbb` words. Clones share them.
+/// The foreground, background and 16 ANSI colours, as far as they are set. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Palette(Arc<Mutex<String>>);
+pub(crate) struct Palette(Arc<Mutex<Vec<Option<[u8; 3]>>>>);
 
 impl Palette {
     /// Takes the colours that the leading UI has published.
     pub(crate) fn update(&self, meta: &Meta) {
-        let dark = || (meta.settings.get("theme")? == "dark").then_some(DARK);
-        let colours = records::TERMINAL_COLOURS
+        let dark = || (meta.settings.get("theme")? == "dark").then(|| DARK.map(Some).into());
+        *lock(&self.0) = records::TERMINAL_PALETTE
             .get(meta)
             .or_else(dark)
             .unwrap_or_default();
-        colours.clone_into(&mut lock(&self.0));
     }
 
     /// Returns a colour by its index in the emulator.
     pub(super) fn colour(&self, index: usize) -> Rgb {
-        let themed = |word| parse(&lock(&self.0), word);
+        let themed = |position: usize, default| {
+            let published = lock(&self.0).get(position).copied().flatten();
+            let [r, g, b] = published.unwrap_or(default);
+            Rgb { r, g, b }
+        };
         let level = |step: u8| if step == 0 { 0 } else { 55 + 40 * step };
         match u8::try_from(index) {
-            Ok(..16) => themed(index + 2)
-                .or_else(|| parse(ANSI, index))
-                .unwrap_or_default(),
+            Ok(..16) => themed(index + 2, ANSI[index]),
             Ok(index @ 16..232) => {
                 let [r, g, b] = [36, 6, 1].map(|unit| level((index - 16) / unit % 6));
                 Rgb { r, g, b }
@@ -47,17 +64,9 @@ impl Palette {
                 Rgb { r, g, b }
             }
             Err(_) => {
-                let word = usize::from(index == NamedColor::Background as usize);
-                themed(word)
-                    .or_else(|| parse(LIGHT, word))
-                    .unwrap_or_default()
+                let position = usize::from(index == NamedColor::Background as usize);
+                themed(position, LIGHT[position])
             }
         }
     }
-}
-
-fn parse(colours: &str, index: usize) -> Option<Rgb> {
-    let word = colours.split_whitespace().nth(index)?;
-    let [_, r, g, b] = u32::from_str_radix(word, 16).ok()?.to_be_bytes();
-    Some(Rgb { r, g, b })
 }

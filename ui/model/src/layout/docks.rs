@@ -2,6 +2,7 @@
 
 use apex_replica::ids::WindowId;
 use apex_replica::model::panel::Side;
+use apex_replica::model::panes::PanelSizes;
 
 use super::{Rect, shares};
 
@@ -36,23 +37,21 @@ pub(crate) struct Docks {
 }
 
 impl Docks {
-    /// Reads stored sizes.
-    pub(crate) fn decode(text: &str) -> Self {
-        let mut sizes = text.split(' ').map(|word| word.parse().ok());
+    pub(crate) const fn with_sizes(sizes: PanelSizes) -> Self {
         Self {
             panels: Vec::new(),
-            widths: std::array::from_fn(|_| sizes.next().flatten().unwrap_or(0)),
-            bottom_rows: sizes.next().flatten(),
+            widths: sizes.widths,
+            bottom_rows: sizes.bottom_rows,
         }
     }
 
     /// Returns the sizes to store, if the user has set any.
-    pub(crate) fn encode(&self) -> Option<String> {
-        let [left, right] = self.widths;
-        match self.bottom_rows {
-            Some(rows) => Some(format!("{left} {right} {rows}")),
-            None => (self.widths != [0; 2]).then(|| format!("{left} {right}")),
-        }
+    pub(crate) fn sizes(&self) -> Option<PanelSizes> {
+        let sizes = PanelSizes {
+            widths: self.widths,
+            bottom_rows: self.bottom_rows,
+        };
+        (sizes != PanelSizes::default()).then_some(sizes)
     }
 
     pub(crate) fn side_of(&self, window: WindowId) -> Option<Side> {
@@ -162,10 +161,13 @@ pub(crate) fn initial_width(size: u16, screen_width: u16) -> u16 {
 mod tests {
     use super::*;
 
-    /// Sessions store this text, so it must keep its meaning.
     #[test]
     fn the_stored_widths_are_read_and_written() {
-        let mut docks = Docks::decode("40 0");
+        let sizes = PanelSizes {
+            widths: [40, 0],
+            bottom_rows: None,
+        };
+        let mut docks = Docks::with_sizes(sizes);
         let panels = [Side::Left, Side::Right].map(|side| Docked {
             window: WindowId::new(1),
             field: None,
@@ -178,11 +180,15 @@ mod tests {
             ..Rect::default()
         });
         assert_eq!((centre.x, centre.right()), (40, 95));
-        assert_eq!(docks.encode().as_deref(), Some("40 0"));
-        assert_eq!(Docks::decode("x").encode(), None);
+        assert_eq!(docks.sizes(), Some(sizes));
+        assert_eq!(Docks::default().sizes(), None);
 
-        let with_height = Docks::decode("0 0 17");
+        let height = PanelSizes {
+            widths: [0, 0],
+            bottom_rows: Some(17),
+        };
+        let with_height = Docks::with_sizes(height);
         assert_eq!(with_height.bottom_rows, Some(17));
-        assert_eq!(with_height.encode().as_deref(), Some("0 0 17"));
+        assert_eq!(with_height.sizes(), Some(height));
     }
 }

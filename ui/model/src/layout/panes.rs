@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use apex_replica::ids::WindowId;
 use apex_replica::model::panel::Side;
+use apex_replica::model::panes::PaneWord;
 
 use super::docks::Docks;
 use super::pair::Pair;
@@ -15,7 +16,6 @@ use super::{Rect, shares};
 const PANES_ROWS_MIN: u16 = 3;
 /// The panel's tag and one line.
 const PANEL_ROWS_MIN: u16 = 2;
-const PANEL_WORD: &str = "panel";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Arrangement {
@@ -31,28 +31,36 @@ pub(crate) struct Arrangement {
 
 impl Arrangement {
     /// Reads a stored arrangement. Unknown words after the tree and the panel are ignored.
-    pub(crate) fn decode(text: &str) -> Option<Self> {
+    pub(crate) fn from_words(words: &[PaneWord]) -> Option<Self> {
         // The limit also bounds the depth of the tree.
-        let mut words = text.split(' ').take(2 * PANE_COUNT_MAX + 1);
-        let tree = Tree::parse(&mut words)?;
-        let has_panel = words.next() == Some(PANEL_WORD);
-        let panel = words.next().filter(|_| has_panel);
+        let mut words = words.iter().copied().take(2 * PANE_COUNT_MAX + 1);
+        let tree = Tree::from_words(&mut words)?;
+        let panel = match words.next() {
+            Some(PaneWord::Panel) => words.next().and_then(PaneWord::window),
+            _ => None,
+        };
+
         let windows = tree.windows();
         let is_distinct = windows.iter().collect::<BTreeSet<_>>().len() == windows.len();
         is_distinct.then(|| Self {
             tree: Some(tree),
-            panel: panel.and_then(|id| id.parse().ok()).map(WindowId::new),
+            panel,
             ..Self::default()
         })
     }
 
-    /// Returns the text to store, or `None` if the session's focus says it all.
-    pub(crate) fn encode(&self) -> Option<String> {
-        match (self.tree.as_ref()?, self.panel) {
-            (Tree::Pane(_), None) => None,
-            (tree, None) => Some(tree.to_string()),
-            (tree, Some(panel)) => Some(format!("{tree} {PANEL_WORD} {panel}")),
+    /// Returns the words to store, or `None` if the session's focus says it all.
+    pub(crate) fn to_words(&self) -> Option<Vec<PaneWord>> {
+        let tree = self.tree.as_ref()?;
+        if matches!(tree, Tree::Pane(_)) && self.panel.is_none() {
+            return None;
         }
+
+        let mut words = tree.to_words();
+        if let Some(panel) = self.panel {
+            words.extend([PaneWord::Panel, PaneWord::Window(panel)]);
+        }
+        Some(words)
     }
 
     /// Returns the window in the panel, unless a zoomed pane hides it.
@@ -117,13 +125,20 @@ impl Arrangement {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::model::records::Codec as _;
+    use apex_replica::model::records::internal::PaneWords;
+
     use super::*;
+
+    fn decode(text: &str) -> Option<Arrangement> {
+        Arrangement::from_words(&PaneWords::decode(text)?)
+    }
 
     /// Sessions store this text, so it must keep its meaning.
     #[test]
     fn the_stored_form_is_read_and_written() {
         let stored = "right:400 7 down:500 8 9 panel 12";
-        let arrangement = Arrangement::decode(stored).unwrap();
+        let arrangement = decode(stored).unwrap();
         let area = Rect {
             x: 0,
             y: 1,
@@ -141,12 +156,12 @@ mod tests {
             (12, [0, 21, 100, 4]),
         ];
         assert_eq!(found, expected);
-        assert_eq!(arrangement.encode().as_deref(), Some(stored));
+        assert_eq!(arrangement.to_words(), PaneWords::decode(stored));
     }
 
     #[test]
     fn a_repeated_window_or_an_endless_tree_is_rejected() {
-        assert_eq!(Arrangement::decode("right:500 7 7"), None);
-        assert_eq!(Arrangement::decode(&"right:500 ".repeat(100_000)), None);
+        assert_eq!(decode("right:500 7 7"), None);
+        assert_eq!(decode(&"right:500 ".repeat(100_000)), None);
     }
 }

@@ -1,8 +1,7 @@
 //! The splits that divide the screen into panes, each of which shows one window.
 
-use std::fmt;
-
 use apex_replica::ids::WindowId;
+use apex_replica::model::panes::PaneWord;
 
 use super::Rect;
 
@@ -64,28 +63,44 @@ impl Axis {
             Self::Down => Self::Right,
         }
     }
-
-    const fn word(self) -> &'static str {
-        match self {
-            Self::Right => "right",
-            Self::Down => "down",
-        }
-    }
 }
 
 impl Tree {
-    /// Reads the words that [`fmt::Display`] writes, and leaves those after them.
-    pub(crate) fn parse(words: &mut dyn Iterator<Item = &str>) -> Option<Self> {
-        let word = words.next()?;
-        let Some((name, share)) = word.split_once(':') else {
-            return Some(Self::Pane(WindowId::new(word.parse().ok()?)));
+    /// Reads the words of [`Self::to_words`], and leaves those after them.
+    pub(crate) fn from_words(words: &mut dyn Iterator<Item = PaneWord>) -> Option<Self> {
+        let (axis, share) = match words.next()? {
+            PaneWord::Window(window) => return Some(Self::Pane(window)),
+            PaneWord::Right(share) => (Axis::Right, share),
+            PaneWord::Down(share) => (Axis::Down, share),
+            PaneWord::Panel | PaneWord::Unknown => return None,
         };
-        let mut axes = [Axis::Right, Axis::Down].into_iter();
+        if share > WHOLE {
+            return None;
+        }
+
+        let halves = [Self::from_words(words)?, Self::from_words(words)?];
         Some(Self::Split(Box::new(Split {
-            axis: axes.find(|axis| axis.word() == name)?,
-            share: share.parse().ok().filter(|share| *share <= WHOLE)?,
-            halves: [Self::parse(words)?, Self::parse(words)?],
+            axis,
+            share,
+            halves,
         })))
+    }
+
+    /// Returns each split before its two halves.
+    pub(crate) fn to_words(&self) -> Vec<PaneWord> {
+        let split = match self {
+            Self::Pane(window) => return vec![PaneWord::Window(*window)],
+            Self::Split(split) => split,
+        };
+
+        let mut words = vec![match split.axis {
+            Axis::Right => PaneWord::Right(split.share),
+            Axis::Down => PaneWord::Down(split.share),
+        }];
+        for half in &split.halves {
+            words.extend(half.to_words());
+        }
+        words
     }
 
     /// Returns the windows, from the top left to the bottom right.
@@ -195,18 +210,6 @@ impl Tree {
 }
 
 /// Writes a pane as its window's id, and a split as `AXIS:SHARE FIRST SECOND`.
-impl fmt::Display for Tree {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Pane(window) => write!(f, "{window}"),
-            Self::Split(split) => {
-                let [first, second] = &split.halves;
-                write!(f, "{}:{} {first} {second}", split.axis.word(), split.share)
-            }
-        }
-    }
-}
-
 impl Split {
     fn divide(&self, area: Rect) -> [Rect; 2] {
         let len = scale(self.axis.extent(area).1, self.share, WHOLE);
@@ -240,6 +243,9 @@ fn scale(value: u16, numerator: u16, denominator: u16) -> u16 {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::model::records::Codec as _;
+    use apex_replica::model::records::internal::PaneWords;
+
     use super::*;
 
     const AREA: Rect = Rect {
@@ -250,7 +256,7 @@ mod tests {
     };
 
     fn parse(text: &str) -> Option<Tree> {
-        Tree::parse(&mut text.split(' '))
+        Tree::from_words(&mut PaneWords::decode(text)?.into_iter())
     }
 
     fn sizes(tree: &Tree) -> Vec<(u16, u16)> {
@@ -268,7 +274,7 @@ mod tests {
         assert_eq!(sizes(&tree), [(30, 30), (30, 30), (30, 15), (30, 15)]);
         tree.remove(one);
         tree.remove(two);
-        assert_eq!(tree.to_string(), "right:500 4 3");
+        assert_eq!(PaneWords::encode(tree.to_words()), "right:500 4 3");
     }
 
     #[test]

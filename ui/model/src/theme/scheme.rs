@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_replica::model::decoration::literal_style;
+use apex_replica::model::records::Codec as _;
+use apex_replica::model::records::internal::Colours;
 use apex_replica::model::term::{Colour, Style, attribute};
 
 use super::depth::Depth;
@@ -148,9 +150,7 @@ impl Scheme {
         let all = [to_rgb(plain.ink).unwrap_or(opposite), background]
             .into_iter()
             .chain(ansi);
-        all.map(|[r, g, b]| format!("{r:02x}{g:02x}{b:02x}"))
-            .collect::<Vec<_>>()
-            .join(" ")
+        Colours::encode(all.map(Some).collect())
     }
 
     /// Returns a colour for the cursor, unless the terminal's own is known to be visible.

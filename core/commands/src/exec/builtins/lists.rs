@@ -6,7 +6,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Shard, ViewId};
-use apex_replica::model::comparison::{Row, SEPARATOR};
+use apex_replica::model::comparison::Row;
 use apex_replica::model::entry::{BufferKind, BufferOp};
 use apex_replica::model::panel::{self, Dock, Expander, Side};
 use apex_replica::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
@@ -114,7 +114,7 @@ pub(crate) fn current(env: &Env<'_>, view: ViewId) -> Option<(String, String)> {
 pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<Row>> {
     let list = env.state().list_of(env.window(view).ok()?)?;
     let buffer = env.state().buffer(list)?;
-    let ids = LIST_ROWS.get(buffer)?.split(SEPARATOR);
+    let ids = LIST_ROWS.get(buffer)?.into_iter();
     let row = |(id, line): (&str, &str)| Row {
         id: id.into(),
         text: line.trim_start().into(),
@@ -145,11 +145,7 @@ fn current_id(env: &Env<'_>, list: BufferId) -> Option<String> {
     let buffer = env.state().buffer(list)?;
     let body = ViewId::Body(windows::window_of_buffer(env.node(), list)?);
     let row = usize::try_from(panel::row_at(buffer.text(), env.dot(body).q0)?).ok()?;
-    LIST_ROWS
-        .get(buffer)?
-        .split(SEPARATOR)
-        .nth(row)
-        .map(String::from)
+    LIST_ROWS.get(buffer)?.get(row).copied().map(String::from)
 }
 
 fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
@@ -163,7 +159,7 @@ fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
     dock.on_check = list.on_check;
     let node = cx.env.node_mut();
     for setting in [
-        LIST_ROWS.set(&ids.join(SEPARATOR)),
+        LIST_ROWS.set(ids),
         LIST_FOLLOW.set(list.follow),
         LIST_KEYS.set(list.keys.into()),
         DOCK.set(dock),

@@ -477,7 +477,7 @@ fn candidates(directory: &str, name: &str) -> Vec<(String, String)> {
 
 fn included(env: &Env<'_>, view: ViewId, name: &str) -> Vec<Candidate> {
     let own = include_directories(env, view);
-    own.lines()
+    own.into_iter()
         .chain(SYSTEM_INCLUDES)
         .flat_map(|directory| candidates(directory, name))
         .collect()

@@ -10,7 +10,7 @@ use apex_replica::limits::GRACE_UI_MS;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
-use apex_replica::model::records::PROJECT_TERMINAL;
+use apex_replica::model::records::{INCLUDE_PATH, PROJECT_TERMINAL};
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::typed::{Lines, Opened, Typed};
 use apex_replica::protocol::v2::extension::{self, Request};
@@ -190,9 +190,12 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         Some(window) if !target.is_clone => window,
         _ => {
             let inherited = settings::include_directories(&cx.env, ViewId::Top);
+            let inherited = (!inherited.is_empty()).then(|| INCLUDE_PATH.set(inherited));
             let node = cx.env.node_mut();
             let window = windows::new_window(node, buffer, target.placement.unwrap_or_default())?;
-            settings::set_include_directories(node, window, &inherited)?;
+            if let Some(setting) = inherited {
+                node.append_window(window, setting.into())?;
+            }
             if let Some(root) = &target.terminal_of {
                 node.append_window(window, PROJECT_TERMINAL.set(root).into())?;
             }
@@ -257,7 +260,7 @@ pub(super) fn after_acceptance(
 /// Returns where the user has left a file. Scripts and the acme preset start at its beginning.
 fn last_place(cx: &mut Context<'_>, name: &str) -> Option<Place> {
     let is_wanted = obstacle::can_ask(cx) && cx.task().right != Right::Waived;
-    Place::stored(cx.env.state(), name).filter(|_| is_wanted)
+    cx.env.state().place_in(name).filter(|_| is_wanted)
 }
 
 /// Keys wait for this as they do for an address, so that they land in one place on any link.

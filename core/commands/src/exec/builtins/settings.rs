@@ -4,16 +4,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
+use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, MetaOp};
 use apex_replica::model::format::{Eol, EolCounts, Reformat, charset_of};
-use apex_replica::model::records::INCLUDE_DIRECTORIES;
+use apex_replica::model::records::INCLUDE_PATH;
 use apex_replica::model::state::State;
 use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::ClientMessage;
 use apex_replica::protocol::v2::extension;
-use apex_replica::replica::node::Node;
 use apex_replica::replica::{buffers, undo};
 use apex_replica::settings::BufferSettings;
 use apex_replica::settings::indent::{self, Indent};
@@ -117,19 +116,11 @@ pub(crate) fn language(cx: &mut Context<'_>, call: &Call) -> Result {
     set(cx, body, language::SETTING, call.argument.to_lowercase())
 }
 
-pub(super) fn include_directories(env: &Env<'_>, view: ViewId) -> String {
+pub(super) fn include_directories<'a>(env: &'a Env<'_>, view: ViewId) -> Vec<&'a str> {
     let window = env.window(view).ok().and_then(|id| env.state().window(id));
     window
-        .and_then(|window| INCLUDE_DIRECTORIES.get(window))
+        .and_then(|window| INCLUDE_PATH.get(window))
         .unwrap_or_default()
-        .into()
-}
-
-pub(super) fn set_include_directories(node: &mut Node, window: WindowId, lines: &str) -> Result {
-    if !lines.is_empty() {
-        node.append_window(window, INCLUDE_DIRECTORIES.set(lines).into())?;
-    }
-    Ok(())
 }
 
 pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -139,7 +130,7 @@ pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
         let list = if known.is_empty() {
             "has no directories yet".into()
         } else {
-            known.replace('\n', " ")
+            known.join(" ")
         };
         return print(cx, ViewId::Body(window), &format!("Incl {list}"));
     }
@@ -147,8 +138,14 @@ pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
     let directory = cx.env.directory(call.view);
     let added = name::split(&call.argument)
         .map(|name| resolve(cx.env.state(), &directory, &format!("{name}/")));
-    let all: Vec<String> = added.chain(known.lines().map(String::from)).collect();
-    set_include_directories(cx.env.node_mut(), window, &all.join("\n"))
+    let added: Vec<String> = added.collect();
+
+    let all: Vec<&str> = added.iter().map(String::as_str).chain(known).collect();
+    if !all.is_empty() {
+        let setting = INCLUDE_PATH.set(all);
+        cx.env.node_mut().append_window(window, setting.into())?;
+    }
+    Ok(())
 }
 
 pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {

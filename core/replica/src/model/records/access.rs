@@ -70,12 +70,34 @@ impl<V: ?Sized> Record<V> {
     pub const fn key(&self) -> &'static str {
         self.key
     }
+
+    /// Internal: returns the same record without its codec, to copy or compare the stored text.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn as_text(&self) -> Record<str> {
+        Record::new(self.key)
+    }
 }
 
 impl<V: Codec + ?Sized, Key: AsRef<str>> Record<V, Key> {
     /// Returns the value, unless it is absent or malformed.
     pub fn get<'a>(&self, store: &'a impl Store) -> Option<V::Value<'a>> {
         V::decode(store.stored().get(self.key.as_ref())?)
+    }
+
+    /// Internal: returns whether it is stored, even with a value that this release cannot decode.
+    #[doc(hidden)]
+    pub fn exists(&self, store: &impl Store) -> bool {
+        store.stored().contains_key(self.key.as_ref())
+    }
+
+    /// Internal: like [`Self::replace`], but returns `None` if the write would change nothing.
+    #[doc(hidden)]
+    pub fn update(&self, store: &impl Store, value: Option<V::Value<'_>>) -> Option<Setting> {
+        let key = self.key.as_ref();
+        let text = value.map(V::encode);
+        let differs = store.stored().get(key) != text.as_ref();
+        differs.then(|| Setting::new(key, text))
     }
 
     /// Returns the write that stores a value.
@@ -117,6 +139,18 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         Self {
             pattern,
             prefix: pattern.split_at(star).0,
+            codecs: PhantomData,
+        }
+    }
+
+    /// Internal: returns the same family without the values' codec, so that it includes the members
+    /// that this release cannot decode.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn as_text(&self) -> Family<K, str> {
+        Family {
+            pattern: self.pattern,
+            prefix: self.prefix,
             codecs: PhantomData,
         }
     }

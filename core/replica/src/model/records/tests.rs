@@ -122,6 +122,16 @@ fn mirroring_writes_only_differences_within_the_family() {
 }
 
 #[test]
+fn an_update_compares_the_stored_text() {
+    let stored = BTreeMap::from([UNWRITABLE.entry(Unwritable::Mode)]);
+    assert_eq!(UNWRITABLE.update(&stored, Some(Unwritable::Mode)), None);
+
+    let later = BTreeMap::from([UNWRITABLE.as_text().entry("quota")]);
+    assert!(UNWRITABLE.exists(&later) && UNWRITABLE.get(&later).is_none());
+    assert_eq!(UNWRITABLE.update(&later, None), Some(UNWRITABLE.clear()));
+}
+
+#[test]
 fn a_table_only_adds_fields_to_the_released_dock() {
     let mut dock = Dock::new("tree", Side::Left);
     dock.activate = "Open";

@@ -15,8 +15,10 @@ impl State {
     #[doc(hidden)]
     #[must_use]
     pub fn comparison_of(&self, window: WindowId) -> Option<Comparison> {
-        let record = self.comparison_record(window)?;
-        let comparison = Comparison::decode(record)?;
+        let window = self.window(window)?;
+        let comparison = COMPARISON
+            .get(window)
+            .or_else(|| PRIVATE_COMPARISON.get(window))?;
         let is_intact = |side: &WindowId| {
             let body = self.buffer_of(ViewId::Body(*side));
             self.is_side(*side) && body.is_some_and(|id| self.buffer(id).is_some())
@@ -44,7 +46,8 @@ impl State {
     #[doc(hidden)]
     #[must_use]
     pub fn is_side(&self, window: WindowId) -> bool {
-        self.comparison_record(window).is_some()
+        self.window(window)
+            .is_some_and(|window| COMPARISON.exists(window) || PRIVATE_COMPARISON.exists(window))
     }
 
     /// Internal: returns whether a window is a side whose text is fixed or has a window of its own.
@@ -165,12 +168,5 @@ impl State {
                     it.ui == ui,
                 )
             })
-    }
-
-    fn comparison_record(&self, window: WindowId) -> Option<&str> {
-        let window = self.window(window)?;
-        COMPARISON
-            .get(window)
-            .or_else(|| PRIVATE_COMPARISON.get(window))
     }
 }

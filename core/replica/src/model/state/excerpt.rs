@@ -11,7 +11,8 @@ use crate::ids::{BufferId, ViewId, WindowId};
 use crate::limits;
 use crate::model::buffer::excerpt::Excerpt;
 use crate::model::entry::BufferKind;
-use crate::model::records::PANES;
+use crate::model::panes::PaneWord;
+use crate::model::records::SHOWN_PANES;
 use crate::sort::Sort;
 
 /// The bytes of text below which the snapshot itself is quick enough.
@@ -65,9 +66,8 @@ impl State {
         let Some(layout) = self.layout() else {
             return Vec::new();
         };
-        let panes = self.buffer(layout.top).and_then(|top| PANES.get(top));
-        let words = panes.unwrap_or_default().split(' ');
-        let in_panes = words.filter_map(|word| word.parse().ok().map(WindowId::new));
+        let panes = self.buffer(layout.top).and_then(|top| SHOWN_PANES.get(top));
+        let in_panes = panes.into_iter().flatten().filter_map(PaneWord::window);
         in_panes
             .chain(layout.focus.and_then(ViewId::window))
             .collect()

@@ -226,7 +226,7 @@ fn record(
         (records::COMPARISON, records::PRIVATE_COMPARISON)
     };
     for side in comparison.windows {
-        node.append_window(side, used.set(&comparison.encode()).into())?;
+        node.append_window(side, used.set(comparison.clone()).into())?;
         node.append_window(side, unused.clear().into())?;
     }
     Ok(())

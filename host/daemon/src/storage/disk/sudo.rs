@@ -11,7 +11,8 @@ use std::path::Path;
 use std::process::Output;
 use std::time::Duration;
 
-use apex_replica::protocol::v2::extension::sudo::{FILE_SYSTEM, MODE, OWNER, PASSWORD_LEN_MAX};
+use apex_replica::model::records::internal::Unwritable;
+use apex_replica::protocol::v2::extension::sudo::PASSWORD_LEN_MAX;
 use apex_sys::xdg;
 use rustix::fs::Access;
 use tokio::process::Command;
@@ -35,11 +36,11 @@ pub(crate) enum SudoError {
     Disk(#[from] DiskError),
 }
 
-/// Returns why the user may not write or create a file, as the value of the record `unwritable`.
-pub(crate) fn obstacle(path: &Path) -> Option<&'static str> {
+/// Returns why the user may not write or create a file.
+pub(crate) fn obstacle(path: &Path) -> Option<Unwritable> {
     let kind = match path.metadata() {
         Ok(metadata) => match check_writable(path, &metadata).err()? {
-            DiskError::ReadOnly(_) => return Some(MODE),
+            DiskError::ReadOnly(_) => return Some(Unwritable::Mode),
             DiskError::System { source, .. } => source.kind(),
             _ => return None,
         },
@@ -48,8 +49,8 @@ pub(crate) fn obstacle(path: &Path) -> Option<&'static str> {
             .kind(),
     };
     match kind {
-        io::ErrorKind::PermissionDenied => Some(OWNER),
-        io::ErrorKind::ReadOnlyFilesystem => Some(FILE_SYSTEM),
+        io::ErrorKind::PermissionDenied => Some(Unwritable::Owner),
+        io::ErrorKind::ReadOnlyFilesystem => Some(Unwritable::FileSystem),
         _ => None,
     }
 }

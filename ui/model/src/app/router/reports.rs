@@ -126,9 +126,8 @@ impl Router {
         let is_fixed = ws.focus.is_some_and(|view| {
             ws.comparisons.side_of(view).is_some() && ws.require_writable(view).is_err()
         });
-        let is_read_only = ws.session.is_viewer()
-            || is_fixed
-            || file.is_some_and(|file| UNWRITABLE.get(file).is_some());
+        let is_read_only =
+            ws.session.is_viewer() || is_fixed || file.is_some_and(|file| UNWRITABLE.exists(file));
         let marked = attention::summary(ws);
         let mode = self.bindings.mode(ws);
         for state in mode

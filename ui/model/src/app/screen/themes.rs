@@ -75,7 +75,7 @@ impl Themes {
         {
             store(
                 ws,
-                records::TERMINAL_COLOURS.key(),
+                records::TERMINAL_PALETTE.key(),
                 &scheme.report(background),
             );
         }

@@ -93,13 +93,14 @@ pub(crate) fn store_panes(ws: &mut Workspace, root: &str) {
         return;
     };
     let record = |root: &str| PROJECT_PANES.at(PathDigest::of(root));
-    let text = ws.geometry.panes.visit().encode(root);
-    let old = record(root).get(top);
-    if old == Some(&text) {
+    let own = record(root);
+    let visit = ws.geometry.panes.visit();
+    let Some(change) = own.update(top, Some(visit.to_record(root))) else {
         return;
-    }
-    let mut changes = vec![record(root).set(&text)];
-    if old.is_none() {
+    };
+
+    let mut changes = vec![change];
+    if !own.exists(top) {
         let projects = projects(ws);
         let roots = Visit::stored(ws.state()).map(|(root, _)| root);
         let unused = roots.filter(|root| projects.windows(root).next().is_none());

@@ -3,7 +3,7 @@
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::{PANEL_WIDTHS, PANES};
+use apex_replica::model::records::{PANEL_SIZES, SHOWN_PANES};
 use apex_replica::replica::windows;
 
 use super::{habits, home};
@@ -362,10 +362,18 @@ pub(crate) fn update(ws: &mut Workspace) {
     if let Some(root) = ws.own_project().cloned() {
         home::store_panes(ws, &root);
     }
-    let encoded = ws.geometry.panes.shown.encode();
-    ws.store_in_top_row(&PANES, encoded.as_deref());
-    let widths = ws.geometry.panes.shown.docks.encode();
-    ws.store_in_top_row(&PANEL_WIDTHS, widths.as_deref());
+
+    let Some(top) = ws.buffer(ViewId::Top) else {
+        return;
+    };
+    let shown = &ws.geometry.panes.shown;
+    let changes = [
+        SHOWN_PANES.update(top, shown.to_words()),
+        PANEL_SIZES.update(top, shown.docks.sizes()),
+    ];
+    for change in changes.into_iter().flatten() {
+        ws.store(ViewId::Top, change);
+    }
 }
 
 /// Returns whether closing a window loses nothing: its buffer has another, and its tag is unedited.

@@ -38,7 +38,7 @@ pub(super) fn read(ws: &Workspace, window: WindowId) -> Option<Place> {
 /// Closes the folds that a file had, unless it has changed since.
 pub(super) fn restore_folds(ws: &mut Workspace, window: WindowId, path: &str) {
     let view = ViewId::Body(window);
-    let Some((place, buffer)) = Place::stored(ws.state(), path).zip(ws.buffer(view)) else {
+    let Some((place, buffer)) = ws.state().place_in(path).zip(ws.buffer(view)) else {
         return;
     };
     let text = buffer.text();
@@ -62,15 +62,16 @@ pub(super) fn store(ws: &mut Workspace, path: &str, place: &Place, recent: &[Str
         return;
     };
     let record = FILE_PLACE.at(PathDigest::of(path));
-    let text = place.encode();
-    if record.get(top) == text.as_deref() {
+    let wanted = (!place.is_start()).then(|| place.clone());
+    let Some(change) = record.update(top, wanted) else {
         return;
-    }
+    };
 
     let kept = Vec::from_iter(recent.iter().map(|path| PathDigest::of(path)));
-    let stale = FILE_PLACE.members(top).filter(|(id, _)| !kept.contains(id));
+    let stored = FILE_PLACE.as_text().members(top);
+    let stale = stored.filter(|(id, _)| !kept.contains(id));
     let mut changes = Vec::from_iter(stale.map(|(id, _)| FILE_PLACE.at(id).clear()));
-    changes.push(record.replace(text.as_deref()));
+    changes.push(change);
     for change in changes {
         ws.store(ViewId::Top, change);
     }

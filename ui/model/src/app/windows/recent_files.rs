@@ -6,7 +6,7 @@ use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
-use apex_replica::model::records::RECENT_FILES;
+use apex_replica::model::records::RECENT_PATHS;
 use apex_replica::protocol::v2::extension::overlay::{Item, Location};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::sort::Sort;
@@ -22,7 +22,9 @@ pub(crate) struct RecentFiles {
     /// The latest first. This order is the UI's own.
     paths: Vec<String>,
     /// The session's list, as it was last read.
-    seen: String,
+    seen: Vec<String>,
+    /// Its stored text, which is cheaper to compare after every key.
+    seen_text: String,
     window: Option<WindowId>,
     /// The open windows that the user has been in.
     visited: BTreeMap<WindowId, Visited>,
@@ -55,20 +57,23 @@ impl RecentFiles {
 
     /// Takes over the changes to the session's list, as when the daemon has moved a closed file.
     fn follow_session(&mut self, ws: &Workspace) {
-        let stored = stored(ws);
-        if stored == self.seen {
+        let top = ws.buffer(ViewId::Top);
+        let text = top.and_then(|top| RECENT_PATHS.as_text().get(top));
+        let text = text.unwrap_or_default();
+        if text == self.seen_text {
             return;
         }
 
-        let is_in = |list: &str, path: &str| list.lines().any(|line| line == path);
+        let stored = stored(ws);
         self.paths
-            .retain(|path| is_in(stored, path) || !is_in(&self.seen, path));
-        for (index, path) in stored.lines().take(COUNT_MAX).enumerate() {
-            if !self.paths.iter().any(|known| known == path) {
-                self.paths.insert(index.min(self.paths.len()), path.into());
+            .retain(|path| stored.contains(path) || !self.seen.contains(path));
+        for (index, path) in stored.iter().take(COUNT_MAX).enumerate() {
+            if !self.paths.contains(path) {
+                self.paths.insert(index.min(self.paths.len()), path.clone());
             }
         }
-        self.seen = stored.into();
+        self.seen = stored;
+        self.seen_text = text.into();
     }
 
     /// Gives the files that were renamed their new names, and stores the places of closed ones.
@@ -151,7 +156,11 @@ fn rename(ws: &mut Workspace, paths: &mut Vec<String>, old: &str, new: &str) {
 }
 
 fn store(ws: &mut Workspace, paths: &[String]) {
-    ws.store_in_top_row(&RECENT_FILES, Some(&paths.join("\n")));
+    let paths = paths.iter().map(String::as_str).collect();
+    let top = ws.buffer(ViewId::Top);
+    if let Some(change) = top.and_then(|top| RECENT_PATHS.update(top, Some(paths))) {
+        ws.store(ViewId::Top, change);
+    }
 }
 
 /// Returns the recent files in a directory, relative to it: the open ones in the order of their
@@ -160,7 +169,7 @@ pub(crate) fn below(ws: &Workspace, directory: &str) -> Vec<String> {
     let current = ws.last_window.and_then(|window| public_path(ws, window));
     let windows = ws.recent.all().iter().take(COUNT_MAX);
     let open = windows.filter_map(|window| public_path(ws, *window));
-    let closed = stored(ws).lines().take(COUNT_MAX).map(String::from);
+    let closed = stored(ws).into_iter().take(COUNT_MAX);
     let mut paths: Vec<_> = open.chain(closed).collect();
     paths.order_by_key(|path| Some(path) == current.as_ref());
     let prefix = format!("{}/", directory.trim_end_matches('/'));
@@ -168,9 +177,9 @@ pub(crate) fn below(ws: &Workspace, directory: &str) -> Vec<String> {
     relative.map(String::from).collect()
 }
 
-fn stored(ws: &Workspace) -> &str {
-    let stored = ws.text(ViewId::Top).and_then(|top| RECENT_FILES.get(top.1));
-    stored.unwrap_or_default()
+fn stored(ws: &Workspace) -> Vec<String> {
+    let paths = ws.buffer(ViewId::Top).and_then(|top| RECENT_PATHS.get(top));
+    paths.into_iter().flatten().map(String::from).collect()
 }
 
 fn public_path(ws: &Workspace, window: WindowId) -> Option<String> {

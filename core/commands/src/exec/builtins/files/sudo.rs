@@ -6,9 +6,10 @@ use alloc::vec::Vec;
 use apex_replica::ids::{Shard, ViewId};
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::UNWRITABLE;
+use apex_replica::model::records::internal::Unwritable;
 use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::sudo::{MODE, OWNER, SudoSave};
+use apex_replica::protocol::v2::extension::sudo::SudoSave;
 use apex_replica::replica::windows;
 
 use super::exit;
@@ -26,10 +27,10 @@ pub(super) fn offer(cx: &mut Context<'_>, save: &Save, mut error: Error) -> Erro
         && error.code == ErrorCode::System
         && let Some(buffer) = cx.env.state().buffer(save.buffer)
         && buffer.name() == save.target()
-        && let Some(obstacle @ (MODE | OWNER)) = UNWRITABLE.get(buffer)
+        && let Some(obstacle @ (Unwritable::Mode | Unwritable::Owner)) = UNWRITABLE.get(buffer)
     {
         // The question is the remedy, so no error window has to open.
-        if obstacle == OWNER && save.cause == SaveCause::Put {
+        if obstacle == Unwritable::Owner && save.cause == SaveCause::Put {
             error.severity = Severity::Alert;
         }
         cx.emit(Effect::OfferSudo(SudoSave {

@@ -7,13 +7,6 @@ use serde::{Deserialize, Serialize};
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, Version};
 
-/// The value of the record `unwritable` for the user's own read-only file.
-pub const MODE: &str = "mode";
-/// Its value for another user's file or directory.
-pub const OWNER: &str = "owner";
-/// Its value on a read-only file system, where `sudo` does not help.
-pub const FILE_SYSTEM: &str = "file-system";
-
 /// The longest password, in bytes.
 pub const PASSWORD_LEN_MAX: usize = 1023;
 

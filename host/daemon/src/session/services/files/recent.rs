@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::proposal::Change;
-use apex_replica::model::records::{FILE_PLACE, PathDigest, RECENT_FILES, Setting};
+use apex_replica::model::records::{FILE_PLACE, PathDigest, RECENT_PATHS, Setting};
 use apex_replica::model::state::State;
 use apex_replica::replica::private::is_private_name;
 
@@ -25,12 +25,14 @@ pub(super) fn follow(state: &State, moved: &Move) -> Vec<Change> {
 }
 
 fn settings(state: &State, top: &Buffer, moved: &Move) -> Vec<Setting> {
-    let before = RECENT_FILES.get(top).unwrap_or_default();
-    let place_of = |name: &str| FILE_PLACE.at(PathDigest::of(name));
+    let Some(before) = RECENT_PATHS.get(top) else {
+        return Vec::new();
+    };
+    let place_of = |name: &str| FILE_PLACE.as_text().at(PathDigest::of(name));
 
     let mut names = Vec::new();
     let mut settings = Vec::new();
-    for old in before.lines() {
+    for old in before {
         let name = new_name(old, moved).unwrap_or_else(|| old.into());
         let can_be_listed = !name.contains(['\n', '\r']) && !is_private_name(state, &name);
         if !can_be_listed || names.contains(&name) {
@@ -43,10 +45,8 @@ fn settings(state: &State, top: &Buffer, moved: &Move) -> Vec<Setting> {
         names.push(name);
     }
 
-    let after = names.join("\n");
-    if after != before {
-        settings.push(RECENT_FILES.set(&after));
-    }
+    let after = names.iter().map(String::as_str).collect();
+    settings.extend(RECENT_PATHS.update(top, Some(after)));
     settings
 }
 

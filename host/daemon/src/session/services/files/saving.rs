@@ -213,8 +213,10 @@ impl Saves {
         if let Ok(Done::OwnFile { saved, stamp, eol }) = result {
             record(ctx, tracker, save, saved, *stamp, *eol);
         }
-        if save.name == save.buffer.name() && UNWRITABLE.get(&save.buffer) != save.obstacle {
-            let change = Change::set(id, save.request.version, UNWRITABLE.replace(save.obstacle));
+        if save.name == save.buffer.name()
+            && let Some(setting) = UNWRITABLE.update(&save.buffer, save.obstacle)
+        {
+            let change = Change::set(id, save.request.version, setting);
             ctx.propose_then(vec![change], Then::Log("recording a file's permissions"));
         }
         answer(ctx, save, result.as_ref().err());

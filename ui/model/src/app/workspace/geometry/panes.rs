@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::panel::Side;
-use apex_replica::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
+use apex_replica::model::records::{CONSOLE_CLOSED, PANEL_SIZES, SHOWN_PANES, USER_PROJECT};
 use apex_replica::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component, terminal_project};
@@ -83,12 +83,14 @@ impl Panes {
         };
         let is_first = !std::mem::replace(&mut self.is_restored, true);
         if is_first {
-            let stored = PANES.get(top).and_then(Arrangement::decode);
+            let stored = SHOWN_PANES
+                .get(top)
+                .and_then(|words| Arrangement::from_words(&words));
             self.shown = Arrangement {
                 pair: self.shown.pair,
                 ..stored.unwrap_or_default()
             };
-            self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
+            self.shown.docks = Docks::with_sizes(PANEL_SIZES.get(top).unwrap_or_default());
         }
         let root = project.or_else(|| USER_PROJECT.get(top));
         let has_moved = !self.scope.is(root, project.is_some());

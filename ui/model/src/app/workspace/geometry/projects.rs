@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_replica::ids::{ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
+use apex_replica::model::panes::ProjectPanes;
 use apex_replica::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
 use apex_replica::model::state::State;
 use apex_replica::sort::Gather;
@@ -16,8 +17,6 @@ use super::catalog::terminal_project;
 use super::sets::Guests;
 use crate::layout::panes::Arrangement;
 use crate::view::metrics::text_of;
-
-const FORMAT_VERSION: &str = "1";
 
 /// A project as a UI has left it.
 #[derive(Clone, Debug, Default)]
@@ -32,26 +31,24 @@ impl Visit {
     pub(crate) fn stored(state: &State) -> impl Iterator<Item = (&str, Self)> {
         let top = text_of(state, ViewId::Top).into_iter();
         top.flat_map(|(_, top)| PROJECT_PANES.members(top))
-            .filter_map(|(_, text)| Self::decode(text))
+            .map(|(_, panes)| (panes.root, Self::from_record(&panes)))
     }
 
-    fn decode(text: &str) -> Option<(&str, Self)> {
-        let lines: Vec<_> = text.splitn(5, '\n').collect();
-        let [FORMAT_VERSION, shown, active, guests, root] = lines[..] else {
-            return None;
-        };
-        let visit = Self {
-            shown: Arrangement::decode(shown).unwrap_or_default(),
-            active: active.parse().ok().map(WindowId::new),
-            guests: Guests::decode(guests),
-        };
-        Some((root, visit))
+    fn from_record(panes: &ProjectPanes<'_>) -> Self {
+        Self {
+            shown: Arrangement::from_words(&panes.shown).unwrap_or_default(),
+            active: panes.active,
+            guests: Guests::decode(panes.guests),
+        }
     }
 
-    pub(crate) fn encode(&self, root: &str) -> String {
-        let shown = self.shown.encode().unwrap_or_default();
-        let active = self.active.map(|id| id.to_string()).unwrap_or_default();
-        [FORMAT_VERSION, &shown, &active, self.guests.encode(), root].join("\n")
+    pub(crate) fn to_record<'a>(&'a self, root: &'a str) -> ProjectPanes<'a> {
+        ProjectPanes {
+            root,
+            shown: self.shown.to_words().unwrap_or_default(),
+            active: self.active,
+            guests: self.guests.encode(),
+        }
     }
 }
 
@@ -147,18 +144,19 @@ pub(super) fn root_of(buffer: &Buffer) -> Option<&str> {
 
 #[cfg(test)]
 mod tests {
+    use apex_replica::model::records::Codec as _;
+
     use super::*;
 
     /// Sessions store this text, so it must keep its meaning.
     #[test]
     fn the_stored_form_is_read_and_written() {
         let stored = "1\nright:400 7 8 panel 12\n8\n7 30\n/a\nb/";
-        let (root, visit) = Visit::decode(stored).unwrap();
-        assert_eq!(root, "/a\nb/");
+        let panes = ProjectPanes::decode(stored).unwrap();
+        let visit = Visit::from_record(&panes);
         assert_eq!(visit.shown.panes(), [7, 8].map(WindowId::new));
         assert_eq!(visit.active, Some(WindowId::new(8)));
         assert_eq!(*visit.guests.all(), [7, 30].map(WindowId::new).into());
-        assert_eq!(visit.encode(root), stored);
-        assert!(Visit::decode("2\n\n\n\n/a/").is_none());
+        assert_eq!(visit.to_record("/a\nb/"), panes);
     }
 }

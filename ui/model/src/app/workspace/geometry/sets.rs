@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use apex_replica::ids::WindowId;
+use apex_replica::model::records::Codec as _;
+use apex_replica::model::records::internal::Windows;
 
 /// Adds or removes a window. Returns whether the set has changed.
 pub(super) fn include(set: &mut BTreeSet<WindowId>, window: WindowId, is_member: bool) -> bool {
@@ -49,16 +51,16 @@ pub(crate) struct Guests {
 
 impl Guests {
     pub(super) fn decode(text: &str) -> Self {
-        let ids = text.split(' ').filter_map(|word| word.parse().ok());
+        let ids = Windows::decode(text).unwrap_or_default();
         Self {
-            all: Rc::new(ids.map(WindowId::new).collect()),
+            all: Rc::new(ids.into_iter().collect()),
             encoded: Rc::default(),
         }
     }
 
     pub(super) fn encode(&self) -> &str {
-        let words = || self.all.iter().map(WindowId::to_string).collect::<Vec<_>>();
-        self.encoded.get_or_init(|| words().join(" ")).as_str()
+        let encode = || Windows::encode(self.all.iter().copied().collect());
+        self.encoded.get_or_init(encode).as_str()
     }
 
     pub(crate) fn all(&self) -> &BTreeSet<WindowId> {

@@ -3,7 +3,7 @@
 use apex_config::settings::SETTINGS;
 use apex_replica::ids::{BufferId, NoticeId, RequestId, SERVER, Shard, ViewId};
 use apex_replica::model::entry::{BufferKind, BufferOp, ChainHash, MetaOp};
-use apex_replica::model::records::{RECENT_FILES, Scope};
+use apex_replica::model::records::{RECENT_PATHS, Scope};
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::ShellRequest;
 use apex_replica::protocol::v2::{ClientMessage, Run};
@@ -47,7 +47,7 @@ impl Editor {
     /// Puts secrets where they are journaled, but on no screen.
     async fn plant_metadata(&mut self) {
         let (node, top) = (self.ui.node(), ViewId::Top);
-        let recent = RECENT_FILES.set("/SECRET").into();
+        let recent = RECENT_PATHS.set(vec!["/SECRET"]).into();
         node.append_buffer(node.buffer_of(top).unwrap(), recent)
             .unwrap();
         let setting = |key: &str| MetaOp::Setting {

@@ -2,6 +2,7 @@
 
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause};
+use apex_replica::model::records::internal::Unwritable;
 use apex_replica::protocol::request::Save;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
@@ -23,7 +24,7 @@ pub(in crate::session) struct Prepared {
     /// Whether it passed the fence and then waited for hooks, which must not make it fail.
     pub(super) was_held: bool,
     /// Why the user may not write the file, as found after the write.
-    pub(super) obstacle: Option<&'static str>,
+    pub(super) obstacle: Option<Unwritable>,
     /// Later requests for the same text, which this write also answers.
     pub(super) merged: Vec<(Reply, SaveCause)>,
 }
