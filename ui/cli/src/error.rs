@@ -9,6 +9,7 @@ use apex_client::link::LinkError;
 use apex_client::link::runtime::RuntimeDirError;
 use apex_client::tui::UiError;
 use apex_replica::model::proposal::Refusal;
+use apex_replica::protocol::v2::wording::programs::failure_line;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 /// Exit codes, as the help text tells them.
@@ -163,7 +164,7 @@ impl CliError {
     /// Returns what standard error shows: the message with its causes, then what to do.
     #[must_use]
     pub fn words(&self) -> String {
-        let mut words = format!("apex: {self}");
+        let mut words = failure_line(self);
         let mut cause = self.source();
         while let Some(error) = cause {
             words.push_str(&format!(": {error}"));

@@ -2,7 +2,7 @@
 
 use apex_replica::model::entry::AttachmentKind;
 use apex_replica::protocol::v2::{
-    Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo,
+    Answer, AttachmentFigures, Figures, Latencies, Query, SessionFigures, ToolInfo, wording,
 };
 use serde::Serialize;
 
@@ -64,9 +64,7 @@ pub(super) async fn damage_warnings(asker: &mut Asker) -> Result<Vec<String>, Cl
     let Answer::Lines(lines) = asker.query(what, None, Query::Status).await? else {
         return Err(CliError::Unexpected(what));
     };
-    let warnings = lines
-        .iter()
-        .filter_map(|line| line.strip_prefix("warning "));
+    let warnings = lines.iter().filter_map(|line| wording::warning_in(line));
     Ok(warnings.map(String::from).collect())
 }
 

@@ -77,7 +77,7 @@ impl<'a> ToolJson<'a> {
             path: &info.path,
             sha256: &info.sha256,
             state: &info.state,
-            asleep: info.note.starts_with(ToolInfo::ASLEEP_NOTE),
+            asleep: info.is_asleep(),
             note,
             roles: roles.collect(),
             restarts: info.restarts,

@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use apex_replica::ids::Millis;
 use apex_replica::protocol::v2::Hello;
+use apex_replica::protocol::v2::wording::programs::{NO_DAEMON, is_no_daemon};
 use apex_ui_model::layout::Size;
 use apex_ui_model::progress::Progress;
 use apex_ui_model::shutdown::{Cleanup, Shutdown};
@@ -34,9 +35,6 @@ use crate::path::path_of;
 
 /// The most messages that are handled before the next frame.
 const MESSAGE_COUNT_MAX: usize = 256;
-
-/// How every release of `apex proxy` reports a daemon that was stopped.
-const NO_DAEMON: &str = "no daemon is running";
 
 /// A screen and a keyboard.
 pub(crate) trait Frontend {
@@ -326,7 +324,7 @@ fn lost(error: &LinkError) -> Event {
             destination,
             reason: Some(reason),
             ..
-        }) if reason.contains(NO_DAEMON) => {
+        }) if is_no_daemon(reason) => {
             format!("{destination}: {NO_DAEMON}; run `apex daemon start`")
         }
         LinkError::Io(cause) if cause.kind() == io::ErrorKind::TimedOut => cause.to_string(),

@@ -4,6 +4,7 @@ use std::num::NonZeroU16;
 use std::str::FromStr;
 
 use apex_replica::bytes::Bytes;
+use apex_replica::protocol::v2::wording::advice::{self, Piece};
 
 /// The subcommands that `--ssh` refuses, because they concern the machine that they run on.
 const LOCAL_COMMANDS: [&str; 7] = [
@@ -83,15 +84,14 @@ impl Server {
     /// them, they would act on the user's own machine.
     #[must_use]
     pub fn advise(&self, message: &str) -> String {
-        let (mut advice, mut rest) = (String::new(), message);
-        while let Some((before, quoted)) = rest.split_once('`')
-            && let Some((command, after)) = quoted.split_once('`')
-        {
-            advice += before;
-            advice += &self.quote(command, before.ends_with("run "));
-            rest = after;
+        let mut advised = String::new();
+        for piece in advice::pieces(message) {
+            match piece {
+                Piece::Text(text) => advised += text,
+                Piece::Quoted { text, is_to_run } => advised += &self.quote(text, is_to_run),
+            }
         }
-        advice + rest
+        advised
     }
 
     fn quote(&self, command: &str, is_to_run: bool) -> String {

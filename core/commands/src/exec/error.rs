@@ -3,12 +3,12 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, wording};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::node::access::Denial;
 
 /// The message for a request made while the daemon is unreachable.
-pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";
+pub const OFFLINE: &str = wording::OFFLINE;
 
 pub(crate) type Result<T = (), E = Error> = core::result::Result<T, E>;
 

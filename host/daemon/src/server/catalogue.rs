@@ -4,6 +4,7 @@ use std::process::Stdio;
 
 use apex_replica::protocol::v2::extension::UPGRADE_COMMAND;
 use apex_replica::protocol::v2::extension::catalogue::{CatalogueRequest, TypedCatalogueRequest};
+use apex_replica::protocol::v2::wording::programs::without_program;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use tokio::process::Command;
 
@@ -48,7 +49,7 @@ async fn share(verb: &str, options: Vec<String>, operand: String) -> Result<Vec<
     let message = String::from_utf8_lossy(&output.stderr);
     Err(ErrorMessage::new(
         ErrorCode::Denied,
-        message.trim().trim_start_matches("apex: "),
+        without_program(message.trim()),
     ))
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use apex_replica::ids::{Millis, SessionId};
 use apex_replica::protocol::request::DaemonRequest;
 use apex_replica::protocol::v2::{
-    Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension,
+    Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension, wording,
 };
 use apex_replica::replica::authority::Authority;
 use apex_replica::sort::Sort;
@@ -525,7 +525,11 @@ impl Daemon {
             format!("connections {}", self.connections.len()),
         ];
         lines.extend(self.handle.holders.as_ref().map(|_| "handover yes".into()));
-        lines.extend(self.warnings().iter().map(|text| format!("warning {text}")));
+        lines.extend(
+            self.warnings()
+                .iter()
+                .map(|text| wording::status_line(text)),
+        );
         lines
     }
 

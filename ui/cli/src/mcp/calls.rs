@@ -4,6 +4,7 @@ use std::num::{NonZeroU32, NonZeroUsize};
 use std::sync::Arc;
 
 use apex_replica::model::proposal::Refusal;
+use apex_replica::protocol::v2::wording::advice;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use rmcp::model::{JsonObject, Tool, ToolAnnotations};
 use rmcp::schemars::{self, JsonSchema};
@@ -228,9 +229,7 @@ impl Failure {
 
 /// Removes the advice from a message for the user, since an agent cannot run editor commands.
 fn cause(message: &str) -> &str {
-    message
-        .rsplit_once("; ")
-        .map_or(message, |(cause, _)| cause)
+    advice::without_last(message)
 }
 
 /// Adds to the `warnings` of a result.

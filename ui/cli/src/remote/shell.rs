@@ -12,6 +12,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use apex_client::link::remote::{FIND_APEX, Remote};
 use apex_client::link::ssh::Ssh;
 use apex_client::link::{Link, LinkError};
+use apex_replica::protocol::v2::wording::programs::{is_unfit_build, without_program};
 
 use super::archive::{self, Archive};
 use super::running;
@@ -20,8 +21,6 @@ use crate::error::CliError;
 use crate::output::complain;
 
 const FUNCTIONS: &str = include_str!("server.sh");
-/// Ends the output of `apex_activate` if the server lacks a library or is of another kind.
-const NOT_RUNNING: &str = "this build does not run there";
 /// Even when escaped, a chunk fits into one argument of a `printf` that is not built in.
 const CHUNK_LEN: usize = 16 << 10;
 
@@ -130,7 +129,7 @@ impl<'a> Shell<'a> {
         let unpacked = self.call(doing, &call, chunks.chain(end)).await;
         show_progress("\n");
         unpacked.map_err(|error| match (archive, error) {
-            (Archive::Running(_, advice), CliError::Tool(why)) if why.ends_with(NOT_RUNNING) => {
+            (Archive::Running(_, advice), CliError::Tool(why)) if is_unfit_build(&why) => {
                 CliError::Tool(format!("{why}, and {advice}"))
             }
             (_, error) => error,
@@ -161,7 +160,7 @@ impl<'a> Shell<'a> {
         let reply = self.ssh.exchange(input).await;
         reply.ok_or_else(|| match self.ssh.printed().join("\n    ").as_str() {
             "" => self.failure(doing, "the connection was lost; try again"),
-            printed => self.failure(doing, printed.trim_start_matches("apex: ")),
+            printed => self.failure(doing, without_program(printed)),
         })
     }
 
@@ -214,4 +213,16 @@ fn directory_archive(name: &str) -> Vec<u8> {
     let mut archive = tar::Builder::new(Vec::new());
     let appended = archive.append_data(&mut header, name, io::empty());
     (appended.and_then(|()| archive.into_inner())).expect("the name is short and relative")
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_replica::protocol::v2::wording::programs::UNFIT_BUILD;
+
+    use super::FUNCTIONS;
+
+    #[test]
+    fn the_script_reports_an_unfit_build_in_the_expected_words() {
+        assert!(FUNCTIONS.contains(&format!("echo '{UNFIT_BUILD}'")));
+    }
 }

@@ -6,6 +6,7 @@ use std::process::ExitStatus;
 use std::{fmt, io};
 
 use apex_replica::protocol::v2::ErrorMessage;
+use apex_replica::protocol::v2::wording::programs::NO_DAEMON;
 use apex_replica::protocol::wire::{Preamble, WireError};
 use apex_replica::timeouts::Deadline;
 
@@ -120,7 +121,7 @@ impl fmt::Display for LinkError {
             Self::NoDaemon { socket } => {
                 write!(
                     f,
-                    "no daemon is running (nothing is listening at {})",
+                    "{NO_DAEMON} (nothing is listening at {})",
                     socket.display()
                 )
             }

@@ -18,6 +18,7 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
+use apex_replica::protocol::v2::wording::programs::failure_in;
 use apex_replica::protocol::wire::WireError;
 use apex_replica::timeouts::Deadline;
 use apex_sys::askpass::Askpass;
@@ -462,7 +463,7 @@ impl Remote {
         }
         // apex says first what is wrong, and then what to do; ssh ends with the reason, and names
         // the machine.
-        let of_apex = said.iter().find_map(|line| line.strip_prefix("apex: "));
+        let of_apex = said.iter().find_map(|line| failure_in(line));
         let of_apex = of_apex.map(|reason| format!("{destination}: {reason}"));
         let denial = said
             .iter()

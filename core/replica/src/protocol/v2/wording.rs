@@ -4,6 +4,13 @@
 //! field for their kind. Parts of these texts therefore belong to the protocol and to the journal,
 //! and only this module matches them.
 
+#[doc(hidden)]
+pub mod advice;
+#[doc(hidden)]
+pub mod programs;
+#[doc(hidden)]
+pub mod unquoted;
+
 use alloc::format;
 use alloc::string::String;
 
@@ -14,6 +21,14 @@ pub const OPTIONAL_MARK: &str = " (optional)";
 
 /// Precedes the roles in a tool's note.
 const ROLES_MARK: &str = "\troles: ";
+
+/// Starts a warning among the lines of the daemon's status.
+const WARNING_MARK: &str = "warning ";
+
+/// Internal: the message for a request that is made while the daemon is unreachable. A tool may
+/// pass it on within its own.
+#[doc(hidden)]
+pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";
 
 /// Tells a deliberate stop from a temporary refusal, which has the same code.
 const PREFIX: &str = "the daemon stopped;";
@@ -39,6 +54,9 @@ pub enum Warning {
     /// Internal: the file history is damaged, or cannot be written.
     #[doc(hidden)]
     History,
+    /// Internal: some tools are not ready yet.
+    #[doc(hidden)]
+    Compiling,
 }
 
 impl Warning {
@@ -49,6 +67,7 @@ impl Warning {
             Self::Settings => ("settings.toml: ", ""),
             Self::ProjectSettings => (".apex/settings.toml: ", ""),
             Self::History => ("file history: ", ""),
+            Self::Compiling => ("compiling tools for their first use: ", ""),
             Self::Quarantine => (
                 "",
                 " (move or delete that directory to dismiss this warning)",
@@ -69,6 +88,66 @@ impl Warning {
         let (start, end) = self.affixes();
         text.starts_with(start) && text.ends_with(end)
     }
+}
+
+/// Internal: the reason why a write is not allowed.
+///
+/// The released errors have no variant for it, so there it is the name of a missing right.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Denial {
+    Fixed,
+    Panel,
+    Console,
+    /// The daemon would journal private text.
+    Private,
+}
+
+impl Denial {
+    /// Returns its name in released errors.
+    pub(crate) const fn missing_right(self) -> &'static str {
+        match self {
+            Self::Fixed => "write access to the text",
+            Self::Panel => "write access to the panel",
+            Self::Console => "write access to the console",
+            Self::Private => "support for private buffers",
+        }
+    }
+
+    /// Reverses [`Self::missing_right`].
+    pub(crate) fn of_missing(what: &str) -> Option<Self> {
+        let all = [Self::Fixed, Self::Panel, Self::Console, Self::Private];
+        all.into_iter()
+            .find(|denial| denial.missing_right() == what)
+    }
+}
+
+/// Internal: returns the line of the daemon's status for a warning.
+#[doc(hidden)]
+#[must_use]
+pub fn status_line(warning: &str) -> String {
+    format!("{WARNING_MARK}{warning}")
+}
+
+/// Internal: returns the warning in a line of the daemon's status, if it has one.
+#[doc(hidden)]
+#[must_use]
+pub fn warning_in(line: &str) -> Option<&str> {
+    line.strip_prefix(WARNING_MARK)
+}
+
+/// Internal: rewords [`OFFLINE`] in a message, so that it stays true after reconnecting.
+#[doc(hidden)]
+#[must_use]
+pub fn outlasting_outage(message: &str) -> String {
+    message.replace(OFFLINE, "not done, because apexd was disconnected")
+}
+
+/// Internal: returns whether a message sends the user to the window with recovered text.
+#[doc(hidden)]
+#[must_use]
+pub fn mentions_recovered(message: &str) -> bool {
+    message.contains("+Recovered")
 }
 
 /// Guesses whether new text in an error window reports a failed load or save of a file, rather
@@ -119,6 +198,13 @@ impl ToolInfo {
     /// Internal: starts the note of a running tool that has no instance in any session.
     #[doc(hidden)]
     pub const ASLEEP_NOTE: &str = "asleep until it is needed";
+
+    /// Internal: returns whether it has that note.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_asleep(&self) -> bool {
+        self.note.starts_with(Self::ASLEEP_NOTE)
+    }
 
     /// Internal: adds the roles that the tool has to its note.
     #[doc(hidden)]

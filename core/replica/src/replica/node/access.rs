@@ -1,6 +1,7 @@
 //! Internal: the rules for who may write a buffer.
 
 use alloc::string::ToString;
+use core::fmt;
 
 use crate::ids::BufferId;
 use crate::model::meta::Attachment;
@@ -9,39 +10,23 @@ use crate::model::proposal::Refusal;
 use crate::model::records::CONSOLE_FIELD;
 use crate::model::role::Role;
 use crate::model::state::State;
+pub use crate::protocol::v2::wording::Denial;
 use crate::replica::private;
 
-/// The reason why a write is not allowed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Denial {
-    #[error("this text is read-only; edit its file instead")]
-    Fixed,
-    #[error("{}", panel::READ_ONLY)]
-    Panel,
-    #[error("only its tool can change a transcript, and no other tool its field")]
-    Console,
-    /// The daemon would journal private text.
-    #[error("{}", private::unsupported().message)]
-    Private,
-}
-
-impl Denial {
-    /// Returns its name in released errors.
-    pub(super) const fn missing_right(self) -> &'static str {
+impl fmt::Display for Denial {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Fixed => "write access to the text",
-            Self::Panel => "write access to the panel",
-            Self::Console => "write access to the console",
-            Self::Private => "support for private buffers",
+            Self::Fixed => f.write_str("this text is read-only; edit its file instead"),
+            Self::Panel => f.write_str(panel::READ_ONLY),
+            Self::Console => {
+                f.write_str("only its tool can change a transcript, and no other tool its field")
+            }
+            Self::Private => f.write_str(&private::unsupported().message),
         }
     }
-
-    pub(super) fn of_missing(what: &str) -> Option<Self> {
-        let all = [Self::Fixed, Self::Panel, Self::Console, Self::Private];
-        all.into_iter()
-            .find(|denial| denial.missing_right() == what)
-    }
 }
+
+impl core::error::Error for Denial {}
 
 impl From<Denial> for Refusal {
     fn from(denial: Denial) -> Self {

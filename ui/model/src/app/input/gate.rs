@@ -4,8 +4,9 @@
 //! all that follows is refused until the user acknowledges or chooses another place, and its text
 //! is kept.
 
-use apex_commands::exec::{Kind, OFFLINE};
+use apex_commands::exec::Kind;
 use apex_replica::ids::{Millis, ViewId};
+use apex_replica::protocol::v2::wording;
 
 use super::queue::Queue;
 use super::transcript::{Letters, Transcript};
@@ -236,8 +237,7 @@ impl Gate {
         self.suspension = None;
         self.missed_jump = None;
         self.refusal.get_or_insert_with(|| Refusal {
-            // The message can outlast the outage.
-            cause: cause.replace(OFFLINE, "not done, because apexd was disconnected"),
+            cause: wording::outlasting_outage(cause),
             fate: String::new(),
             transcript: Transcript::new(target, self.letters),
             due: Some(ws.now),

@@ -357,7 +357,7 @@ impl Dialogs {
                 inquiry,
             };
             let dialog = self.show(ws, &title, Shape::Line, owner);
-            dialog.picker.status = status;
+            dialog.picker.set_status(status);
             dialog.picker.origin = origin;
         }
         Ok(is_offered.then_some(invocation))
@@ -641,7 +641,7 @@ impl Dialogs {
             && let Ok(Answer::Tools(all)) = answer
         {
             match waiting::explain(ws, command, all) {
-                Ok(status) => dialog.picker.status = status,
+                Ok(status) => dialog.picker.set_status(status),
                 Err(remedy) => dialog.abandon(&remedy),
             }
         }
@@ -721,7 +721,7 @@ impl Dialogs {
                 generation,
                 text,
             } if is_open(id) && generation == dialog.picker.generation => {
-                dialog.picker.status = text;
+                dialog.picker.set_status(text);
                 return;
             }
             Update::Close(id) if is_open(id) => {

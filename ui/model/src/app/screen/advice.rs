@@ -1,15 +1,14 @@
 //! Puts the advice of messages into the words of the menu.
 //!
-//! A message says what failed, and after a semicolon what to do, with commands in backticks. The
-//! same text reaches scripts, logs and released UIs, which need those names. Only this UI knows its
-//! menu and its keys, so it substitutes the labels as it shows the message.
-
-mod released;
+//! A message names commands, because the same text reaches scripts, logs and released UIs. Only
+//! this UI knows its menu and its keys, so it substitutes the labels as it shows the message.
 
 use apex_commands::exec::Kind;
 use apex_config::actions::Place;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
+use apex_replica::protocol::v2::wording::advice::{self, Piece};
+use apex_replica::protocol::v2::wording::unquoted;
 
 use crate::app::bindings::{Bindings, CANCEL_KEY};
 use crate::app::table::Row;
@@ -41,16 +40,21 @@ impl<'a> Advisor<'a> {
         if !self.has_menu() {
             return message.into();
         }
-        let message = released::quote_commands(message);
-        let Some((problem, mut rest)) = message.split_once("; ") else {
+        let message = unquoted::quote_commands(message);
+        let Some((problem, remedy)) = advice::split(&message) else {
             return message;
         };
 
         let mut text = format!("{problem}; ");
-        while let Some((before, quoted)) = rest.split_once('`')
-            && let Some((command, after)) = quoted.split_once('`')
-        {
-            text += before;
+        for piece in advice::pieces(remedy) {
+            let command = match piece {
+                Piece::Text(words) => {
+                    text += words;
+                    continue;
+                }
+                Piece::Quoted { text: command, .. } => command,
+            };
+
             if let Some(row) = self.row(command) {
                 text += &self.label(row);
                 if self.is_for_focus(row, problem) {
@@ -59,9 +63,8 @@ impl<'a> Advisor<'a> {
             } else {
                 text.extend(["`", command, "`"]);
             }
-            rest = after;
         }
-        text + rest
+        text
     }
 
     /// Gives a text the button of a command, and returns it with the keys that do the same. A

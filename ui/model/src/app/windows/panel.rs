@@ -12,6 +12,7 @@ use apex_replica::ids::{ProcessId, TermId, Version, ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, is_errors_name, is_recovered_name};
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::panel::Side;
+use apex_replica::protocol::v2::wording::{self, advice};
 use apex_replica::replica::sharing;
 use apex_replica::sort::Gather;
 use apex_replica::text::Span;
@@ -164,7 +165,7 @@ impl Panel {
     /// Opens the panel if an error about a tool has taken the row from the tool's own message,
     /// which may say why it has crashed.
     fn uncover_explanation(&mut self, ws: &mut Workspace) {
-        let subject = ws.unseen_error().and_then(|error| error.split(' ').next());
+        let subject = ws.unseen_error().map(|error| advice::subject(error));
         let is_covered = |(_, text): &mut (WindowId, String)| {
             subject.is_some_and(|tool| text.starts_with(&format!("{tool}: ")))
         };
@@ -322,7 +323,7 @@ fn adopt_answers(
             is_recovered_name(buffer.name()) && buffer.text().len() > old_len && ws.is_default_ui()
         });
         // It may have arrived while this UI was attaching.
-        let is_mentioned = ws.message.text.contains("+Recovered")
+        let is_mentioned = wording::mentions_recovered(&ws.message.text)
             && buffer.is_some_and(|buffer| is_recovered_name(buffer.name()));
         let is_answer = printed.contains(&window) || writer == Some(Writer::Answer);
         if is_answer || is_recovered || is_mentioned {

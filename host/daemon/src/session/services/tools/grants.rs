@@ -6,11 +6,10 @@ use apex_replica::ids::SERVER;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::{self, Codec, Family, Setting};
+use apex_replica::protocol::v2::wording::Warning;
 
 use crate::channels::tool_host::ToolHandle;
 use crate::session::context::{Context, Level};
-
-const COMPILING: &str = "compiling tools for their first use: ";
 
 /// Prepares a session before its first client, so that no command is mistaken for a program.
 pub(super) fn start(ctx: &mut Context, host: &ToolHandle) {
@@ -115,9 +114,11 @@ fn mirror<K: Codec + ?Sized, V: Codec + ?Sized>(
 
 /// Keeps one notice that names the tools which are being compiled, or none.
 fn show_compiling(ctx: &mut Context) {
-    let text = format!("{COMPILING}{}", ctx.compiling.join(", "));
+    let text = Warning::Compiling.text(&ctx.compiling.join(", "));
     let mut notices = ctx.state().meta().notices.iter();
-    match notices.find(|(_, it)| it.owner == SERVER && it.text.starts_with(COMPILING)) {
+    match notices
+        .find(|(_, notice)| notice.owner == SERVER && Warning::Compiling.matches(&notice.text))
+    {
         Some((_, shown)) if shown.text == text => return,
         Some((&outdated, _)) => {
             ctx.append_meta(MetaOp::NotifyClear(outdated));

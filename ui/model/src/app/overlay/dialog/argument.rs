@@ -84,8 +84,11 @@ pub(super) fn complete_path(picker: &mut Picker, typed: &str, candidates: &[Stri
     picker.field.replace(0..typed.len(), common_prefix(&paths));
     picker.options.query = picker.field.text().into();
 
-    let names = paths.iter().map(|path| last_component(path));
-    picker.status = Vec::from_iter(names.filter(|_| paths.len() > 1)).join(" ");
+    let mut choices = Vec::new();
+    if paths.len() > 1 {
+        choices.extend(paths.iter().map(|path| last_component(path)));
+    }
+    picker.set_status(choices.join(" "));
 }
 
 pub(super) fn conclude(

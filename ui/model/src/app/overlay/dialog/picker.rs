@@ -22,8 +22,6 @@ use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::floating::key_footer;
 use crate::view::grid::Grid;
 
-const CLOSING_HINT: &str = "; Esc closes";
-
 /// A key whose result depends on the items, and which therefore waits for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
@@ -55,7 +53,7 @@ pub(super) struct Picker {
     pub(super) list: List,
     pub(super) preview: Preview,
     lookup: Lookup,
-    pub(super) status: String,
+    status: Status,
     /// The key that ends the wait that the status describes.
     pub(super) cancel_key: Option<&'static str>,
     /// The mark of the tool that owns it, or empty.
@@ -72,6 +70,16 @@ pub(super) struct Picker {
     step: Option<Step>,
     /// Whether the step was taken on a list that the user had time to see.
     is_deliberate: bool,
+}
+
+/// What a picker says below its items.
+#[derive(Debug, Default)]
+enum Status {
+    #[default]
+    Empty,
+    Text(String),
+    /// No more items will arrive, for this reason.
+    Abandoned(String),
 }
 
 impl Picker {
@@ -121,7 +129,11 @@ impl Picker {
         self.options.is_live = false;
         self.options.alternate.clear();
         self.cancel_key = None;
-        self.status = format!("{why}{CLOSING_HINT}");
+        self.status = Status::Abandoned(why.into());
+    }
+
+    pub(super) fn set_status(&mut self, text: String) {
+        self.status = Status::Text(text);
     }
 
     pub(super) fn take_step(&mut self, step: Step, now: Millis) {
@@ -137,10 +149,10 @@ impl Picker {
 
     /// Says why there was nothing to choose.
     pub(super) fn failure(&self) -> String {
-        let why = self
-            .status
-            .strip_suffix(CLOSING_HINT)
-            .unwrap_or("nothing matches");
+        let why = match &self.status {
+            Status::Abandoned(why) => why,
+            Status::Empty | Status::Text(_) => "nothing matches",
+        };
         format!("{}: {why}", self.options.title)
     }
 
@@ -205,7 +217,7 @@ impl Picker {
         if self.options.is_live {
             self.generation += 1;
             self.is_complete = false;
-            self.status.clear();
+            self.status = Status::Empty;
         } else {
             self.list.filter(self.field.text(), &self.options.directory);
             self.lookup = Lookup::Unsent;
@@ -307,9 +319,14 @@ impl Picker {
 
     /// Says what it waits for, or why it has no items.
     fn note(&self) -> Option<String> {
+        let status = match &self.status {
+            Status::Empty => String::new(),
+            Status::Text(text) => text.clone(),
+            Status::Abandoned(why) => format!("{why}; Esc closes"),
+        };
         match self.cancel_key {
-            Some(key) => Some(format!("{}; {key} cancels", self.status)),
-            None if !self.status.is_empty() => Some(self.status.clone()),
+            Some(key) => Some(format!("{status}; {key} cancels")),
+            None if !status.is_empty() => Some(status),
             None => {
                 (self.is_waiting()).then(|| format!("waiting for the list; {CANCEL_KEY} cancels"))
             }

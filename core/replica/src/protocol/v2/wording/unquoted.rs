@@ -1,7 +1,9 @@
-//! Advice that was released without backticks around its commands.
+//! Internal: advice that was released without backticks around its commands.
 //!
 //! Scripts may match these messages and older daemons still send them, so they keep their wording.
 //! A new message quotes its commands, and needs no row here.
+
+use alloc::string::String;
 
 /// Each phrase as it is sent, and as a user of the menu gets it.
 #[rustfmt::skip]
@@ -42,8 +44,10 @@ const PHRASES: &[[&str; 2]] = &[
     ["trusted project; run Trust", "trusted project; choose `Trust`"],
 ];
 
-pub(super) fn quote_commands(message: &str) -> String {
-    let mut text = message.to_owned();
+/// Returns the message with those commands in backticks.
+#[must_use]
+pub fn quote_commands(message: &str) -> String {
+    let mut text = String::from(message);
     for [sent, quoted] in PHRASES {
         if text.contains(sent) {
             text = text.replace(sent, quoted);
