@@ -10,8 +10,9 @@ use crate::keys;
 use crate::transcript::{self, Segments, Transcript};
 
 pub const SUFFIX: &str = "/+Git";
-/// The start of the error for a command that has failed.
-pub const REFUSED: &str = "git refused: ";
+/// The code of the error for a git command that has failed. It is none of apex's, so a refusal
+/// stays recognizable in every function that returns the SDK's errors.
+const REFUSAL_CODE: u32 = u32::MAX;
 const ENTRY_COUNT_MAX: usize = 200;
 /// The empty last row. It is the current one, so that a stray Enter takes no offered step.
 const END: &str = "end";
@@ -148,6 +149,26 @@ pub fn line_at(call: &Call) -> Option<String> {
     })
 }
 
+/// Returns the error for a git command that has failed.
+pub fn refusal(reason: &str) -> Error {
+    Error {
+        code: REFUSAL_CODE,
+        ..Error::failed(format!("git refused: {reason}"))
+    }
+}
+
+pub fn is_refusal(error: &Error) -> bool {
+    error.code == REFUSAL_CODE
+}
+
+/// Returns an error as apex must get it, to which a refusal is an ordinary failure.
+pub fn for_apex(error: Error) -> Error {
+    if is_refusal(&error) {
+        return Error::failed(error.message);
+    }
+    error
+}
+
 /// The commands that end after this moment.
 pub struct Since(u64);
 
@@ -159,7 +180,7 @@ impl Since {
     /// Shows the output if it has the reason for a failure, a warning or an offer. The error then
     /// needs only one line. If `is_covered` by another tab, a failure takes the keyboard.
     pub fn present(&self, call: &Call, root: &str, is_covered: bool, result: Result) -> Result {
-        let refusal = (result.as_ref().err()).and_then(|it| it.message.strip_prefix(REFUSED));
+        let is_refused = result.as_ref().is_err_and(is_refusal);
         let (is_notable, reason) = ENTRIES.with_borrow(|entries| {
             let own = entries
                 .iter()
@@ -179,15 +200,14 @@ impl Since {
             tasks::logged(panels::close(&format!("{root}{SUFFIX}")));
         }
 
-        let focus = (is_covered && refusal.is_some()).then_some(call);
-        if !call.is_interactive() || !is_notable && refusal.is_none() || show(root, focus).is_err()
-        {
+        let focus = (is_covered && is_refused).then_some(call);
+        if !call.is_interactive() || !is_notable && !is_refused || show(root, focus).is_err() {
             return result;
         }
-        match refusal.and(reason) {
-            Some(reason) => Err(Error::failed(format!("{REFUSED}{reason:.120}"))),
-            None => result,
+        if is_refused && let Some(reason) = reason {
+            return Err(refusal(&format!("{reason:.120}")));
         }
+        result
     }
 }
 

@@ -9,10 +9,10 @@ use std::task::Poll;
 use std::time::Duration;
 
 use apex_sdk::program::Process;
-use apex_sdk::{ChildEvent, Error, ExitStatus, Result, tasks};
+use apex_sdk::{ChildEvent, ExitStatus, Result, tasks};
 
 use crate::hooks;
-use crate::output::{self, REFUSED};
+use crate::output;
 use crate::program::{self, Program};
 use crate::transcript::{self, Line, Transcript};
 
@@ -155,10 +155,8 @@ impl Ended {
     pub fn success(self) -> Result<String> {
         match (self.status, self.end.as_str()) {
             (ExitStatus::Code(0), _) => Ok(self.stdout),
-            (_, "") => Err(Error::failed(format!(
-                "{REFUSED}a hook failed without a message"
-            ))),
-            (_, end) => Err(Error::failed(format!("{REFUSED}{end}"))),
+            (_, "") => Err(output::refusal("a hook failed without a message")),
+            (_, end) => Err(output::refusal(end)),
         }
     }
 }

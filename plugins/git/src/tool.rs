@@ -89,7 +89,8 @@ impl Tool for Git {
         }
         call.body_selection = self.state.selector.borrow().current(&call);
         let (state, copy, mut task) = (Rc::clone(&self.state), call.clone(), Task::default());
-        if let Some(result) = task.start(async move { state.run_and_present(&copy).await }) {
+        let run = async move { state.run_and_present(&copy).await.map_err(output::for_apex) };
+        if let Some(result) = task.start(run) {
             return result.map(|()| Progress::Done);
         }
         self.commands.push((call, task));
@@ -307,7 +308,12 @@ impl State {
             (Err(Stop::Message(base)), _) => self.browser.visit(call, at).show_staged(base).await?,
             (Err(Stop::Cancelled), true) => {}
             (Err(Stop::Cancelled), false) => return Err(Error::failed("it was cancelled")),
-            (Err(Stop::Failed(error)), _) => return Err(error),
+            (Err(Stop::Interrupted), _) => {
+                return Err(Error::failed(
+                    "git was stopped; if it has changed files, `Git undo` restores them",
+                ));
+            }
+            (Err(Stop::Refused(error) | Stop::Failed(error)), _) => return Err(error),
         }
         Ok(())
     }

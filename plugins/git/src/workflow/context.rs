@@ -22,8 +22,6 @@ use crate::repository::Repository;
 use crate::running::{Ended, Running};
 use crate::top_row::TopRow;
 
-const INTERRUPTED: &str = "git was stopped; if it has changed files, `Git undo` restores them";
-
 /// How long a command waits for the one before it. After that, [`Context::lock`] refuses it.
 const TURN_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -37,23 +35,28 @@ pub enum Stop {
     Conflicts,
     /// A message window is open. It is for the staged changes since this commit, or the last one.
     Message(Option<String>),
+    /// Git itself has failed.
+    Refused(Error),
+    /// The user has stopped git and its hooks.
+    Interrupted,
     Failed(Error),
 }
 
 impl Stop {
-    /// Returns whether git itself has failed.
     pub fn is_refusal(&self) -> bool {
-        matches!(self, Self::Failed(error) if error.message.starts_with(output::REFUSED))
+        matches!(self, Self::Refused(_))
     }
 
-    /// Returns whether the user has stopped git and its hooks.
     pub fn is_interruption(&self) -> bool {
-        matches!(self, Self::Failed(error) if error.message == INTERRUPTED)
+        matches!(self, Self::Interrupted)
     }
 }
 
 impl From<Error> for Stop {
     fn from(error: Error) -> Self {
+        if output::is_refusal(&error) {
+            return Self::Refused(error);
+        }
         Self::Failed(error)
     }
 }
@@ -360,7 +363,7 @@ impl Context<'_> {
         self.notify(None);
         let is_cancelled = hooked.borrow_mut().remove(self.at) == Some(None);
         if is_cancelled && ended.status != ExitStatus::Code(0) {
-            return fail(INTERRUPTED);
+            return Err(Stop::Interrupted);
         }
         Ok(ended)
     }
