@@ -7,6 +7,7 @@ mod history;
 mod imports;
 mod rules;
 mod tool_names;
+mod wording;
 
 use std::fs;
 use std::path::{Path, PathBuf};
