@@ -209,7 +209,6 @@ impl Tree {
     }
 }
 
-/// Writes a pane as its window's id, and a split as `AXIS:SHARE FIRST SECOND`.
 impl Split {
     fn divide(&self, area: Rect) -> [Rect; 2] {
         let len = scale(self.axis.extent(area).1, self.share, WHOLE);
