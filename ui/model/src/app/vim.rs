@@ -639,7 +639,8 @@ impl Vim {
             adapted.as_ref().unwrap_or(command),
         );
 
-        // After Ctrl-O, or in its turn among pending edits, the router does not see the failure.
+        // If the command was to leave this file, the next keys must not edit it. After Ctrl-O, or
+        // in its turn among pending edits, the router does not see the failure.
         let has_failed = !matches!(next, Ok(_) | Err(Failure::NeedsLead));
         if has_failed && !scene.memory.is_in_macro {
             scene.memory.departures.on_failure(scene.ws);
@@ -651,7 +652,7 @@ impl Vim {
         if begins_pause {
             self.pause = Some(Pause::at_cursor(&scene)?);
         } else if !goes_on_in_prompt && let Some(pause) = take_pause(&mut self.pause, scene.state) {
-            // The one command may itself have chosen a mode.
+            // The pause is over, but the one command may itself have chosen a mode.
             let is_escape = command.verb == Verb::Act(Act::Escape);
             if !is_inserting && !is_escape {
                 scene.editor.release_undo_step();

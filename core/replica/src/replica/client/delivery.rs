@@ -1,8 +1,8 @@
 //! Takes the unsent steps of each draft to their buffer.
 //!
-//! Each step ends in the log once, or its text goes to `+Recovered`. A leader appends its steps.
-//! Anyone else proposes them in [`flights`], and [`route`] decides which applies. A draft can
-//! outlive its buffer and even its client, and is then merged into wherever its file is open.
+//! Each step ends in the log once, or its text goes to `+Recovered`. A leader normally appends its
+//! steps. Anyone else proposes them in [`flights`], and [`route`] decides which applies. A draft
+//! can outlive its buffer and even its client, and is then merged into wherever its file is open.
 
 mod flights;
 mod route;
@@ -86,7 +86,8 @@ impl Delivery {
             self.follow(node, outbox, id);
 
             // The next strokes build on those in flight, which may yet be refused.
-            if self.flights.has(id) || !node.has_draft(id) {
+            let has_unlogged_steps = node.has_draft(id);
+            if self.flights.has(id) || !has_unlogged_steps {
                 continue;
             }
 
@@ -303,10 +304,12 @@ impl Delivery {
     pub(super) fn restore(&mut self, node: &mut Node, stored: &Stored, id: Option<BufferId>) {
         let target = stored.target();
         let buffer = id.and_then(|id| node.shown(id));
+
+        // Its `found` has the edits whose surroundings are in the text, and `missing` the others.
         let mut unpacked = stored.unpack(buffer);
 
         if let Some((id, buffer)) = id.zip(buffer) {
-            // Its first steps may have reached the log. They only need to be synced.
+            // The first steps may have reached the log already. Those only need to be synced.
             let found_count = unpacked.evidence.count(&unpacked.found, buffer);
             unpacked.missing.advance(found_count);
             node.drafts.begin(&node.state, id);

@@ -15,7 +15,7 @@ pub(in crate::app) struct Incomplete {
 }
 
 impl Incomplete {
-    /// Returns whether no command has been begun.
+    /// Returns whether it has no word yet. It may still have keys.
     pub(super) const fn is_empty(&self) -> bool {
         self.grammar.is_empty()
     }
@@ -47,7 +47,7 @@ impl Incomplete {
         &self.keys
     }
 
-    /// Returns whether the keys spell a command that has already run, with one more key.
+    /// Returns whether the keys spell a command that has already run, with one more key: `grr`.
     pub(super) fn is_long_form(&self) -> bool {
         let typed = self.keys.iter().map(|key| key.text());
         let is_typed = |form: &&str| form.chars().map(Some).eq(typed.clone());

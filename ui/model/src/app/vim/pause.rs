@@ -31,6 +31,7 @@ impl Pause {
     }
 
     /// Returns the remaining steps of the one command, and then the way back to Insert mode.
+    /// An error is dropped, because it would stop the steps.
     pub(super) fn resume_after(self, result: Result<Next>) -> Next {
         let mut steps = match result {
             Ok(Next::Play(steps)) => steps,

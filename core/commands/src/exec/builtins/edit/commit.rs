@@ -1,7 +1,8 @@
 //! Applies a script's staged changes to their buffers, rebased over the edits made meanwhile.
 //!
-//! Every buffer is checked before any text changes, so that a conflict applies nothing. The changes
-//! are then appended where this node leads and proposed elsewhere, all in one undo group.
+//! Every buffer is checked before any text changes, so a conflict that this node can see applies
+//! nothing. The changes are then appended where that is possible and proposed elsewhere, all in one
+//! undo group. If a proposal is refused, the appended changes stay.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -29,7 +30,7 @@ const SPLICE_LEN: usize = 16;
 pub(super) enum Committed {
     /// The buffers have every change, so the script can go on.
     Applied,
-    /// Some changes await another leader's decision.
+    /// Some changes await the decision on a proposal.
     Proposed,
 }
 
@@ -42,8 +43,8 @@ struct Part {
     rewrite: Rewrite,
     /// The buffer's present version.
     version: Version,
-    /// Whether the buffer has changed since the script read it.
-    is_stale: bool,
+    /// Whether the buffer has changed since the script read it, even if `rewrite` has caught up.
+    was_stale: bool,
 }
 
 /// The parts that change text, by the way in which they reach their buffers.
@@ -93,7 +94,7 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<Commit
             part.select(cx)?;
         } else {
             part.check(&cx.env, script)?;
-            script.is_rebased |= part.is_stale;
+            script.is_rebased |= part.was_stale;
             batch.add(&cx.env, part);
         }
     }
@@ -117,7 +118,7 @@ impl Part {
 
         let view = staged.view;
         let version = cx.env.buffer(view)?.1.version();
-        let is_stale = version != staged.base;
+        let was_stale = version != staged.base;
         staged.dot = at;
         let mut rewrite = Rewrite {
             buffer: staged.buffer,
@@ -133,7 +134,7 @@ impl Part {
         }
 
         // Rebasing normally drops the selection, but the user's next keys are waiting for this one.
-        if is_stale && cx.is_awaited() && can_append(&cx.env, rewrite.buffer) {
+        if was_stale && cx.is_awaited() && can_append(&cx.env, rewrite.buffer) {
             // A conflict is reported later, together with those of the other buffers.
             let carried = rewriting::with_carried_dot(cx.env.node(), rewrite.clone());
             rewrite = carried.unwrap_or(rewrite);
@@ -144,7 +145,7 @@ impl Part {
             view,
             rewrite,
             version,
-            is_stale,
+            was_stale,
         }))
     }
 
@@ -181,7 +182,7 @@ impl Part {
 
         // The positions of a pending pipe cannot be rebased across the script's own changes.
         let has_pipe = script.outcome.is_some() || !script.tool_commands.is_empty();
-        let is_pipe_stale = self.is_stale && has_pipe;
+        let is_pipe_stale = self.was_stale && has_pipe;
         let is_base_gone = || script.staged[self.index].is_retracted(env.node());
         if is_pipe_stale || env.is_loading(buffer) || is_base_gone() {
             return Err(conflict(env, buffer));

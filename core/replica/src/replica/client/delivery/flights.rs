@@ -1,4 +1,4 @@
-//! The proposals that carry drafts' strokes, from when they are sent until they are decided.
+//! The proposals that carry drafts' strokes, from when they are sent until they land or fail.
 //!
 //! A buffer has at most one flight. It ends when its entries arrive, so that the next can start
 //! without waiting for the disk. Its outcome needs a sync, and usually comes later.
@@ -94,8 +94,8 @@ impl Flights {
         }
 
         // If this client has applied it as the leader, the daemon may yet reject the entries.
-        let is_unconfirmed = outbox.has_unacked(node, flight.id);
-        if latest != Some(flight.id) || is_unconfirmed {
+        let is_unacked = outbox.has_unacked(node, flight.id);
+        if latest != Some(flight.id) || is_unacked {
             return None;
         }
         Some(Sent::Arrived(
