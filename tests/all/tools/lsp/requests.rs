@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use apex_tests::harness::Editor;
+use apex_tests::harness::{Editor, Pty};
 use serde_json::json;
 
 use super::scripted::{self, declare, edit, edits, on, range, received, send, uri};
@@ -61,18 +61,21 @@ fn a_question_waits_for_its_answer_and_takes_no_keys() {
     let home = scripted::start("");
     ask(&home, 71);
     let file = path(&home, "a.x");
-    let mut editor = Editor::open(home, "lsp", &file);
-    editor.ui.wait_for("Load the build?");
-    editor.ui.keys("1 ");
-    editor.ui.wait_for("1 one two");
-    editor.command("Answer");
-    editor.ui.wait_for("Later");
-    editor.ui.keys("\r");
-    wait_text(r#""extra":71"#, || received(&editor.home));
-    editor.ui.wait_gone("Load the build?");
 
-    ask(&editor.home, 72);
-    let window = Window::open(&editor.home, "b.x");
+    // `Editor::open` would wait for a notice of its own, which the question can hide.
+    home.add_tool("lsp");
+    let mut ui = Pty::apex(&home, &[file.to_str().unwrap()]);
+    ui.wait_for("Load the build?");
+    ui.keys("1 ");
+    ui.wait_for("1 one two");
+    ui.keys("\x1b[19~Answer\r");
+    ui.wait_for("Later");
+    ui.keys("\r");
+    wait_text(r#""extra":71"#, || received(&home));
+    ui.wait_gone("Load the build?");
+
+    ask(&home, 72);
+    let window = Window::open(&home, "b.x");
     wait_text("2\tLater\n3\tDismiss", || window.run("Answer").text());
     window.fails("Answer 4", "no answer");
     window.exec("Lsp stop");
