@@ -7,7 +7,7 @@
 //! records carries a permit, and a session that runs out of permits drops its records and later
 //! sends a new snapshot.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -162,6 +162,9 @@ pub struct ToolHandle {
     /// Internal: the granted tools that are being compiled, announced likewise.
     #[doc(hidden)]
     pub compiling: watch::Sender<Vec<String>>,
+    /// Internal: those of them for which a command has waited. They are compiled first.
+    #[doc(hidden)]
+    pub awaited: watch::Sender<BTreeSet<String>>,
 }
 
 /// Each tool's requested permissions and the user's decision, once the tools have been found.
@@ -179,6 +182,7 @@ impl ToolHandle {
             keys: watch::Sender::default(),
             details: watch::Sender::default(),
             compiling: watch::Sender::default(),
+            awaited: watch::Sender::default(),
         };
         (handle, receiver)
     }

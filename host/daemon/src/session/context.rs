@@ -15,7 +15,7 @@ use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_replica::replica::authority::{Asker, Authority, Output};
 use apex_replica::replica::private;
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 
 use super::clients::Clients;
 use crate::channels::reply::{Reply, Response};
@@ -57,6 +57,8 @@ pub(super) struct Context {
     pub(super) compared: BTreeSet<BufferId>,
     /// The tools that are being compiled for their first use.
     pub(super) compiling: Vec<String>,
+    /// Tells the tool host for which of them a command is waiting.
+    pub(super) awaited_tools: watch::Sender<BTreeSet<String>>,
     proposals: BTreeMap<ProposalId, Then>,
 }
 
@@ -71,6 +73,7 @@ impl Context {
             environments: Environments::default(),
             compared: BTreeSet::new(),
             compiling: Vec::new(),
+            awaited_tools: watch::Sender::default(),
             proposals: BTreeMap::new(),
         }
     }

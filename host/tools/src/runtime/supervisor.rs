@@ -11,6 +11,7 @@ mod demand;
 mod mirror;
 mod report;
 mod runner;
+mod urgency;
 mod vocabulary;
 
 use std::collections::btree_map::Entry;
@@ -32,7 +33,7 @@ use apex_replica::protocol::v2::{ServerMessage, ToolInfo};
 use apex_replica::timeouts::Deadline;
 use apex_sys::allocator;
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot, watch};
 use tokio::task::block_in_place;
 use tokio::time::{Instant, sleep_until};
 
@@ -79,6 +80,7 @@ impl ToolHost {
             keys: handle.keys.clone(),
             details: handle.details.clone(),
             compiling: handle.compiling.clone(),
+            awaited: handle.awaited.clone(),
         };
         if !tool_files(&config.plugin_dirs).is_empty() {
             published
@@ -137,6 +139,8 @@ struct Published {
     keys: watch::Sender<BTreeMap<String, String>>,
     details: watch::Sender<BTreeMap<String, String>>,
     compiling: watch::Sender<Vec<String>>,
+    /// Sessions add to it, and the tool host removes the tools that have been compiled.
+    awaited: watch::Sender<BTreeSet<String>>,
 }
 
 /// The events of the supervisor's own background tasks.
@@ -183,6 +187,8 @@ struct Supervisor {
     vocabularies: Vocabularies,
     /// Whether the first scan has ended.
     is_listed: bool,
+    /// Lasts until then. Otherwise the first tool to be found would be the first to compile.
+    compiler_pause: Option<OwnedSemaphorePermit>,
     /// The manifests of tools that the user has deleted, which need no explanation.
     leftovers: BTreeSet<PathBuf>,
     registry: Registry,
@@ -219,7 +225,7 @@ impl Supervisor {
         );
         let compiler = Compiler {
             loader: Loader::new(&config.cache_dir).map(Arc::new),
-            queue: Queue::new(&config.grants_path),
+            queue: Queue::new(&config.grants_path, published.awaited.subscribe()),
             workers: workers.clone(),
             results,
         };
@@ -236,6 +242,7 @@ impl Supervisor {
             config.grants_path.clone(),
         );
         let supervisor = Self {
+            compiler_pause: compiler.pause(),
             catalog: Catalog::new(
                 compiler,
                 scripts,
@@ -351,6 +358,7 @@ impl Supervisor {
             WatchEvent::Settled(scan) => {
                 self.is_listed = true;
                 self.wake_tools();
+                self.compiler_pause = None;
                 self.publish();
                 self.answer_queries(scan);
                 allocator::release_soon();
@@ -516,6 +524,9 @@ impl Supervisor {
         let keys = declarations::of_all(self.reports().chain(replaced), &self.vocabularies);
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
         let compiling = self.catalog.compiling();
+        self.published
+            .awaited
+            .send_modify(|tools| tools.retain(|tool| compiling.contains(tool)));
         let has_progressed = self.published.compiling.send_replace(compiling.clone()) != compiling;
         self.published.grants.send_if_modified(|published| {
             let has_changed = has_new_keys

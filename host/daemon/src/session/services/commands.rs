@@ -247,6 +247,8 @@ fn scroll(ctx: &mut Context, view: ViewId, position: u64) {
 #[cfg(test)]
 mod tests {
     use apex_replica::model::entry::AttachmentKind;
+    use apex_replica::model::records::{TOOL_STANDING, TOOL_WORDS};
+    use apex_replica::model::tool::{Launch, Standing};
     use apex_replica::protocol::event::Topic;
     use apex_replica::protocol::v2::ErrorCode;
     use apex_replica::protocol::v2::extension::exec::Packet;
@@ -283,5 +285,31 @@ mod tests {
         commands.advance(&mut ctx);
         let answers = ctx.answers(&script);
         assert!(matches!(&answers[..], [Err(error)] if error.code == ErrorCode::Retry));
+    }
+
+    #[test]
+    fn the_tool_host_learns_for_which_tool_a_command_waits() {
+        let mut ctx = Context::for_test();
+        let standing = Standing::Enabled {
+            launch: Launch::NONE,
+            is_new: true,
+        };
+        for (tool, word) in [("lint", "Lint"), ("notes", "Note")] {
+            ctx.append_meta(TOOL_STANDING.at(tool).set(standing).into());
+            ctx.append_meta(TOOL_WORDS.at(tool).set(vec![word]).into());
+            ctx.compiling.push(tool.into());
+        }
+
+        let mut commands = Commands::new(Mailbox::new(|_| true), ConnectionId::new(9));
+        let script = ctx.attach(1, AttachmentKind::Tool);
+        let (window, _) = ctx.state().windows().next().unwrap();
+        let submission = Submission {
+            window,
+            text: "Note".into(),
+            mode: Mode::Execute,
+        };
+        commands.request(&mut ctx, script, CommandRequest::Run(submission));
+        commands.advance(&mut ctx);
+        assert_eq!(*ctx.awaited_tools.borrow(), ["notes".to_owned()].into());
     }
 }

@@ -82,6 +82,7 @@ impl Tools {
 
     /// Records the tools in a session that has no followers yet.
     pub(in crate::session) fn start(&mut self, ctx: &mut Context) {
+        ctx.awaited_tools = self.host.awaited.clone();
         grants::start(ctx, &self.host);
         self.markers.advance(ctx);
     }

@@ -143,6 +143,7 @@ impl Slot {
         self.replace(FileState::Compiling(Arc::clone(&source.package)));
         let sha256 = source.package.sha256.clone();
         let job = Job {
+            name: Arc::clone(&self.name),
             source,
             generation: self.generation,
             len: Stamp::of(&self.path).map_or(0, |it| it.len),

@@ -10,6 +10,7 @@ use crate::testing::TempDir;
 /// Returns a catalog with its loader, its compile queue and the results.
 fn catalog(
     dir: &Path,
+    awaited: &watch::Sender<BTreeSet<String>>,
 ) -> (
     Catalog,
     Arc<Loader>,
@@ -19,7 +20,7 @@ fn catalog(
     let (results, receiver) = mpsc::unbounded_channel();
     let loader = Arc::new(Loader::new(Path::new("/dev/null")).unwrap());
     let grants = dir.join("grants.toml");
-    let queue = Queue::new(&grants);
+    let queue = Queue::new(&grants, awaited.subscribe());
     let compiler = Compiler {
         loader: Ok(Arc::clone(&loader)),
         queue: queue.clone(),
@@ -54,7 +55,7 @@ fn found(path: &Path, bytes: &[u8]) -> Found {
 async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last() {
     let temp = TempDir::new();
     let path = temp.path().join("x.wasm");
-    let (mut catalog, loader, _, mut load_ends) = catalog(temp.path());
+    let (mut catalog, loader, _, mut load_ends) = catalog(temp.path(), &watch::Sender::default());
     // Nothing compiles until both are there.
     let permits = loader.permits();
     let count = u32::try_from(permits.available_permits()).unwrap();
@@ -95,7 +96,7 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
 #[tokio::test]
 async fn granted_tools_compile_first_and_then_small_ones() {
     let temp = TempDir::new();
-    let (mut catalog, loader, queue, _) = catalog(temp.path());
+    let (mut catalog, loader, queue, _) = catalog(temp.path(), &watch::Sender::default());
     let permits = loader.permits();
     permits.forget_permits(usize::MAX);
     for (name, len) in [("large", 200), ("small", 100), ("granted", 300)] {
@@ -109,4 +110,36 @@ async fn granted_tools_compile_first_and_then_small_ones() {
         .map(|job| job.source.path.file_name().unwrap().to_owned())
         .collect();
     assert_eq!(order, ["granted", "small", "large"]);
+}
+
+#[tokio::test]
+async fn the_tools_that_the_user_will_miss_first_compile_first() {
+    let temp = TempDir::new();
+    let awaited = watch::Sender::default();
+    let (mut catalog, loader, queue, _) = catalog(temp.path(), &awaited);
+    loader.permits().forget_permits(usize::MAX);
+
+    let sleeps = "start.commands.Say = ''";
+    let tools = [
+        ("sleeper", sleeps),
+        ("called", sleeps),
+        ("resident", ""),
+        ("picker", "roles.files = {}"),
+        ("sidebar", "roles.tree = {}"),
+        ("colours", "roles.highlight = {}"),
+    ];
+    // Each is larger than the one before, so size alone would keep them in this order.
+    for (len, (name, rows)) in tools.into_iter().enumerate() {
+        let mut tool = found(&temp.path().join(name), &vec![0; len]);
+        tool.contents.as_mut().unwrap().manifest = Ok(format!("{MANIFEST}{rows}"));
+        drop(catalog.found(tool, None));
+    }
+
+    let mut order = vec![queue.pop().unwrap().name.to_string()];
+    awaited.send_replace(["called".to_owned()].into());
+    order.extend(std::iter::from_fn(|| Some(queue.pop()?.name.to_string())));
+    assert_eq!(
+        order.join(" "),
+        "sidebar called colours picker resident sleeper"
+    );
 }

@@ -90,6 +90,13 @@ impl Command {
             Some(it) if ctx.compiling.iter().any(|tool| tool == it.tool) => Awaited::Compiler,
             Some(_) => Awaited::Tool,
         };
+        if awaited == Awaited::Compiler
+            && let Some(tool) = &self.tool
+        {
+            ctx.awaited_tools
+                .send_if_modified(|tools| tools.insert(tool.clone()));
+        }
+
         if std::mem::replace(&mut self.awaited, awaited) != awaited || awaited == Awaited::Compiler
         {
             self.deadline = match awaited {
