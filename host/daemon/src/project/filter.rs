@@ -10,6 +10,7 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
+use std::hash::{DefaultHasher, Hash, Hasher as _};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -36,11 +37,30 @@ pub(super) struct Filter {
 #[derive(Clone, Default)]
 pub(super) struct Rules {
     /// The patterns of `.ignore` files, in rising precedence.
-    search_patterns: Vec<Arc<Gitignore>>,
-    git_patterns: Vec<Arc<Gitignore>>,
+    search_patterns: Vec<Arc<Patterns>>,
+    git_patterns: Vec<Arc<Patterns>>,
     work_tree: Option<Arc<WorkTree>>,
     /// Whether git ignores the directory, and so everything in it that is not tracked.
     is_ignored: bool,
+}
+
+/// What the rules say about an entry, without the index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Membership {
+    Included,
+    Excluded,
+    IfTracked,
+}
+
+/// Differs between two readings of a directory's rules if those have changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Fingerprint(u64);
+
+/// The patterns of one file.
+struct Patterns {
+    matcher: Gitignore,
+    /// The hash of all that the matcher was built from.
+    source_hash: u64,
 }
 
 struct WorkTree {
@@ -73,14 +93,11 @@ impl Filter {
 
     /// Returns whether an entry belongs to the project, given the rules of its parent.
     pub(super) fn includes(&self, rules: &Rules, path: &Path, is_directory: bool) -> bool {
-        let name = path.file_name().unwrap_or_default();
-        if VCS_MARKERS.iter().any(|marker| name == *marker)
-            || verdict(&rules.search_patterns, path, is_directory) == Some(true)
-        {
-            return false;
+        match rules.membership(path, is_directory) {
+            Membership::Included => true,
+            Membership::Excluded => false,
+            Membership::IfTracked => self.is_tracked(rules, path, is_directory),
         }
-        !rules.ignores(path, is_directory)
-            || (rules.work_tree.as_ref()).is_some_and(|it| self.is_tracked(it, path, is_directory))
     }
 
     pub(super) fn take_problems(&self) -> Vec<String> {
@@ -95,7 +112,12 @@ impl Filter {
         });
     }
 
-    fn is_tracked(&self, work_tree: &WorkTree, path: &Path, is_directory: bool) -> bool {
+    /// Returns whether the index that goes with some rules has an entry, or anything inside it.
+    pub(super) fn is_tracked(&self, rules: &Rules, path: &Path, is_directory: bool) -> bool {
+        let Some(work_tree) = &rules.work_tree else {
+            return false;
+        };
+
         let repository = &work_tree.repository;
         let index = work_tree.index.get_or_init(|| {
             let index = repository.read_index(&mut lock(&self.index_budget_len));
@@ -154,7 +176,7 @@ impl Filter {
     }
 
     /// Reads a file of patterns that are relative to `base`.
-    fn patterns(&self, base: &Path, file: &Path, ignores_case: bool) -> Option<Arc<Gitignore>> {
+    fn patterns(&self, base: &Path, file: &Path, ignores_case: bool) -> Option<Arc<Patterns>> {
         let bytes =
             read_bounded(file, CONFIG_LEN_MAX).inspect_err(|error| self.report(file, error));
         let bytes = bytes.ok()??;
@@ -168,7 +190,10 @@ impl Filter {
         let patterns = builder
             .build()
             .inspect_err(|error| self.report(file, error));
-        patterns.ok().map(Arc::new)
+        Some(Arc::new(Patterns {
+            matcher: patterns.ok()?,
+            source_hash: hash((base, ignores_case, bytes)),
+        }))
     }
 }
 
@@ -176,6 +201,30 @@ impl Rules {
     /// Returns the directory with the index that these rules depend on.
     pub(super) fn git_directory(&self) -> Option<&Path> {
         Some(&self.work_tree.as_ref()?.repository.git_directory)
+    }
+
+    pub(super) fn is_work_tree_root(&self, directory: &Path) -> bool {
+        let work_tree = self.work_tree.as_ref();
+        work_tree.is_some_and(|work_tree| work_tree.root == directory)
+    }
+
+    pub(super) fn membership(&self, path: &Path, is_directory: bool) -> Membership {
+        let name = path.file_name().unwrap_or_default();
+        let is_marker = VCS_MARKERS.iter().any(|marker| name == *marker);
+        if is_marker || verdict(&self.search_patterns, path, is_directory) == Some(true) {
+            Membership::Excluded
+        } else if self.ignores(path, is_directory) {
+            Membership::IfTracked
+        } else {
+            Membership::Included
+        }
+    }
+
+    /// Covers the patterns and which repository applies, but not the contents of its index.
+    pub(super) fn fingerprint(&self) -> Fingerprint {
+        let sources = [&self.search_patterns, &self.git_patterns]
+            .map(|files| Vec::from_iter(files.iter().map(|patterns| patterns.source_hash)));
+        Fingerprint(hash((sources, self.git_directory(), self.is_ignored)))
     }
 
     fn leave_repository(&mut self) {
@@ -191,9 +240,15 @@ impl Rules {
 }
 
 /// Returns whether the last pattern that matches a path excludes it, if any matches.
-fn verdict(patterns: &[Arc<Gitignore>], path: &Path, is_directory: bool) -> Option<bool> {
-    let mut matches = (patterns.iter().rev()).map(|it| it.matched(path, is_directory));
+fn verdict(patterns: &[Arc<Patterns>], path: &Path, is_directory: bool) -> Option<bool> {
+    let mut matches = (patterns.iter().rev()).map(|file| file.matcher.matched(path, is_directory));
     matches.find(|it| !it.is_none()).map(|it| it.is_ignore())
+}
+
+fn hash(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
 }
 
 /// Git reads braces literally, but the matcher would expand them.

@@ -1,0 +1,112 @@
+use super::*;
+use crate::project::resolve;
+use crate::storage::disk::testing::TempDir;
+
+/// Only a failing test waits for this long.
+const FLUSH_WAIT_MAX: Duration = Duration::from_secs(60);
+
+struct Project {
+    temp: TempDir,
+    watcher: Watcher,
+}
+
+impl Project {
+    /// Watches the directory `root` of a repository that ignores `*.o` and `out/`.
+    fn new(root: &str, files: &[&str]) -> Self {
+        let temp = TempDir::new();
+        temp.write(".git/info/exclude", "");
+        temp.write(".gitignore", "*.o\nout/\n");
+        for file in files {
+            temp.write(file, "");
+        }
+
+        let mut watcher = Watcher::new(resolve(&temp.join(root)));
+        watcher.scan().unwrap();
+        Self { temp, watcher }
+    }
+
+    /// Replaces a repository's index, as git does, with one of version 4 that has these paths.
+    fn track(&self, repository: &str, paths: &[&str]) {
+        let mut index = b"DIRC\0\0\0\x04\0\0\0".to_vec();
+        index.push(paths.len().try_into().unwrap());
+        let mut previous_len = 0;
+        for path in paths {
+            let len = path.len().try_into().unwrap();
+            index.extend([&[0; 61][..], &[len, previous_len], path.as_bytes(), &[0]].concat());
+            previous_len = len;
+        }
+        index.extend([0; 20]);
+
+        let new = self
+            .temp
+            .write(&format!("{repository}/.git/index.lock"), index);
+        fs::rename(&new, new.with_extension("")).unwrap();
+    }
+
+    /// Returns the changes, and the number of directories that were read to find them.
+    fn scan(&mut self) -> (String, usize) {
+        assert!(watch::flush(FLUSH_WAIT_MAX));
+        self.watcher.read_count = 0;
+        let changes = self.watcher.scan().unwrap();
+
+        let describe = |(path, change): &(PathBuf, Change)| {
+            let name = path.strip_prefix(&self.watcher.root).unwrap();
+            format!("{change:?} {}", name.display())
+        };
+        let changes = Vec::from_iter(changes.iter().map(describe));
+        (changes.join(", "), self.watcher.read_count)
+    }
+}
+
+#[test]
+fn staging_a_file_reads_only_the_root() {
+    let mut project = Project::new(".", &["a/a.c", "a/a.o", "b/b.c", "b/b.o", "out/x"]);
+    project.track(".", &["a/a.c"]);
+    assert_eq!(project.scan(), (String::new(), 1));
+}
+
+#[test]
+fn an_ignored_file_belongs_to_the_project_while_it_is_tracked() {
+    let mut project = Project::new(".", &["a/a.o", "b/b.o", "c/out/d/x", "c/out/d/y"]);
+    project.track(".", &["a/a.o"]);
+    assert_eq!(project.scan(), ("Created a/a.o".into(), 2));
+
+    project.track(".", &["a/a.o", "c/out/d/x"]);
+    assert_eq!(project.scan(), ("Created c/out/d/x".into(), 4));
+
+    project.track(".", &["c/out/d/y"]);
+    let changes = "Deleted a/a.o, Deleted c/out/d/x, Created c/out/d/y";
+    assert_eq!(project.scan(), (changes.into(), 3));
+
+    project.track(".", &[]);
+    assert_eq!(project.scan().0, "Deleted c/out/d/y");
+}
+
+#[test]
+fn the_index_may_be_above_the_root() {
+    let mut project = Project::new("a", &["a/b/b.o"]);
+    project.track(".", &["a/b/b.o"]);
+    assert_eq!(project.scan().0, "Created b/b.o");
+}
+
+#[test]
+fn a_new_nested_repository_has_its_own_rules_and_index() {
+    let mut project = Project::new(".", &["a/b/b.o", "a/b/b.tmp"]);
+    project.temp.write("a/.git/info/exclude", "*.tmp");
+    assert_eq!(project.scan().0, "Deleted a/b/b.tmp, Created a/b/b.o");
+
+    project.track("a", &["b/b.tmp"]);
+    assert_eq!(project.scan(), ("Created a/b/b.tmp".into(), 2));
+}
+
+#[test]
+fn rules_that_have_no_watch_apply_with_the_next_index() {
+    let mut project = Project::new("a", &["a/b/b.c", "a/b/b.o"]);
+    project.temp.write(".git/info/exclude", "*.c");
+    project.track(".", &[]);
+    assert_eq!(project.scan().0, "Deleted b/b.c");
+
+    project.temp.write(".gitignore", "");
+    project.track(".", &[]);
+    assert_eq!(project.scan().0, "Created b/b.o");
+}
