@@ -19,21 +19,26 @@ mod keys;
 mod ledger;
 mod palette;
 mod parent;
+mod polling;
 mod pty;
 mod routes;
 mod screen;
 mod screen_log;
 mod spawn;
 mod terminfo;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{io, thread};
 
-use apex_replica::model::term::{Frame, Term, mode};
+use apex_replica::model::meta::Meta;
+use apex_replica::model::term::{Frame, Term, is_shell, mode};
 use apex_replica::protocol::v2::Run;
 use apex_replica::protocol::v2::extension::terminal::Activity;
+use rustix::process::Pid;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
@@ -45,10 +50,12 @@ pub use self::error::TerminalError;
 pub use self::holder::{HOLDER_NAME, run_holder};
 pub(crate) use self::holders::{Held, Holders};
 pub(crate) use self::jobs::terminate;
+use self::keys::KeyKind;
 pub use self::keys::Keys;
 pub(crate) use self::palette::Palette;
 pub(crate) use self::parent::LOST_STATUS;
 use self::parent::Parent;
+use self::polling::Polling;
 use self::pty::{Program, Read};
 pub(crate) use self::routes::{Route, Routes};
 // Public only for the test that compares the emulator's cells with what the UI paints.
@@ -67,12 +74,6 @@ const FLOOD_FRAME_MS: u64 = 16;
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
 const PAUSE_MS: u64 = 2;
-/// How often the echo mode and jobs are read while someone types. The kernel reports no changes.
-const ECHO_POLL: Duration = Duration::from_millis(25);
-/// Otherwise they are read with each frame, that soon after output begins, and this often after it.
-const SLOW_POLL: Duration = Duration::from_millis(250);
-/// For how long after a key or output. UIs stop predicting after a shorter pause.
-const ECHO_POLL_SPAN: Duration = Duration::from_secs(3);
 /// Bytes that are read before anything else is looked at.
 const READ_LEN_MAX: usize = 64 << 10;
 /// Least bytes that come for one frame of a program that prints on and on.
@@ -112,6 +113,18 @@ pub(crate) struct Shared {
     pub(crate) is_handing_over: Arc<AtomicBool>,
     /// Whether the session is stopping. Otherwise dropped controls mean that a window was closed.
     pub(crate) is_stopping: Arc<AtomicBool>,
+    /// Whether UIs may show keys before their echo, and so must learn at once that it is off.
+    is_predicted: Arc<AtomicBool>,
+}
+
+impl Shared {
+    /// Follows the session's settings.
+    pub(crate) fn update(&self, meta: &Meta) {
+        self.palette.update(meta);
+        let prediction = meta.settings.get("terminal.predict");
+        let is_predicted = prediction.is_some_and(|value| value != "off");
+        self.is_predicted.store(is_predicted, Ordering::Relaxed);
+    }
 }
 
 /// A program that was started in a terminal.
@@ -129,9 +142,10 @@ pub struct Terminal {
     /// None unless a session follows the shell's commands.
     commands: Option<CommandLines>,
     notifications: Throttle,
-    polled_at: Instant,
-    /// When input was last written.
-    entered_at: Instant,
+    polling: Polling,
+    /// The foreground group at the last inspection, if no command can start or end unnoticed for as
+    /// long as it stays there and only text is typed.
+    steady_group: Option<Pid>,
     /// Whether there is something that was not told.
     is_changed: bool,
     /// Where the program is.
@@ -146,8 +160,6 @@ pub struct Terminal {
     burst_len: usize,
     /// When something was read last.
     read_at: Instant,
-    /// When something was last read after a pause of [`SLOW_POLL`].
-    resumed_at: Instant,
     /// When the last frame was told, and the last one with what scrolled off.
     told_at: Instant,
     scrolled_at: Instant,
@@ -240,8 +252,8 @@ impl Terminal {
             foreground: Foreground::new(shown.modes),
             commands: None,
             notifications: Throttle::default(),
-            polled_at: now,
-            entered_at: now,
+            polling: Polling::new(now),
+            steady_group: None,
             directory: None,
             is_changed: false,
             is_flooding: false,
@@ -249,7 +261,6 @@ impl Terminal {
             needs_inspection: false,
             burst_len: 0,
             read_at: long_ago,
-            resumed_at: long_ago,
             told_at: long_ago,
             scrolled_at: long_ago,
         };
@@ -304,7 +315,7 @@ impl Terminal {
         report(TerminalEvent::Frame(self.frame()), oneshot::channel().0).await;
     }
 
-    pub(crate) const fn pid(&self) -> rustix::process::Pid {
+    pub(crate) const fn pid(&self) -> Pid {
         self.program.pid
     }
 
@@ -344,13 +355,13 @@ impl Terminal {
                 }
                 Wake::Readable => self.read(READ_LEN_MAX, false),
                 Wake::Written => {
-                    self.entered_at = Instant::now();
+                    self.polling.note_key(KeyKind::Control, Instant::now());
                     if let Some(commands) = &mut self.commands {
                         commands.on_input(&self.program.keys, &self.screen);
                     }
                 }
                 Wake::EchoPoll => {
-                    self.polled_at = Instant::now();
+                    self.polling.note_poll(Instant::now());
                     self.inspect();
                 }
                 Wake::Exited(code) => return self.finish(code, permit, &report).await,
@@ -404,23 +415,28 @@ impl Terminal {
             code = self.parent.wait(self.program.pid) => Wake::Exited(code),
             () = self.program.keys.flush() => Wake::Written,
             () = self.program.readable() => Wake::Readable,
-            () = sleep_until(poll.unwrap_or(self.polled_at)), if poll.is_some() => Wake::EchoPoll,
+            () = sleep_until(poll.unwrap_or(self.told_at)), if poll.is_some() => Wake::EchoPoll,
         }
     }
 
     fn next_poll(&self) -> Option<Instant> {
-        let last = self.polled_at;
-        let is_settling = self.foreground.is_settling()
-            || self
-                .commands
-                .as_ref()
-                .is_some_and(CommandLines::is_settling);
-        if last < self.entered_at + ECHO_POLL_SPAN || is_settling {
-            Some(last + ECHO_POLL)
-        } else if last < self.resumed_at {
-            Some(self.resumed_at + ECHO_POLL)
-        } else {
-            (last < self.read_at + ECHO_POLL_SPAN).then(|| last.max(self.read_at) + SLOW_POLL)
+        let commands = self.commands.as_ref();
+        let is_settling =
+            self.foreground.is_settling() || commands.is_some_and(CommandLines::is_settling);
+        self.polling.next(is_settling)
+    }
+
+    /// Tells the schedule of polls about the latest keys, and whether they may have had an effect.
+    fn note_keys(&mut self, now: Instant) {
+        if let Some(kind) = self.program.keys.take_kind() {
+            self.polling.note_key(kind, now);
+        }
+
+        let is_steady = !self.shared.is_predicted.load(Ordering::Relaxed)
+            && self.steady_group.is_some()
+            && self.steady_group == self.program.foreground_group();
+        if !is_steady {
+            self.polling.note_unsteady();
         }
     }
 
@@ -428,6 +444,7 @@ impl Terminal {
     fn read(&mut self, most: usize, is_last: bool) {
         let keys = self.keys();
         let mut len = 0;
+        let mut has_newline = false;
         while len < most {
             let Read::Bytes(bytes) = self.program.read(is_last) else {
                 break;
@@ -438,18 +455,26 @@ impl Terminal {
                 Some(commands) => commands.feed(&keys, &mut self.screen, bytes),
                 None => self.screen.feed(bytes),
             }
-            self.needs_inspection |= bytes.contains(&b'\n');
+            has_newline |= bytes.contains(&b'\n');
             self.is_changed = true;
             if !is_last && self.program.is_short() {
                 break;
             }
         }
+
+        self.needs_inspection |= has_newline;
         let now = Instant::now();
+        if len > 0 {
+            self.note_keys(now);
+            if has_newline {
+                self.polling.note_output(now);
+            } else {
+                self.polling.note_output_in_line(now);
+            }
+        }
+
         if now > self.read_at + Duration::from_millis(PAUSE_MS) {
             self.burst_len = 0;
-        }
-        if now > self.read_at + SLOW_POLL {
-            self.resumed_at = now;
         }
         self.burst_len += len;
         self.is_flooding = self.burst_len >= READ_LEN_MAX;
@@ -479,12 +504,19 @@ impl Terminal {
         self.burst_len = 0;
         self.is_changed = true;
         self.read_at = Instant::now();
+        self.note_keys(self.read_at);
+        self.polling.note_output(self.read_at);
         self.answer();
     }
 
-    /// Reports the latest notification once it is due. Polling continues long enough for that.
+    /// Reports the latest notification once it is due.
     fn pass_notification(&mut self) {
-        let admit = || self.notifications.admit(Instant::now());
+        let admit = || {
+            let now = Instant::now();
+            // It may have come with an echo, and polling must continue until it is due.
+            self.polling.note_output(now);
+            self.notifications.admit(now)
+        };
         if let Some(text) = self.screen.take_notification(admit) {
             self.announce(Activity::Notification(text));
         }
@@ -521,9 +553,6 @@ impl Terminal {
     fn is_due(&mut self) -> bool {
         let is_echo = self.program.keys.take_typed();
         self.needs_inspection |= !is_echo;
-        if is_echo {
-            self.entered_at = Instant::now();
-        }
         is_echo || Instant::now() >= self.next_frame()
     }
 
@@ -537,12 +566,15 @@ impl Terminal {
     /// Reads the program's state for the next frame. This is too slow for a frame to wait for.
     fn inspect(&mut self) {
         self.needs_inspection = false;
+        // This comes first, so that a change during the inspection counts as one after it.
+        let group = self.program.foreground_group();
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         self.set_system_mode(mode::JOBS, self.program.has_jobs());
         let foreground = self.program.foreground_name();
         if let Some(commands) = &mut self.commands {
             commands.inspect(&self.program, &self.screen, foreground.as_deref());
         }
+        self.note_steadiness(group, foreground.as_deref());
         if self.foreground.observe(foreground, Instant::now()) {
             self.announce(Activity::Running(self.foreground.name()));
         }
@@ -551,6 +583,24 @@ impl Terminal {
         if directory != self.directory {
             self.directory = directory;
             self.is_changed = true;
+        }
+    }
+
+    /// A command starts at a prompt with Enter, and a job's end changes the foreground group. But a
+    /// command that runs in a shell's own group, such as `read -n 1`, can end at any key.
+    fn note_steadiness(&mut self, group: Option<Pid>, job_name: Option<&str>) {
+        let commands = self.commands.as_ref();
+        let is_at_prompt = commands.is_some_and(CommandLines::is_at_prompt);
+        let is_in_job = job_name.is_some_and(|name| !is_shell(name));
+        let steady_group = if is_at_prompt || is_in_job {
+            group
+        } else {
+            None
+        };
+
+        if steady_group != self.steady_group {
+            self.steady_group = steady_group;
+            self.polling.note_unsteady();
         }
     }
 

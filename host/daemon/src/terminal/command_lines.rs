@@ -109,6 +109,11 @@ impl CommandLines {
         self.is_settling
     }
 
+    /// Returns whether a shell is known to wait for a command.
+    pub(super) const fn is_at_prompt(&self) -> bool {
+        self.shell.is_some() && self.running.is_none()
+    }
+
     /// Looks at the input so far, whose echo the screen must not have yet.
     pub(super) fn on_input(&mut self, keys: &Keys, screen: &Screen) {
         let typing = keys.take_typing();

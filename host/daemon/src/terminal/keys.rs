@@ -27,8 +27,30 @@ pub struct Keys {
     ledger: Mutex<Ledger>,
     is_typed: AtomicBool,
     typing: Mutex<Typing>,
+    /// The weightiest kind of key since the last look at it.
+    kind: Mutex<Option<KeyKind>>,
     /// Signalled when input is queued or a line is entered.
     changed: Notify,
+}
+
+/// What some input is likely to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum KeyKind {
+    /// Text, Backspace, or an escape sequence such as an arrow's.
+    Editing,
+    /// It has another control character, such as Enter or Ctrl-C, and may start or end a command.
+    Control,
+}
+
+impl KeyKind {
+    fn of(bytes: &[u8]) -> Self {
+        let edits = |byte: &u8| matches!(byte, b'\x08' | b'\x1b' | b' '..);
+        if bytes.iter().all(edits) {
+            Self::Editing
+        } else {
+            Self::Control
+        }
+    }
 }
 
 /// The input since the last look at it.
@@ -54,6 +76,7 @@ impl Keys {
             ledger: Mutex::new(Ledger::open(ledger)?),
             is_typed: AtomicBool::new(false),
             typing: Mutex::default(),
+            kind: Mutex::default(),
             changed: Notify::new(),
         })
     }
@@ -98,8 +121,16 @@ impl Keys {
     }
 
     fn note(&self, bytes: &[u8]) {
+        if bytes.is_empty() {
+            return;
+        }
+
+        let mut kind = lock(&self.kind);
+        *kind = (*kind).max(Some(KeyKind::of(bytes)));
+        drop(kind);
+
         let mut typing = lock(&self.typing);
-        typing.has_keys |= !bytes.is_empty();
+        typing.has_keys = true;
         if typing.entered.is_none() && memchr::memchr2(b'\r', b'\n', bytes).is_some() {
             typing.entered = Some(Entered {
                 at: Instant::now(),
@@ -117,6 +148,10 @@ impl Keys {
 
     pub(super) fn take_typing(&self) -> Typing {
         std::mem::take(&mut lock(&self.typing))
+    }
+
+    pub(super) fn take_kind(&self) -> Option<KeyKind> {
+        lock(&self.kind).take()
     }
 
     /// Returns whether something was typed since the last call.
@@ -164,6 +199,21 @@ impl Keys {
             Ok(len) => len,
             Err(Errno::AGAIN | Errno::INTR) => 0,
             Err(_) => bytes.len(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_text_and_the_keys_that_move_in_it_count_as_editing() {
+        for keys in ["a", "é", " ", "\x7f", "\x08", "\x1b[D"] {
+            assert_eq!(KeyKind::of(keys.as_bytes()), KeyKind::Editing, "{keys:?}");
+        }
+        for keys in ["\r", "ls\n", "\t", "\x03", "\x04", "\x1a", "\x1b\r"] {
+            assert_eq!(KeyKind::of(keys.as_bytes()), KeyKind::Control, "{keys:?}");
         }
     }
 }

@@ -90,14 +90,17 @@ impl Program {
     }
 
     pub(super) fn foreground_job(&self) -> Option<Pid> {
-        tcgetpgrp(&self.keys.master)
-            .ok()
-            .filter(|group| *group != self.pid)
+        self.foreground_group().filter(|group| *group != self.pid)
+    }
+
+    /// Returns the process group that has the terminal, which may be the first process's.
+    pub(super) fn foreground_group(&self) -> Option<Pid> {
+        tcgetpgrp(&self.keys.master).ok()
     }
 
     /// The shell need not be the first process, because one shell can start another.
     pub(super) fn waiting_shell(&self) -> Option<WaitingShell> {
-        let pid = tcgetpgrp(&self.keys.master).ok()?;
+        let pid = self.foreground_group()?;
         if !jobs::is_waiting_shell(self.pid, pid) {
             return None;
         }

@@ -386,7 +386,7 @@ impl Terminals {
         let directory = ctx.state().term(term).map(|shown| shown.cwd.clone());
         let observer = self.mailbox.map(move |event| Event::Shell(term, event));
         terminal.follow_commands(observer, directory.unwrap_or_default());
-        self.shared.palette.update(ctx.state().meta());
+        self.shared.update(ctx.state().meta());
         let (controls, receiver) = mpsc::unbounded_channel();
         let handle = Handle {
             keys: terminal.keys(),
@@ -522,7 +522,7 @@ impl Terminals {
         if ctx.state().terms().next().is_none() {
             return;
         }
-        self.shared.palette.update(ctx.state().meta());
+        self.shared.update(ctx.state().meta());
         self.owned.advance(ctx);
         let windowless = terminals::unseen_terms(ctx.authority.node());
         self.open.retain(|term, handle| {
