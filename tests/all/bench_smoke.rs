@@ -9,7 +9,7 @@ use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
     edit, entries, followers, history, idle, journal, link, open, recovery, run, selections,
-    terminals, typists, vim,
+    session, terminals, typists, vim,
 };
 use apex_tests::harness::deadlines::{Deadline, with_real};
 
@@ -68,6 +68,30 @@ fn the_keys_bench_sees_each_letter_painted() {
     for what in ["cat, raw", "3 windows", "70 open files", "a file of 0 MB"] {
         assert!(table.contains(what), "{table}");
     }
+}
+
+const TINY_SESSION: session::Amount = session::Amount {
+    rounds: 1,
+    statement_count: 1,
+    line_count: 3,
+    replaced_count: 3,
+    checkout_count: 1,
+    second: Duration::ZERO,
+    quiet: Duration::from_millis(10),
+};
+
+#[test]
+fn the_session_bench_commits_and_replaces_as_git_and_sed_do() {
+    let table = session::run(20, TINY_SESSION).unwrap().to_string();
+    for what in ["committing", "10x the lines", "tmux", "in 3 files", "sed"] {
+        assert!(table.contains(what), "{table}");
+    }
+}
+
+#[test]
+fn the_session_bench_sees_the_open_file_follow_each_checkout() {
+    let table = session::run_checkouts(20, TINY_SESSION).unwrap();
+    assert!(table.to_string().contains("10 checkouts"), "{table}");
 }
 
 #[test]
@@ -213,7 +237,7 @@ fn an_unknown_bench_is_told_with_those_that_are() {
                  highlight, colours, lsp, terminals, tools, entries, beside, languages, journal, \
                  history, timeline, followers, attach, open, files, global, reload, link, find, \
                  diff, compare, status, tree, idle, memory, large, scripts, filter, running, \
-                 recovery";
+                 recovery, session";
     assert!(error.ends_with(known), "{error}");
 }
 

@@ -87,6 +87,8 @@ pub mod changes;
 
 pub mod costs;
 
+pub mod session;
+
 pub mod scripts;
 
 pub mod running;
@@ -105,7 +107,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 40] = [
+pub const NAMES: [&str; 41] = [
     "edit",
     "scale",
     "snapshot",
@@ -146,6 +148,7 @@ pub const NAMES: [&str; 40] = [
     "filter",
     "running",
     "recovery",
+    "session",
 ];
 
 /// Runs a bench and writes its table.
@@ -156,6 +159,9 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
     if apex_core_bench::NAMES.contains(&name) {
         return Ok(apex_core_bench::run(name, out)?);
     }
+
+    // Who closed the output wants no table.
+    let mut show = |table: table::Table| drop(writeln!(out, "{table}"));
     let table = match name {
         "keys" => {
             let long = [1_000_000, 1_000_000_000].map(|len| (keys::Place::Long(len), 2));
@@ -220,12 +226,12 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "memory" => memory::run()?,
         "large" => large::run(100_000_000)?,
         "recovery" => recovery::run(10_000_000)?,
+        "session" => return session::run_all(show),
         _ => {
             let words = format!("there is no bench `{name}`; there are {}", NAMES.join(", "));
             return Err(BenchError::Wrong(words));
         }
     };
-    // Who closed the output wants no table.
-    writeln!(out, "{table}").ok();
+    show(table);
     Ok(())
 }

@@ -57,6 +57,9 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         if names.is_empty() || names.iter().any(|name| name == "changes") {
             toolchain::require("cc valgrind vim")?;
         }
+        if names.is_empty() || names.iter().any(|name| name == "session") {
+            toolchain::require("git sed tmux")?;
+        }
         if names.is_empty() || names.iter().any(|name| name == "lsp") {
             toolchain::require_servers("rust-analyzer")?;
         }

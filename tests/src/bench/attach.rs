@@ -83,7 +83,7 @@ impl Tmux<'_> {
         pid.parse().map_err(|_| lost("the process of tmux"))
     }
 
-    fn attach(&self) -> CommandBuilder {
+    pub(super) fn attach(&self) -> CommandBuilder {
         let mut command = CommandBuilder::new("tmux");
         command.args(Self::ARGUMENTS);
         command.arg("attach");

@@ -103,12 +103,17 @@ pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
 
 /// Like [`cpu_ms`], with the children that the process has waited for.
 pub(super) fn family_cpu_ms(pid: u32) -> Result<f64, BenchError> {
-    Ok(cpu_ms(pid)? + user_and_system_ms(pid, 13)?)
+    Ok(cpu_ms(pid)? + reaped_cpu_ms(pid)?)
+}
+
+/// Like [`cpu_ms`], for only those children.
+pub(super) fn reaped_cpu_ms(pid: u32) -> Result<f64, BenchError> {
+    user_and_system_ms(pid, 13)
 }
 
 /// Like [`cpu_ms`], for all the children that this process has waited for.
 pub(super) fn children_cpu_ms() -> Result<f64, BenchError> {
-    user_and_system_ms(std::process::id(), 13)
+    reaped_cpu_ms(std::process::id())
 }
 
 /// Adds two neighbouring times in a process's `stat`. The index counts from after its name.
@@ -139,7 +144,8 @@ pub(super) fn wait_idle(pids: &[u32], quiet: Duration) -> Result<(), BenchError>
     Ok(())
 }
 
-fn is_busy(pid: u32) -> Result<bool, BenchError> {
+/// Returns whether a thread of a process runs, or waits for a processor or a disk.
+pub(super) fn is_busy(pid: u32) -> Result<bool, BenchError> {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).map_err(|_| unreadable(pid))?;
     // A thread may exit meanwhile.
     let mut states = threads.filter_map(|it| read(it.ok()?.path().join("stat")).ok());
