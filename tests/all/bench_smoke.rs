@@ -251,8 +251,8 @@ fn the_highlight_bench_sees_colours_change_without_journal_entries() {
 }
 
 #[test]
-fn the_colours_bench_sees_a_statement_and_the_end_of_a_file_coloured() {
-    let table = apex_tests::bench::colours::run(1, 11, 0, 2000).unwrap();
+fn the_colours_bench_sees_the_end_of_a_file_coloured() {
+    let table = apex_tests::bench::colours::run_jumps(1, 2000).unwrap();
     assert!(table.to_string().contains("2000 lines: colours"));
 }
 

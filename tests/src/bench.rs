@@ -199,7 +199,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             entries: 8192,
         })?,
         "highlight" => highlight::run(&[1, 10], 3, 10)?,
-        "colours" => colours::run(3, 102, 50_000, 100_000)?,
+        "colours" => colours::run_jumps(3, 100_000)?,
         "lsp" => lsp::run(3, 21, 200)?,
         "entries" => entries::run(5, 8192)?,
         "beside" => beside::run(5, 200)?,

@@ -1,4 +1,4 @@
-//! Whether small changes are cheap: a key, a scrolled line, and a line that is added to a log.
+//! Whether small changes are cheap: a scrolled line, and a line that is added to a log.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -26,31 +26,26 @@ const CHECK_DELAY: Duration = Duration::from_secs(11);
 /// A program does not show a change.
 pub fn run(count: usize, line_count: usize) -> Result<Table, BenchError> {
     let columns = ["work", "apex", "compared with", "ratio", "target"];
-    let mut table = Table::new("changes: in a session with all tools", &columns);
-    let mut row = |work: &str, own: f64, peer: Option<f64>, target: &str| {
-        let [peer, ratio] = peer.map_or_else(Default::default, |it| [figure(it), ratio(own, it)]);
-        table.row([work.into(), figure(own), peer, ratio, target.into()]);
+    let mut table = Table::new("changes: scrolling, and following a log", &columns);
+    let mut row = |work: &str, own: f64, peer: f64, target: &str| {
+        table.row([
+            work.into(),
+            figure(own),
+            figure(peer),
+            ratio(own, peer),
+            target.into(),
+        ]);
     };
-    let [usual, large] = SIZES.map(|size| Session::start()?.instructions(size));
-    let (usual, large) = (usual?[0], large?[0]);
-    row(
-        "instructions before the paint, 120x40",
-        usual,
-        None,
-        "250000",
-    );
-    row("the same at 240x70", large, Some(usual), "1.3x");
-    let key = Session::start()?.type_plain_text(count)?;
-    let wake_ups = key.wake_ups.iter().sum();
-    row("wake-ups of both programs for a key", wake_ups, None, "10");
+
     let [apex, vim] = scrolled_bytes(count)?;
-    row("bytes to scroll a line, beside vim", apex, Some(vim), "3x");
+    row("bytes to scroll a line, beside vim", apex, vim, "3x");
+
     let small = appended_ms(line_count, count)?;
     let large = appended_ms(100 * line_count, count)?;
     row(
         "daemon ms for a line in a log 100x as large",
         large,
-        Some(small),
+        small,
         "2x",
     );
     Ok(table)

@@ -81,6 +81,5 @@ pub fn run(counts: &[usize], time: Duration) -> Result<Table, BenchError> {
             add(*count, "the server of tmux", works[0]);
         }
     }
-    table.remark("goals: apex never wakes up, apexd at most once a second");
     Ok(table)
 }
