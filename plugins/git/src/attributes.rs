@@ -80,6 +80,12 @@ impl Attributes {
         }
     }
 
+    /// Returns whether git stores a text as it is, also after edits that add no carriage return.
+    pub fn converts_nothing_in(&self, text: &str) -> bool {
+        let keeps_endings = self.normalize == Normalize::Never || !text.contains('\r');
+        keeps_endings && !self.has_ident && self.encoding.is_none() && self.filter.is_none()
+    }
+
     /// Returns a text as git would store it if there were no filter.
     pub fn clean<'a>(&self, text: &'a str, staged: &str) -> Cow<'a, str> {
         let has_crlf = |text: &str| text.contains('\r') && text.contains("\r\n");

@@ -2,13 +2,15 @@
 //!
 //! A file's staged version is fetched when the file is shown or saved, and when apex reports a
 //! change to its repository. A clean filter is a program, so it does not run at every pause in
-//! typing, but after a delay.
+//! typing, but after a delay. Typing within a [`ChangedLine`] causes no work, because apex moves
+//! the marks with the text.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use apex_sdk::drawing::Options;
 use apex_sdk::identity::is_role_taken;
+use apex_sdk::types::Edited;
 use apex_sdk::{
     BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, decorations, log, repository,
     session, timers, viewports,
@@ -18,6 +20,7 @@ use crate::blame::Annotations;
 use crate::file::{self, File};
 use crate::index::{self, Baseline};
 use crate::tasks::Task;
+use crate::text::changed_line::ChangedLine;
 use crate::text::comparison::Comparison;
 
 use crate::{conflict, paint};
@@ -67,6 +70,10 @@ struct Shown {
     is_painted: bool,
     /// The buffer's length when it was last painted.
     length: u64,
+    /// The position at which the last edit ended.
+    typed_at: Option<usize>,
+    /// The line there and the version that it is from, while the painted marks are still right.
+    typed_line: Option<(ChangedLine, u64)>,
     /// Whether each of [`LAYERS`] has items.
     has_layer: [bool; LAYERS.len()],
     /// Whether any ever had.
@@ -161,15 +168,7 @@ impl Marks {
             }
             Event::Named(named) => self.refresh(named.buffer),
             Event::Saved(saved) => self.refresh(saved.buffer),
-            Event::Edited(edit) if self.shown.contains_key(&edit.buffer) => {
-                self.edited.insert(edit.buffer);
-                // Output that streams into another window must not postpone the marks for ever.
-                if self.edited.len() == 1 {
-                    let extra_ms = self.shown[&edit.buffer].length / CHARS_PER_DELAY_MS;
-                    let delay_ms = PAINT_DELAY_MAX_MS.min(PAINT_DELAY_MS + extra_ms);
-                    timers::set(delay_ms, PAINT_TIMER)?;
-                }
-            }
+            Event::Edited(edit) => self.edit(edit)?,
             Event::Timer(PAINT_TIMER) => {
                 for buffer in std::mem::take(&mut self.edited) {
                     self.repaint(buffer);
@@ -215,6 +214,25 @@ impl Marks {
             }
         }
         result
+    }
+
+    fn edit(&mut self, edit: &Edited) -> Result {
+        let Some(shown) = self.shown.get_mut(&edit.buffer) else {
+            return Ok(());
+        };
+        shown.follow_typing(edit);
+        if shown.typed_line.is_some() {
+            return Ok(());
+        }
+
+        self.edited.insert(edit.buffer);
+        // Output that streams into another window must not postpone the marks for ever.
+        if self.edited.len() == 1 {
+            let extra_ms = shown.length / CHARS_PER_DELAY_MS;
+            let delay_ms = PAINT_DELAY_MAX_MS.min(PAINT_DELAY_MS + extra_ms);
+            timers::set(delay_ms, PAINT_TIMER)?;
+        }
+        Ok(())
     }
 
     fn refresh(&mut self, buffer: BufferId) {
@@ -280,7 +298,33 @@ impl Shown {
         self.baseline = baseline;
     }
 
+    /// Updates `typed_line`, or discards it if the edit may change the marks.
+    fn follow_typing(&mut self, edit: &Edited) {
+        let first = edit.splices.first();
+        self.typed_at = first.map(|splice| splice.at.range().start + splice.text.chars().count());
+
+        if let Some((line, version)) = self.typed_line.take()
+            && version == edit.before
+            && let Some(baseline) = &self.baseline
+            && let Some(line) = line.edited(&edit.splices, baseline.staged.lines())
+        {
+            self.typed_line = Some((line, edit.after));
+        }
+    }
+
+    /// Returns the line of the last edit, if typing in it can leave every layer as it is.
+    fn find_typed_line(&self, text: &str, extras: &Extras) -> Option<ChangedLine> {
+        let position = self.typed_at?;
+        let staged = &self.baseline.as_ref()?.staged;
+        let has_extras = extras.has_inline_diff || extras.blame.is_some();
+        if has_extras || !staged.entry.attributes.converts_nothing_in(text) {
+            return None;
+        }
+        ChangedLine::at(text, position, staged.lines())
+    }
+
     fn paint(&mut self, id: BufferId, extras: &Extras) -> Result {
+        self.typed_line = None;
         let buffer = session::buffer(id)?;
         self.length = buffer.length;
         if self
@@ -292,35 +336,44 @@ impl Shown {
             self.fetch_within(RETRY_DELAY_MS);
             return Ok(());
         }
-        let layers = self.layers(&buffer, extras).unwrap_or_default();
-        self.show(id, buffer.version, layers)?;
+
+        // A file that is too large to read has no decorations.
+        let text = match buffer.is_file() {
+            true => file::read(&buffer).ok(),
+            false => None,
+        };
+        let Some(text) = text else {
+            return self.show(id, buffer.version, Default::default());
+        };
+
+        self.show(id, buffer.version, self.layers(&buffer, &text, extras))?;
         self.was_marked |= self.has_layer.contains(&true);
+        let line = self.find_typed_line(&text, extras);
+        self.typed_line = line.map(|line| (line, buffer.version));
         Ok(())
     }
 
-    /// Returns the contents of [`LAYERS`], unless the buffer is too large to have any.
-    fn layers(&self, buffer: &BufferInfo, extras: &Extras) -> Option<[Layer; LAYERS.len()]> {
-        let [mut signs, mut inline, mut conflicts, mut blame] = Default::default();
-        if buffer.is_file() {
-            let text = file::read(buffer).ok()?;
-            conflicts = paint::conflicts(&conflict::find(&text));
-            if let Some(baseline) = &self.baseline
-                && let Ok(texts) = baseline.texts(buffer, &text)
-            {
-                let comparison = Comparison::new(&texts);
-                signs = paint::signs(&comparison, &baseline.staged_hunks);
-                if extras.has_inline_diff {
-                    inline = paint::inline_diff(&comparison);
-                }
-            }
-            if let Some(annotations) = &extras.blame {
-                blame = paint::blame(&text, &annotations.labels(&text));
+    /// Returns the contents of [`LAYERS`].
+    fn layers(&self, buffer: &BufferInfo, text: &str, extras: &Extras) -> [Layer; LAYERS.len()] {
+        let [mut signs, mut inline, mut blame] = Default::default();
+        if let Some(baseline) = &self.baseline
+            && let Ok(texts) = baseline.texts(buffer, text)
+        {
+            let comparison = Comparison::new(&texts);
+            signs = paint::signs(&comparison, &baseline.staged_hunks);
+            if extras.has_inline_diff {
+                inline = paint::inline_diff(&comparison);
             }
         }
+        if let Some(annotations) = &extras.blame {
+            blame = paint::blame(text, &annotations.labels(text));
+        }
+
         if self.is_displaced {
-            return Some([Layer::default(), inline, Layer::default(), blame]);
+            return [Layer::default(), inline, Layer::default(), blame];
         }
-        Some([signs, inline, conflicts, blame])
+        let conflicts = paint::conflicts(&conflict::find(text));
+        [signs, inline, conflicts, blame]
     }
 
     fn show(&mut self, buffer: BufferId, version: u64, layers: [Layer; LAYERS.len()]) -> Result {

@@ -9,3 +9,5 @@ pub mod alignment;
 pub mod lines;
 
 pub mod comparison;
+
+pub mod changed_line;

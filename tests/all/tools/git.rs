@@ -97,6 +97,20 @@ fn marks_hunks_and_blame_survive_every_disruption() {
 }
 
 #[test]
+fn the_mark_of_a_changed_line_follows_typing_until_the_line_is_restored() {
+    let mut editor = open_trusted("a.txt", "alpha\nbeta\n", "alpha\nbeta\n");
+    editor.ui.keys("\x1b[F1");
+    wait_sign(&editor, "alpha1", Some('~'));
+
+    editor.ui.keys("23");
+    wait_sign(&editor, "alpha123", Some('~'));
+    wait_sign(&editor, "beta", None);
+
+    editor.ui.keys("\x7f\x7f\x7f");
+    wait_sign(&editor, "alpha", None);
+}
+
+#[test]
 fn scripts_get_a_patch_that_git_accepts_whatever_the_name_and_line_endings() {
     let old = format!("\u{feff}a\r\n{}z", "é\r\n".repeat(9));
     let new = old.replace('a', "A\r\nB").replace('z', "y\r\n");
