@@ -16,22 +16,69 @@ pub const COUNT_MAX: usize = 10_000;
 /// How far back the start of a line is looked for.
 const INDENT_COUNT_MAX: usize = 256;
 
-const BRACKETS: [[&str; 2]; 3] = [["{", "}"], ["[", "]"], ["(", ")"]];
 /// Kinds of node that fold without brackets. The grammars that share a name agree on its meaning.
-const BLOCKS: &str = "block_comment comment string raw_string_literal string_literal \
-    template_string heredoc_redirect do_group case_statement case_item \
-    preproc_if preproc_ifdef preproc_elif preproc_else \
-    expression_case type_case communication_case default_case switch_case switch_default \
-    switch_block_statement_group jsx_element jsx_self_closing_element \
-    element script_element style_element template_element \
-    table table_array_element block_mapping_pair block_sequence_item \
-    fenced_code_block list_item block_quote pipe_table html_block minus_metadata plus_metadata";
+const BLOCKS: &[&str] = &[
+    "block_comment",
+    "comment",
+    "string",
+    "raw_string_literal",
+    "string_literal",
+    "template_string",
+    "heredoc_redirect",
+    "do_group",
+    "case_statement",
+    "case_item",
+    "preproc_if",
+    "preproc_ifdef",
+    "preproc_elif",
+    "preproc_else",
+    "expression_case",
+    "type_case",
+    "communication_case",
+    "default_case",
+    "switch_case",
+    "switch_default",
+    "switch_block_statement_group",
+    "jsx_element",
+    "jsx_self_closing_element",
+    "element",
+    "script_element",
+    "style_element",
+    "template_element",
+    "table",
+    "table_array_element",
+    "block_mapping_pair",
+    "block_sequence_item",
+    "fenced_code_block",
+    "list_item",
+    "block_quote",
+    "pipe_table",
+    "html_block",
+    "minus_metadata",
+    "plus_metadata",
+];
+const BASH_BLOCKS: &[&str] = &["if_statement", "elif_clause", "else_clause"];
 /// Children that end the fold of such a node.
-const BLOCK_ENDS: &str = "done esac fi #endif elif_clause else_clause preproc_elif preproc_else \
-    jsx_closing_element end_tag";
-const COMMENTS: &str = "comment line_comment";
-const IMPORTS: &str = "use_declaration import_statement import_from_statement import_declaration \
-    preproc_include";
+const BLOCK_ENDS: &[&str] = &[
+    "done",
+    "esac",
+    "fi",
+    "#endif",
+    "elif_clause",
+    "else_clause",
+    "preproc_elif",
+    "preproc_else",
+    "jsx_closing_element",
+    "end_tag",
+];
+const COMMENTS: &[&str] = &["comment", "line_comment"];
+const IMPORTS: &[&str] = &[
+    "use_declaration",
+    "import_statement",
+    "import_from_statement",
+    "import_declaration",
+    "preproc_include",
+];
 
 /// Returns whole lines, as ranges of code points in order.
 pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
@@ -76,9 +123,10 @@ impl Finder<'_> {
     fn brackets(&mut self, children: &[Node]) {
         let mut open = Vec::new();
         for child in children.iter().filter(|child| !child.is_named()) {
-            if BRACKETS.iter().any(|[opener, _]| child.kind() == *opener) {
+            let kind = child.kind();
+            if matches!(kind, "{" | "[" | "(") {
                 open.push(child.start_position().row);
-            } else if BRACKETS.iter().any(|[_, closer]| child.kind() == *closer)
+            } else if matches!(kind, "}" | "]" | ")")
                 && let Some(first) = open.pop()
                 && !child.is_missing()
             {
@@ -89,8 +137,8 @@ impl Finder<'_> {
 
     fn block(&mut self, node: Node, children: &[Node]) {
         let (first, language) = (node.start_position().row, self.parsed.language.name());
-        let is_block = is_among(&node, BLOCKS)
-            || language == "bash" && is_among(&node, "if_statement elif_clause else_clause");
+        let is_block =
+            is_among(&node, BLOCKS) || language == "bash" && is_among(&node, BASH_BLOCKS);
         if is_block {
             match children.iter().find(|child| is_among(child, BLOCK_ENDS)) {
                 Some(end) => self.add_until(first, *end),
@@ -217,9 +265,8 @@ impl Finder<'_> {
     }
 }
 
-fn is_among(node: &Node, kinds: &str) -> bool {
-    let kind = node.kind();
-    kinds.split(' ').any(|other| other == kind)
+fn is_among(node: &Node, kinds: &[&str]) -> bool {
+    kinds.contains(&node.kind())
 }
 
 fn heading(node: &Node) -> Option<(usize, u8)> {
