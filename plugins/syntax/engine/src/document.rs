@@ -31,6 +31,10 @@ const WORD_COUNT_MAX: usize = 32;
 enum State {
     NeedsFullParse,
     Edited,
+    /// Edited, and an exact tree is wanted. An incremental parse is tried first.
+    Settling,
+    /// The same, but the text probably has errors, so an incremental parse would be in vain.
+    SettlingWithErrors,
     /// An incremental parse found errors. Recovery from them depends on the order of the edits.
     Approximate,
     Exact,
@@ -48,6 +52,10 @@ pub struct Document {
     changed: Option<Range<usize>>,
     /// Whether every edit since the last parse has only lengthened a word that is not a keyword.
     has_only_longer_words: bool,
+    /// Whether the unfinished parse has already taken a step.
+    is_resuming: bool,
+    /// Whether the last incremental parse took several steps.
+    is_slow: bool,
     /// The same text, of which only the visible parts are parsed.
     excerpt: Option<Box<Self>>,
 }
@@ -81,6 +89,8 @@ impl Document {
             tree: None,
             changed: None,
             has_only_longer_words: false,
+            is_resuming: false,
+            is_slow: false,
             embedded: Trees::default(),
             state: State::NeedsFullParse,
         }
@@ -101,6 +111,7 @@ impl Document {
         let is_merged = edit.splices.len() > SPLICE_COUNT_MAX;
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
+            self.is_resuming = false;
             let splice = match is_merged {
                 // The first call has the text before all splices.
                 true if merged.is_some() => return,
@@ -160,30 +171,63 @@ impl Document {
         self.excerpt.is_some()
     }
 
-    /// Requests a full parse if its result could differ from the tree. Returns whether it did.
+    /// Internal: returns whether the last incremental parse reused too little to keep up with
+    /// typing. That depends on the grammar and on the errors in the text, besides its length.
+    #[doc(hidden)]
+    pub fn is_slow_to_parse(&self) -> bool {
+        self.is_slow
+    }
+
+    /// Has [`Self::step`] go on until the tree equals that of a full parse, unless an edit comes
+    /// first. Returns whether the tree may change.
     pub fn request_exact_tree(&mut self) -> bool {
-        self.excerpt = None;
-        self.has_only_longer_words &= self.state != State::Edited;
-        let is_approximate = self.state == State::Approximate;
-        if is_approximate {
-            self.state = State::NeedsFullParse;
+        let excerpt = self.excerpt.take();
+        match self.state {
+            State::Edited => {
+                let tree = excerpt.and_then(|excerpt| excerpt.tree);
+                if tree.is_some_and(|tree| tree.root_node().has_error()) {
+                    self.parser.reset();
+                    self.state = State::SettlingWithErrors;
+                } else {
+                    self.state = State::Settling;
+                }
+                // Parsing these incrementally could find errors too.
+                self.embedded = Trees::default();
+                true
+            }
+            State::Approximate => {
+                self.state = State::NeedsFullParse;
+                self.embedded.discard_approximate();
+                true
+            }
+            State::NeedsFullParse | State::Settling | State::SettlingWithErrors | State::Exact => {
+                self.embedded.discard_approximate()
+            }
         }
-        self.embedded.discard_approximate() || is_approximate
     }
 
     /// Does some parsing, and returns whether the tree is up to date.
     pub fn step(&mut self) -> bool {
         let old = match self.state {
             State::Approximate | State::Exact => return true,
-            State::Edited => self.tree.as_ref(),
-            State::NeedsFullParse => None,
+            State::Edited | State::Settling => self.tree.as_ref(),
+            State::NeedsFullParse | State::SettlingWithErrors => None,
         };
         let Some(tree) = parse_step(&mut self.parser, self.mirror.text(), old) else {
+            self.is_resuming = true;
             return false;
         };
+
+        let took_several_steps = std::mem::take(&mut self.is_resuming);
+        if old.is_some() {
+            self.is_slow = took_several_steps;
+        }
+
         let is_exact = old.is_none() || !tree.root_node().has_error();
         self.state = if is_exact {
             State::Exact
+        } else if self.state == State::Settling {
+            State::NeedsFullParse
         } else {
             State::Approximate
         };
@@ -195,7 +239,7 @@ impl Document {
         });
         self.tree = Some(tree);
         self.has_only_longer_words = true;
-        true
+        self.is_up_to_date()
     }
 
     /// Returns the lines whose colours have probably changed since the last call, in code points.
@@ -219,6 +263,18 @@ impl Document {
         last_parsed.state == State::Edited && last_parsed.has_only_longer_words
     }
 
+    /// Internal: ends the wait of [`Self::can_wait_for_pause`].
+    #[doc(hidden)]
+    pub fn stop_waiting(&mut self) {
+        if !self.can_wait_for_pause() {
+            return;
+        }
+        match &mut self.excerpt {
+            Some(excerpt) => excerpt.has_only_longer_words = false,
+            None => self.has_only_longer_words = false,
+        }
+    }
+
     /// Returns whether [`Self::step`] has nothing to do.
     pub fn is_up_to_date(&self) -> bool {
         matches!(self.state, State::Approximate | State::Exact)
@@ -226,7 +282,10 @@ impl Document {
 
     /// Returns the tree if it matches the text.
     pub fn parsed(&self) -> Option<Parsed<'_>> {
-        let tree = self.tree.as_ref().filter(|_| self.state != State::Edited)?;
+        let tree = match self.state {
+            State::Edited | State::Settling | State::SettlingWithErrors => return None,
+            State::NeedsFullParse | State::Approximate | State::Exact => self.tree.as_ref()?,
+        };
         Some(Parsed {
             language: self.language,
             text: self.mirror.text(),

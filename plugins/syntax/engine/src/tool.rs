@@ -1,9 +1,14 @@
 //! Keeps the visible text coloured, and its buffers foldable.
 //!
-//! An edit repaints only the changed lines in the viewports. A pause or a scroll paints them all,
-//! and a margin around them, so that text usually has its colours before it scrolls into view.
-//! Foldable ranges cover the whole buffer, and are found only after a longer pause. Until then apex
-//! moves them through edits.
+//! Work is done at three times, so that typing costs the same in a text of any length:
+//!
+//! 1. An edit repaints only the changed lines in the viewports.
+//! 2. A short pause does that for the letters that only lengthened a word.
+//! 3. A rest ends a burst of edits, and does all that takes time in the length of the text. It
+//!    makes the tree exact and finds the foldable ranges, which apex has moved through the edits.
+//!
+//! A rest or a scroll also paints a margin around the viewports, so that text usually has its
+//! colours before it scrolls into view.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -37,12 +42,13 @@ const SERVICE_WAIT: Duration = Duration::from_secs(1);
 const CONTINUE_TIMER: u64 = 0;
 const PAUSE_TIMER: u64 = 1;
 const PAUSE_MS: u64 = 300;
-const FOLD_TIMER: u64 = 2;
-/// Finding folds visits the whole tree, so the pause grows by a millisecond for this much text.
-const FOLD_COUNT_PER_MS: u64 = 1000;
-const FOLD_PAUSE_MS: u64 = 400;
+const REST_TIMER: u64 = 2;
+/// Longer than the gaps between the keys of a slow typist.
+const REST_MS: u64 = 1000;
+/// The wait for a rest grows by a millisecond for this much text.
+const REST_COUNT_PER_MS: u64 = 1000;
 /// Even an incremental parse takes longer in a longer text. From this length on, only an excerpt
-/// is parsed until the next pause.
+/// is parsed until the next rest, as in a shorter text that has proved slow to parse.
 const LONG_COUNT_MIN: u64 = 200_000;
 
 type Ranges = Vec<Range<usize>>;
@@ -54,7 +60,7 @@ struct Painted {
     version: u64,
     ranges: Ranges,
     margin: usize,
-    /// Whether only changed lines were painted last, so that a pause must paint the others.
+    /// Whether only changed lines were painted last, so that a rest must paint the others.
     is_partial: bool,
     /// Whether the first parse no longer needs a preview.
     is_previewed: bool,
@@ -165,6 +171,8 @@ impl<G: Grammars> Tool for Syntax<G> {
                 if let Some(folds) = self.folds.get_mut(&edit.buffer) {
                     folds.outline.edit(&edit);
                     folds.is_edited = true;
+                    // Ranges that were due now wait for the next rest, and its exact tree.
+                    folds.version.get_or_insert(edit.before);
                 }
             }
             Event::Reset(buffer) => self.reload(buffer),
@@ -173,18 +181,16 @@ impl<G: Grammars> Tool for Syntax<G> {
             Event::Saved(saved) => self.check_language(saved.buffer),
             Event::BufferSetting(buffer) => self.check_language(buffer),
             Event::Timer(PAUSE_TIMER) => {
-                for (buffer, painted) in &mut self.painted {
-                    let document = self.buffers.get(*buffer);
-                    if document.as_ref().is_some_and(|it| it.has_excerpt()) {
-                        // The incremental parse comes first, and may find errors.
-                        timers::set(PAUSE_MS, PAUSE_TIMER)?;
-                    }
-                    if document.is_some_and(Document::request_exact_tree) || painted.is_partial {
-                        painted.ranges.clear();
+                for buffer in self.painted.keys() {
+                    if let Some(document) = self.buffers.get(*buffer) {
+                        document.stop_waiting();
                     }
                 }
             }
-            Event::Timer(FOLD_TIMER) => {
+            Event::Timer(REST_TIMER) => {
+                for buffer in Vec::from_iter(self.painted.keys().copied()) {
+                    self.settle(buffer);
+                }
                 for folds in self.folds.values_mut().filter(|folds| folds.is_edited) {
                     folds.version = None;
                 }
@@ -218,7 +224,10 @@ impl<G: Grammars> Syntax<G> {
     fn structure(&mut self, call: &Call, buffer: &BufferInfo) -> Result {
         let listing = match G::outline_buffer(buffer)? {
             Some(listing) => listing,
-            None => structure::outline(wait_for_tree(&mut self.buffers, buffer)?),
+            None => {
+                self.settle(buffer.id);
+                structure::outline(wait_for_tree(&mut self.buffers, buffer)?)
+            }
         };
         picker::show(call, buffer, listing)
     }
@@ -235,6 +244,17 @@ impl<G: Grammars> Syntax<G> {
         })
     }
 
+    /// Requests a buffer's exact tree, and has all that its edits may have changed painted again.
+    fn settle(&mut self, buffer: BufferId) {
+        let document = self.buffers.get(buffer);
+        let may_change = document.is_some_and(Document::request_exact_tree);
+        if let Some(painted) = self.painted.get_mut(&buffer)
+            && (may_change || painted.is_partial)
+        {
+            painted.ranges.clear();
+        }
+    }
+
     fn update(&mut self, id: BufferId, views: &Ranges) -> Result {
         let buffer = session::buffer(id)?;
         // A file is empty until it is loaded.
@@ -242,21 +262,18 @@ impl<G: Grammars> Syntax<G> {
             self.clear(id);
             return Ok(());
         }
-        let is_long = buffer.length >= LONG_COUNT_MIN;
         let old = self.painted.get(&id);
         let is_new = old.is_none();
         let is_edited = old.is_some_and(|old| old.version != buffer.version);
         let is_covered = old.is_some_and(|old| old.covers(views, 0));
         if is_edited {
-            // A full parse may follow the pause.
-            let extra_ms = u64::from(is_long) * buffer.length / FOLD_COUNT_PER_MS;
-            timers::set(PAUSE_MS + extra_ms, PAUSE_TIMER)?;
+            wait_for_rest(buffer.length)?;
         }
         let can_wait = (self.buffers.get(id)).is_some_and(|it| it.can_wait_for_pause());
         if is_edited && is_covered && can_wait {
-            return Ok(());
+            return timers::set(PAUSE_MS, PAUSE_TIMER);
         }
-        if is_long && let Some(result) = self.paint_excerpt(&buffer, views) {
+        if let Some(result) = self.paint_excerpt(&buffer, views) {
             return result;
         }
         // The first colours do not wait for a slice of parsing.
@@ -292,13 +309,15 @@ impl<G: Grammars> Syntax<G> {
         }
     }
 
-    /// Paints from an excerpt, between an edit and the next pause. Returns `None` if the whole text
+    /// Paints from an excerpt, between an edit and the next rest. Returns `None` if the whole text
     /// must be parsed instead.
     fn paint_excerpt(&mut self, buffer: &BufferInfo, views: &Ranges) -> Option<Result> {
         let painted = self.painted.get_mut(&buffer.id)?;
         let document = self.buffers.get(buffer.id)?;
         let is_edited = painted.version != buffer.version;
-        if document.mirror().version() != buffer.version || !is_edited && !document.has_excerpt() {
+        let is_slow = buffer.length >= LONG_COUNT_MIN || document.is_slow_to_parse();
+        let wants_excerpt = document.has_excerpt() || is_edited && is_slow;
+        if document.mirror().version() != buffer.version || !wants_excerpt {
             return None;
         }
         if !is_edited && painted.covers(views, 0) {
@@ -319,9 +338,7 @@ impl<G: Grammars> Syntax<G> {
         );
         let len = document.mirror().text().len_chars();
         match (folds.version.replace(version), document.parsed()) {
-            (Some(old), _) if old != version => {
-                timers::set(FOLD_PAUSE_MS + len as u64 / FOLD_COUNT_PER_MS, FOLD_TIMER)
-            }
+            (Some(old), _) if old != version => wait_for_rest(len as u64),
             (None, Some(parsed)) => {
                 folds.is_edited = false;
                 let changed = folds.outline.replace(folds::ranges(parsed), len);
@@ -446,6 +463,10 @@ impl Painted {
         (self.version, self.margin, self.is_partial) = (buffer.version, EDIT_MARGIN, true);
         Ok(())
     }
+}
+
+fn wait_for_rest(char_count: u64) -> Result {
+    timers::set(REST_MS + char_count / REST_COUNT_PER_MS, REST_TIMER)
 }
 
 fn wait_for_tree<'a>(buffers: &'a mut Buffers, buffer: &BufferInfo) -> Result<Parsed<'a>> {

@@ -1,6 +1,8 @@
 use std::slice;
 
-use super::{SAMPLES, edit, parse, styles_in};
+use syntax_engine::folds;
+
+use super::{SAMPLES, edit, parse, replace, styles, styles_in};
 
 /// Types into the middle of a text, and compares each excerpt with a full parse.
 fn check(language: &str, text: &str) {
@@ -61,4 +63,80 @@ fn an_excerpt_keeps_the_nodes_around_it() {
 fn one_long_line_has_no_excerpt() {
     let mut document = parse("json", &format!("[{}1]", "1234567, ".repeat(10_000)));
     assert!(document.excerpt(slice::from_ref(&(0..100))).is_none());
+}
+
+fn functions_in_go(count: usize) -> String {
+    let function = "func f(a, b int) int {\n\ttotal := g(a, b) + h(a*2, \"text\")\n\treturn a\n}\n";
+    format!("package a\n{}", function.repeat(count))
+}
+
+#[test]
+fn an_excerpt_takes_over_only_where_an_incremental_parse_is_slow() {
+    for (language, text, expected) in [
+        ("go", functions_in_go(20), false),
+        ("go", functions_in_go(1000), true),
+        (
+            "rust",
+            "fn f() {\n    return g(1);\n}\n".repeat(1000),
+            false,
+        ),
+    ] {
+        let mut document = parse(language, &text);
+        assert!(!document.is_slow_to_parse());
+
+        let middle = text.len() / 2;
+        let at = middle + text[middle..].find("return").unwrap();
+        replace(&mut document, at..at, "x := g(\n");
+        assert_eq!(document.is_slow_to_parse(), expected, "{language}");
+    }
+}
+
+#[test]
+fn a_pause_parses_a_longer_word_in_the_excerpt() {
+    let text = functions_in_go(200);
+    let at = text.find("total").unwrap() + "total".len();
+    let view = 0..at + 100;
+    let mut document = parse("go", &text);
+    document.excerpt(slice::from_ref(&view)).unwrap();
+
+    edit(&mut document, at..at, "s");
+    assert!(document.can_wait_for_pause());
+    document.stop_waiting();
+    assert!(!document.can_wait_for_pause());
+    assert!(document.has_excerpt());
+}
+
+#[test]
+fn one_request_after_a_burst_of_edits_gives_the_tree_of_a_fresh_parse() {
+    let pieces = ["x", " ", "\n", "\"", "{", "}", "(", "/*", "if ", "```"];
+    let mut seed = 1_u64;
+    let mut random = |bound: usize| {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (seed >> 33) as usize % bound
+    };
+
+    for [language, text, _] in SAMPLES {
+        let text = text.repeat(5000 / text.len());
+        for round in 0..6 {
+            let mut document = parse(language, &text);
+            let at = random(text.chars().count());
+            for _ in 0..=random(4) {
+                edit(&mut document, at..at, pieces[random(pieces.len())]);
+                // Every other burst stays unparsed, as in a hidden buffer.
+                if round % 2 == 0 {
+                    document.excerpt(slice::from_ref(&(at..at + 1)));
+                }
+            }
+            assert!(document.request_exact_tree());
+            while !document.step() {}
+
+            let fresh = parse(language, &document.mirror().text().to_string());
+            let [found, expected] = [&document, &fresh].map(|document| {
+                let parsed = document.parsed().unwrap();
+                let nodes = parsed.tree.root_node().to_sexp();
+                (nodes, folds::ranges(parsed), styles(document))
+            });
+            assert!(found == expected, "{language}, round {round}");
+        }
+    }
 }
