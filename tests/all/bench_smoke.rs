@@ -75,7 +75,8 @@ const TINY_SESSION: session::Amount = session::Amount {
     statement_count: 1,
     line_count: 3,
     replaced_count: 3,
-    checkout_count: 1,
+    early_checkout_count: 1,
+    checkout_count: 2,
     second: Duration::ZERO,
     quiet: Duration::from_millis(10),
 };
@@ -91,7 +92,7 @@ fn the_session_bench_commits_and_replaces_as_git_and_sed_do() {
 #[test]
 fn the_session_bench_sees_the_open_file_follow_each_checkout() {
     let table = session::run_checkouts(20, TINY_SESSION).unwrap();
-    assert!(table.to_string().contains("10 checkouts"), "{table}");
+    assert!(table.to_string().contains("2 checkouts"), "{table}");
 }
 
 #[test]

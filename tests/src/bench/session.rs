@@ -5,6 +5,8 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
+mod amount;
+
 mod cpu;
 
 mod watched;
@@ -26,8 +28,8 @@ mod replacing;
 mod checkouts;
 
 use std::env;
-use std::time::Duration;
 
+pub use self::amount::Amount;
 use self::project::Project;
 use self::report::Report;
 use self::workspace::Workspace;
@@ -38,39 +40,6 @@ use super::table::Table;
 const FILE_COUNTS: [usize; 2] = [11_000, 115_000];
 /// Names a number of files to measure instead of those.
 const FILE_COUNT_VARIABLE: &str = "APEX_BENCH_FILES";
-
-/// How much work a session does.
-#[derive(Clone, Copy, Debug)]
-pub struct Amount {
-    /// How often a file is saved, staged and committed.
-    pub rounds: usize,
-    /// The statements that are typed at each pace.
-    pub statement_count: usize,
-    /// The lines that a program prints.
-    pub line_count: usize,
-    /// The files in which a name is replaced.
-    pub replaced_count: usize,
-    /// The checkouts before memory is first measured. It is measured again at ten times as many.
-    pub checkout_count: usize,
-    /// The length of the user's second. Keys and lines come at so many in this time.
-    pub second: Duration,
-    /// How long all processes must do nothing to count as idle.
-    pub quiet: Duration,
-}
-
-impl Amount {
-    /// The amount for real figures.
-    pub const FULL: Self = Self {
-        rounds: 5,
-        statement_count: 2,
-        line_count: 500,
-        replaced_count: 776,
-        checkout_count: 80,
-        second: Duration::from_secs(1),
-        // Longer than any timer that a key starts.
-        quiet: Duration::from_secs(5),
-    };
-}
 
 /// Measures at each size, and hands over each table when it is ready, because each takes minutes.
 pub(super) fn run_all(mut show: impl FnMut(Table)) -> Result<(), BenchError> {

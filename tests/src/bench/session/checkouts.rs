@@ -49,8 +49,8 @@ pub(super) fn measure(
     workspace: &mut Workspace<'_>,
     file_count: usize,
 ) -> Result<Table, BenchError> {
-    let early_count = workspace.amount.checkout_count;
-    let late_count = 10 * early_count;
+    let early_count = workspace.amount.early_checkout_count;
+    let late_count = workspace.amount.checkout_count;
 
     workspace.focus_terminal()?;
     let start_mib = anonymous_memory(workspace.daemon.pid())?;

@@ -8,7 +8,7 @@ use std::io::Write as _;
 
 use rustix::fs::{Mode, OFlags};
 
-use super::Amount;
+use super::amount::Amount;
 use super::project;
 use super::report::{Comparison, Report};
 use super::watched::Watched;

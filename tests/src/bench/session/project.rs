@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::Amount;
+use super::amount::Amount;
 use crate::bench::BenchError;
 use crate::bench::keys::SOURCE;
 use crate::harness::Home;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use portable_pty::CommandBuilder;
 
-use super::Amount;
+use super::amount::Amount;
 use super::project::{self, MARKER, Project, TypedFile};
 use super::report::{Comparison, Report};
 use super::watched::Watched;

@@ -2,7 +2,7 @@
 
 use portable_pty::CommandBuilder;
 
-use super::Amount;
+use super::amount::Amount;
 use super::project::{self, MARKER, Project, TypedFile};
 use super::watched::Watched;
 use crate::bench::BenchError;
@@ -22,7 +22,7 @@ const COMMAND_LINE_FROM_TERMINAL: &str = "\x1b[19;2~";
 const SHOW_TERMINAL: &str = "\x0bt";
 const SHELL: &str = "/bin/sh";
 /// `fmt` and `tidy` are left out because they act on a save only if the user asks for that.
-const TOOLS: [&str; 5] = ["syntax", "git", "tree", "find", "lsp"];
+const TOOLS: [&str; 6] = ["syntax", "git", "tree", "find", "lsp", "watch"];
 /// The peers have no language server, and its work would hide apex's.
 const LSP_SETTINGS: &str = "[server.rust-analyzer]\nenabled = false\n";
 
