@@ -13,6 +13,7 @@ const NEW_NAME: &str = "name_after_the_bench";
 const REPLACE_IN_PROJECT: &str = "\x0bR";
 const APPLY: &str = "a";
 const SAVE_ALL: &str = "\x0bFA";
+const UNSAVED_WINDOW: &str = "■";
 
 /// Needs the cursor in a file and everything committed, and leaves all the changed files open.
 pub(super) fn measure(
@@ -42,8 +43,11 @@ pub(super) fn measure(
 
     let sed_ms = measure_sed(project)?;
     let replacing_ms = apex.measure(|apex| {
-        apex.press(APPLY, &format!("Changed {count} lines"))?;
-        // The space after the number tells git's panel from that message.
+        // A slow `Apply` goes on in the background, and then never reports its result.
+        apex.press(APPLY, UNSAVED_WINDOW)?;
+        apex.wait_idle()?;
+
+        // The spaces tell git's panel from that report, "Changed 3 lines".
         apex.press(SAVE_ALL, &format!("Changed {count}  "))
     })?;
     check_same_files(project)?;
