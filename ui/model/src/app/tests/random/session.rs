@@ -309,6 +309,8 @@ impl Run {
             }
             Step::Type(c) => return self.edit("", Input::typed(c)),
             Step::Edit(name) => return self.edit(name, self.input(name)),
+            // The session would remember it, and vim keys have a test of their own.
+            Step::Other("toggle-vim-keys") => return false,
             Step::Other(name) => self.perform(name),
             Step::SwitchFile => {
                 self.files.reverse();
