@@ -1,6 +1,9 @@
 //! Commands that a tool cannot run yet, with the test playing the tools and the daemon's answers.
 
-use apex_replica::model::records::{PathDigest, Question, TRUST_QUESTION};
+use apex_replica::model::records::{
+    PathDigest, Question, TOOL_STANDING, TOOLS_UNLISTED, TRUST_QUESTION,
+};
+use apex_replica::model::tool::{Launch, Standing};
 use apex_replica::protocol::v2::extension::channel::ToUi;
 use apex_replica::protocol::v2::extension::overlay::{Obstacle, Update};
 use apex_replica::protocol::v2::extension::trust::Action;
@@ -298,6 +301,27 @@ fn format_falls_back_to_fmt_for_any_obstacle_and_without_lsp() {
     rig.set("keys.ui1", None);
     rig.act("key Alt-=");
     assert_eq!(rig.executed(), ["Fmt"]);
+}
+
+#[test]
+fn format_that_has_waited_for_the_tools_still_falls_back_to_fmt() {
+    let new = Standing::Enabled {
+        launch: Launch::default(),
+        is_new: true,
+    };
+    for (key, value) in [
+        TOOLS_UNLISTED.entry("on"),
+        TOOL_STANDING.at("new").entry(new),
+    ] {
+        let mut rig = Rig::new(&[]);
+        rig.set(&key, Some(&value));
+        rig.act("type a\nkey Enter\ntype b\nkey Enter\nkey Shift-Up\nkey Alt-=");
+        rig.set("command.Fmt", Some("ui1: does it"));
+        assert!(rig.executed().is_empty(), "{key}");
+
+        rig.set(&key, None);
+        assert_eq!(rig.executed(), ["Fmt 2,2"], "{key}");
+    }
 }
 
 #[test]

@@ -28,6 +28,13 @@ pub(super) fn is_over(
 ) -> Result<bool, String> {
     let meta = ws.state().meta();
     let view = tools::view_of(unsent).unwrap_or_else(|| ws.command_view());
+    let current = ToolCommand::of(ws, unsent);
+    // The wait may have been for a new tool that turns out not to have the command, or for the list
+    // of tools. The command then starts over, so that a fallback can take it.
+    if current.as_ref().is_some_and(|now| now.tool != command.tool) {
+        return Ok(true);
+    }
+
     if let Some(absence) = tools::absent_tool(ws.state(), command.name(), view) {
         return absence.refusal.map_or(Ok(false), Err);
     }
@@ -36,7 +43,7 @@ pub(super) fn is_over(
     }
 
     // A row of the menu names its tool, even if another has the command.
-    Ok(ToolCommand::of(ws, unsent).is_none_or(|it| it.is_offered(ws)))
+    Ok(current.is_none_or(|now| now.is_offered(ws)))
 }
 
 /// Returns a better [`status`] if the tool may yet start, and otherwise what the user can do.
