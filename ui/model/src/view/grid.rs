@@ -98,12 +98,14 @@ impl Grid {
     }
 
     /// Returns the cells of a row; none when there is no such row.
+    #[inline]
     #[must_use]
     pub fn row(&self, y: u16) -> &[Cell] {
         self.rows.get(usize::from(y)).map_or(&[], |row| row)
     }
 
     /// Returns what a cell of this grid shows.
+    #[inline]
     #[must_use]
     pub fn content(&self, cell: Cell) -> Content<'_> {
         if cell.is_cluster() {
@@ -117,6 +119,7 @@ impl Grid {
     }
 
     /// Returns whether a cell of this grid looks like one of another grid.
+    #[inline]
     #[must_use]
     pub fn looks_like(&self, cell: Cell, other: &Self, of_other: Cell) -> bool {
         if !cell.is_cluster() {
