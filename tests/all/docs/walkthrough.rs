@@ -1,4 +1,5 @@
-//! Performs the examples of the guides, as a new user of an installation with the bundled tools.
+//! Performs the examples of the README and the guides, as a new user of an installation with the
+//! bundled tools.
 //!
 //! With `APEX_TRACE=1`, each step is printed with the screen before it.
 
@@ -23,7 +24,8 @@ cp "$0" ~/plugins
 ln "$@" ~/.local/bin || cp "$@" ~/.local/bin
 mv ~/plugins ~/.local/lib/apex
 printf '[user]\nname = User\nemail = user@example.org\n[init]\ndefaultBranch = main\n' >~/.gitconfig
-mv ~/config ~/.config && ln -s .config ~/config"#;
+mv ~/config ~/.config && ln -s .config ~/config
+mkdir -p ~/data && ln -s ../data ~/.local/share"#;
 
 struct Reader {
     uis: Vec<Pty>,
@@ -53,6 +55,20 @@ impl Reader {
             uis: Vec::new(),
             preamble,
             home,
+        }
+    }
+
+    fn follow(&mut self, page: &str) {
+        let steps = steps::parse(&read(page));
+        let is_check = |step: &Step| matches!(step, Step::Await(_) | Step::Shell(_, Some(_)));
+        assert!(steps.iter().any(is_check), "{page} has no example");
+
+        for step in steps {
+            if std::env::var_os("APEX_TRACE").is_some() {
+                let screen = self.uis.last().map(Pty::text).unwrap_or_default();
+                writeln!(stderr().lock(), "{screen}\n>>> {step:?}").unwrap();
+            }
+            self.perform(step);
         }
     }
 
@@ -130,18 +146,13 @@ fn matches(output: &str, expected: &str) -> bool {
     })
 }
 
-fn follow(page: &str) {
-    let steps = steps::parse(&read(page));
-    let is_check = |step: &Step| matches!(step, Step::Await(_) | Step::Shell(_, Some(_)));
-    assert!(steps.iter().any(is_check), "{page} has no example");
+#[test]
+fn the_tool_in_the_readme_works_once_it_is_saved_and_granted() {
     let mut reader = Reader::new();
-    for step in steps {
-        if std::env::var_os("APEX_TRACE").is_some() {
-            let screen = reader.uis.last().map(Pty::text).unwrap_or_default();
-            writeln!(stderr().lock(), "{screen}\n>>> {step:?}").unwrap();
-        }
-        reader.perform(step);
-    }
+
+    // The README starts apex with `cargo xtask run`, which would build it again.
+    reader.perform(Step::StartUi("apex notes.txt".into()));
+    reader.follow("README.md");
 }
 
 /// Declares a test for each page of a directory.
@@ -156,7 +167,7 @@ macro_rules! guide {
                 format!("docs/{}/{}.md", stringify!($directory), page.replace('_', "-"))
             }
 
-            $(#[test] fn $page() { follow(&path(stringify!($page))); })*
+            $(#[test] fn $page() { Reader::new().follow(&path(stringify!($page))); })*
 
             #[test]
             fn every_page_has_a_test() {
