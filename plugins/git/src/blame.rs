@@ -1,6 +1,7 @@
 //! Finds the commit that last changed a line, or each line of a file.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 use apex_sdk::overlays::{self, Popup};
@@ -11,7 +12,7 @@ use crate::index::Baseline;
 use crate::path::Path;
 use crate::text::alignment::content;
 use crate::text::comparison::Comparison;
-use crate::text::hunks::hunks;
+use crate::text::hunks::{Ranges, hunks};
 
 const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%x20%aN%x20%as%n%B";
 const DESCRIBE_ALL: &str = "log --no-walk --stdin --no-show-signature --encoding=UTF-8 \
@@ -82,15 +83,31 @@ impl Annotations {
 
     /// Returns a label of one width for each line of a text, which may have been edited since.
     pub fn labels(&self, text: &str) -> Vec<Rc<str>> {
-        let old: Vec<&str> = self.lines.iter().map(|line| comparable(line)).collect();
-        let new: Vec<&str> = text.split_inclusive('\n').map(comparable).collect();
+        self.labels_after(self.all_lines(), &self.hunks(self.all_lines(), text))
+    }
+
+    pub const fn all_lines(&self) -> Range<usize> {
+        0..self.lines.len()
+    }
+
+    /// Returns the changes that turn some of the blamed lines into a text.
+    pub fn hunks(&self, lines: Range<usize>, text: &str) -> Vec<Ranges> {
+        let old = Vec::from_iter(self.lines[lines].iter().map(|line| comparable(line)));
+        let new = Vec::from_iter(text.split_inclusive('\n').map(comparable));
+        hunks(&old, &new, |_, _| {})
+    }
+
+    /// Returns the labels for the text that such changes give.
+    pub fn labels_after(&self, lines: Range<usize>, changes: &[Ranges]) -> Vec<Rc<str>> {
+        let old = &self.labels[lines];
         let (mut labels, mut next) = (Vec::new(), 0);
-        for hunk in hunks(&old, &new, |_, _| {}) {
-            labels.extend_from_slice(&self.labels[next..hunk.old.start]);
+        for hunk in changes {
+            labels.extend_from_slice(&old[next..hunk.old.start]);
             labels.resize(hunk.new.end, None);
             next = hunk.old.end;
         }
-        labels.extend_from_slice(&self.labels[next..]);
+        labels.extend_from_slice(&old[next..]);
+
         let uncommitted: Rc<str> = format!("{UNCOMMITTED:LABEL_WIDTH$}").into();
         let or_uncommitted = |label: Option<_>| label.unwrap_or_else(|| Rc::clone(&uncommitted));
         labels.into_iter().map(or_uncommitted).collect()
@@ -189,6 +206,18 @@ fn comparable(line: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl Annotations {
+        /// Gives each run of `run_count` lines a commit of its own.
+        pub fn of_commits(text: &str, run_count: usize) -> Self {
+            let lines = Vec::from_iter(text.split_inclusive('\n').map(String::from));
+            let label = |line: usize| Some((line / run_count).to_string().into());
+            Self {
+                labels: (0..lines.len()).map(label).collect(),
+                lines,
+            }
+        }
+    }
 
     #[test]
     fn labels_follow_their_lines_through_edits() {

@@ -93,10 +93,15 @@ impl Conflict {
     }
 }
 
+/// Returns whether a text has something like the marker that opens a conflict.
+pub fn may_be_in(text: &str) -> bool {
+    text.contains("<<<<<<<")
+}
+
 /// Returns a text's conflicts in order.
 pub fn find(text: &str) -> Vec<Conflict> {
     let mut conflicts: Vec<Conflict> = Vec::new();
-    if !text.contains("<<<<<<<") {
+    if !may_be_in(text) {
         return conflicts;
     }
     let markers = markers(text);

@@ -17,6 +17,7 @@ use crate::index::{self, Baseline};
 use crate::marks::Marks;
 use crate::repository::{Direction, index_changed};
 use crate::text::comparison::{Comparison, Extent, Texts, UNMAPPED};
+use crate::text::hunks::Ranges;
 use crate::{filter, leftovers, staged, staging, tasks};
 
 /// The buffers that have an undecided edit of this tool.
@@ -260,7 +261,19 @@ impl Request<'_> {
     ) -> Result<T> {
         self.check_unchanged(baseline)?;
         let text = file::read(&self.buffer)?;
-        read(&Comparison::new(&baseline.texts(&self.buffer, &text)?))
+        let texts = baseline.texts(&self.buffer, &text)?;
+        read(&match self.seen_hunks(baseline) {
+            Some(hunks) => Comparison::with_hunks(&texts, hunks),
+            None => Comparison::new(&texts),
+        })
+    }
+
+    /// Returns the hunks of the marks, if the user has given the command while looking at those.
+    fn seen_hunks(&self, baseline: &Baseline) -> Option<Vec<Ranges>> {
+        if !self.call.is_interactive() || comparisons::place_of(self.call.call).is_some() {
+            return None;
+        }
+        self.marks.borrow_mut().hunks(&self.buffer, baseline)
     }
 
     fn check_unchanged(&self, baseline: &Baseline) -> Result {

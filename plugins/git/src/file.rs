@@ -73,7 +73,7 @@ pub fn read(buffer: &BufferInfo) -> Result<String> {
     buffer.text()
 }
 
-fn check_size(buffer: &BufferInfo) -> Result {
+pub fn check_size(buffer: &BufferInfo) -> Result {
     if buffer.length > CHAR_COUNT_MAX {
         return Err(Error::failed(format!(
             "files of more than {CHAR_COUNT_MAX} characters are not compared"

@@ -26,6 +26,8 @@ mod operation;
 
 mod status;
 
+mod incremental;
+
 mod conflict;
 
 mod text;
@@ -54,9 +56,15 @@ mod blame;
 
 mod paint;
 
+mod repainting;
+
 mod windows;
 
 mod watcher;
+
+mod service;
+
+mod tracker;
 
 mod marks;
 

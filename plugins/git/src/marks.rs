@@ -2,8 +2,7 @@
 //!
 //! A file's staged version is fetched when the file is shown or saved, and when apex reports a
 //! change to its repository. A clean filter is a program, so it does not run at every pause in
-//! typing, but after a delay. Typing within a [`ChangedLine`] causes no work, because apex moves
-//! the marks with the text.
+//! typing, but after a delay. Otherwise a pause paints only the stretch around the edits.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -19,9 +18,11 @@ use apex_sdk::{
 use crate::blame::Annotations;
 use crate::file::{self, File};
 use crate::index::{self, Baseline};
+use crate::repainting::Painted;
 use crate::tasks::Task;
-use crate::text::changed_line::ChangedLine;
 use crate::text::comparison::Comparison;
+use crate::text::hunks::Ranges;
+use crate::text::lines::Lines;
 
 use crate::{conflict, paint};
 
@@ -34,8 +35,8 @@ const BELOW_OTHER_SIGNS: Options = Options {
 const FETCH_COUNT_MAX: usize = 4;
 /// Every other timer here starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
-/// The pause in typing after which a file is painted. Painting reads and compares all of it, so a
-/// long file waits for a longer pause.
+/// The pause in typing after which a file is painted. A long file waits for a longer pause if all
+/// of it must be compared.
 const PAINT_DELAY_MS: u64 = 80;
 const PAINT_DELAY_MAX_MS: u64 = 1000;
 const CHARS_PER_DELAY_MS: u64 = 2000;
@@ -68,12 +69,10 @@ struct Shown {
     fetching: Task<Result<Baseline>>,
     blaming: Task<Result<Annotations>>,
     is_painted: bool,
-    /// The buffer's length when it was last painted.
+    /// The buffer's length when all of it was last painted.
     length: u64,
-    /// The position at which the last edit ended.
-    typed_at: Option<usize>,
-    /// The line there and the version that it is from, while the painted marks are still right.
-    typed_line: Option<(ChangedLine, u64)>,
+    /// Present while the surroundings of an edit can be painted alone.
+    painted: Option<Painted>,
     /// Whether each of [`LAYERS`] has items.
     has_layer: [bool; LAYERS.len()],
     /// Whether any ever had.
@@ -88,6 +87,8 @@ pub struct Marks {
     extras: BTreeMap<BufferId, Extras>,
     /// Buffers that are painted when typing pauses.
     edited: BTreeSet<BufferId>,
+    /// Those that the next flush paints, when all edits of the batch have arrived.
+    paused: BTreeSet<BufferId>,
     /// The delays whose timer is running.
     delays: BTreeSet<u64>,
 }
@@ -96,6 +97,13 @@ impl Marks {
     /// Returns the version that a buffer's marks refer to.
     pub fn baseline(&self, buffer: BufferId) -> Option<Baseline> {
         self.shown.get(&buffer)?.baseline.clone()
+    }
+
+    /// Returns the hunks that a buffer's marks show. `None` stands for those of a whole comparison.
+    pub fn hunks(&mut self, buffer: &BufferInfo, baseline: &Baseline) -> Option<Vec<Ranges>> {
+        self.paint_edits(buffer.id);
+        let painted = self.shown.get(&buffer.id)?.painted.as_ref()?;
+        painted.hunks(buffer.version, baseline).map(Vec::from)
     }
 
     /// Shows a baseline that a command has fetched, so that the user's next key finds it.
@@ -169,11 +177,7 @@ impl Marks {
             Event::Named(named) => self.refresh(named.buffer),
             Event::Saved(saved) => self.refresh(saved.buffer),
             Event::Edited(edit) => self.edit(edit)?,
-            Event::Timer(PAINT_TIMER) => {
-                for buffer in std::mem::take(&mut self.edited) {
-                    self.repaint(buffer);
-                }
-            }
+            Event::Timer(PAINT_TIMER) => self.paused.append(&mut self.edited),
             Event::Timer(delay_ms) if self.delays.remove(delay_ms) => {
                 let is_due = |shown: &&mut Shown| shown.fetch == Schedule::Within(*delay_ms);
                 for shown in self.shown.values_mut().filter(is_due) {
@@ -191,6 +195,10 @@ impl Marks {
     }
 
     pub fn flush(&mut self) -> Result {
+        for buffer in std::mem::take(&mut self.paused) {
+            self.paint_edits(buffer);
+        }
+
         let mut result = Ok(());
         let fetching = self.shown.values().filter(|it| it.fetching.is_running());
         let (mut fetch_count, none) = (fetching.count(), Extras::default());
@@ -220,19 +228,31 @@ impl Marks {
         let Some(shown) = self.shown.get_mut(&edit.buffer) else {
             return Ok(());
         };
-        shown.follow_typing(edit);
-        if shown.typed_line.is_some() {
-            return Ok(());
-        }
+        shown.painted = shown.painted.take().and_then(|old| old.edited(edit));
 
         self.edited.insert(edit.buffer);
         // Output that streams into another window must not postpone the marks for ever.
         if self.edited.len() == 1 {
-            let extra_ms = shown.length / CHARS_PER_DELAY_MS;
+            let extra_ms = match shown.painted {
+                Some(_) => 0,
+                None => shown.length / CHARS_PER_DELAY_MS,
+            };
             let delay_ms = PAINT_DELAY_MAX_MS.min(PAINT_DELAY_MS + extra_ms);
             timers::set(delay_ms, PAINT_TIMER)?;
         }
         Ok(())
+    }
+
+    /// Paints the surroundings of a buffer's edits, or else has a flush paint all of it.
+    fn paint_edits(&mut self, buffer: BufferId) {
+        let none = Extras::default();
+        let extras = self.extras.get(&buffer).unwrap_or(&none);
+        if let Some(shown) = self.shown.get_mut(&buffer)
+            && shown.is_painted
+            && shown.patch(buffer, extras).is_none()
+        {
+            shown.is_painted = false;
+        }
     }
 
     fn refresh(&mut self, buffer: BufferId) {
@@ -298,33 +318,37 @@ impl Shown {
         self.baseline = baseline;
     }
 
-    /// Updates `typed_line`, or discards it if the edit may change the marks.
-    fn follow_typing(&mut self, edit: &Edited) {
-        let first = edit.splices.first();
-        self.typed_at = first.map(|splice| splice.at.range().start + splice.text.chars().count());
+    /// Returns `None` if the whole file must be painted instead.
+    fn patch(&mut self, id: BufferId, extras: &Extras) -> Option<()> {
+        let mut painted = self.painted.take()?;
+        let buffer = session::buffer(id).ok()?;
+        let blame = extras.blame.as_ref();
+        let patches = painted.repaint(&buffer, buffer.version, extras.has_inline_diff, blame)?;
 
-        if let Some((line, version)) = self.typed_line.take()
-            && version == edit.before
-            && let Some(baseline) = &self.baseline
-            && let Some(line) = line.edited(&edit.splices, baseline.staged.lines())
-        {
-            self.typed_line = Some((line, edit.after));
+        let signs = if self.is_displaced {
+            None
+        } else {
+            patches.signs
+        };
+        let layers = [signs, patches.inline_diff, None, patches.blame];
+        for ((name, patch), has_items) in LAYERS.iter().zip(layers).zip(&mut self.has_layer) {
+            let Some((span, layer)) = patch else {
+                continue;
+            };
+            let options = Options {
+                within: Some(span),
+                ..BELOW_OTHER_SIGNS
+            };
+            layer.draw(id, buffer.version, name, options).ok()?;
+            *has_items = true;
         }
-    }
 
-    /// Returns the line of the last edit, if typing in it can leave every layer as it is.
-    fn find_typed_line(&self, text: &str, extras: &Extras) -> Option<ChangedLine> {
-        let position = self.typed_at?;
-        let staged = &self.baseline.as_ref()?.staged;
-        let has_extras = extras.has_inline_diff || extras.blame.is_some();
-        if has_extras || !staged.entry.attributes.converts_nothing_in(text) {
-            return None;
-        }
-        ChangedLine::at(text, position, staged.lines())
+        self.painted = Some(painted);
+        Some(())
     }
 
     fn paint(&mut self, id: BufferId, extras: &Extras) -> Result {
-        self.typed_line = None;
+        self.painted = None;
         let buffer = session::buffer(id)?;
         self.length = buffer.length;
         if self
@@ -346,34 +370,47 @@ impl Shown {
             return self.show(id, buffer.version, Default::default());
         };
 
-        self.show(id, buffer.version, self.layers(&buffer, &text, extras))?;
+        let (layers, painted) = self.layers(&buffer, &text, extras);
+        self.show(id, buffer.version, layers)?;
         self.was_marked |= self.has_layer.contains(&true);
-        let line = self.find_typed_line(&text, extras);
-        self.typed_line = line.map(|line| (line, buffer.version));
+        self.painted = painted;
         Ok(())
     }
 
-    /// Returns the contents of [`LAYERS`].
-    fn layers(&self, buffer: &BufferInfo, text: &str, extras: &Extras) -> [Layer; LAYERS.len()] {
+    /// Returns the contents of [`LAYERS`], and what is needed to patch them.
+    fn layers(
+        &self,
+        buffer: &BufferInfo,
+        text: &str,
+        extras: &Extras,
+    ) -> ([Layer; LAYERS.len()], Option<Painted>) {
         let [mut signs, mut inline, mut blame] = Default::default();
+        let mut unblamed = None;
+        if let Some(annotations) = &extras.blame {
+            let hunks = annotations.hunks(annotations.all_lines(), text);
+            let labels = annotations.labels_after(annotations.all_lines(), &hunks);
+            blame = paint::blame(text, 0, 0, &labels);
+            unblamed = Some(hunks);
+        }
+
+        let mut painted = None;
         if let Some(baseline) = &self.baseline
             && let Ok(texts) = baseline.texts(buffer, text)
         {
-            let comparison = Comparison::new(&texts);
+            let hunks = Lines::new(texts.staged, &texts.cleaned).hunks;
+            let comparison = Comparison::with_hunks(&texts, hunks.clone());
             signs = paint::signs(&comparison, &baseline.staged_hunks);
             if extras.has_inline_diff {
                 inline = paint::inline_diff(&comparison);
             }
-        }
-        if let Some(annotations) = &extras.blame {
-            blame = paint::blame(text, &annotations.labels(text));
+            painted = Painted::new(baseline, text, buffer.version, hunks, unblamed);
         }
 
         if self.is_displaced {
-            return [Layer::default(), inline, Layer::default(), blame];
+            return ([Layer::default(), inline, Layer::default(), blame], painted);
         }
         let conflicts = paint::conflicts(&conflict::find(text));
-        [signs, inline, conflicts, blame]
+        ([signs, inline, conflicts, blame], painted)
     }
 
     fn show(&mut self, buffer: BufferId, version: u64, layers: [Layer; LAYERS.len()]) -> Result {

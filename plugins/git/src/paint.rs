@@ -96,11 +96,14 @@ pub fn conflicts(conflicts: &[Conflict]) -> Layer {
 }
 
 /// Puts a column of labels before the lines. A label is left out where the line above has it.
-pub fn blame(text: &str, labels: &[Rc<str>]) -> Layer {
+/// The text starts at the position `start`, in the line `first`.
+pub fn blame(text: &str, start: usize, first: usize, labels: &[Rc<str>]) -> Layer {
     /// Fewer than a layer's items, because their text counts towards its size.
     const LINE_COUNT_MAX: usize = 15_000;
     let (mut layer, mut above) = (Layer::default(), "");
-    for ((at, _), label) in lines(text).zip(labels).take(LINE_COUNT_MAX) {
+    let count = LINE_COUNT_MAX.saturating_sub(first);
+    for ((at, _), label) in lines(text).zip(labels).take(count) {
+        let at = between(start as u64 + at.q0, start as u64 + at.q1);
         let shown = match std::mem::replace(&mut above, label) == &**label {
             true => " ".repeat(LABEL_WIDTH),
             false => label.to_string(),

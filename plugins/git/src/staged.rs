@@ -1,13 +1,11 @@
 //! A file's version in the index, and the texts that a comparison with it needs.
 
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use apex_sdk::{Error, Result};
 
 use crate::attributes::Attributes;
 use crate::file::File;
-use crate::text::changed_line::StagedLines;
 use crate::text::comparison::Texts;
 
 const BOM: char = '\u{feff}';
@@ -31,7 +29,6 @@ pub struct Staged {
     pub checked_out: Vec<u8>,
     /// Whether the blob is unrelated to the file's lines, as with Git LFS and git-crypt.
     pub is_opaque: bool,
-    lines: OnceCell<StagedLines>,
 }
 
 impl Staged {
@@ -44,14 +41,7 @@ impl Staged {
             blob,
             checked_out,
             is_opaque,
-            lines: OnceCell::new(),
         }
-    }
-
-    /// Returns the lines of the blob. Only the first call takes time.
-    pub fn lines(&self) -> &StagedLines {
-        self.lines
-            .get_or_init(|| StagedLines::new(&String::from_utf8_lossy(&self.blob)))
     }
 
     /// Prepares a comparison with a buffer, given the output of the filter if it has been run.

@@ -10,4 +10,4 @@ pub mod lines;
 
 pub mod comparison;
 
-pub mod changed_line;
+pub mod stretches;

@@ -6,11 +6,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use apex_sdk::{Span, Splice};
-use gix_imara_diff::Diff;
 
 use crate::text::alignment::{Source, align, content};
-use crate::text::hunks::{Ranges, hunks};
-use crate::text::lines::{self, split};
+use crate::text::hunks::Ranges;
+use crate::text::lines::{self, Lines, split};
 
 const CONTEXT_LINE_COUNT: usize = 3;
 
@@ -25,7 +24,8 @@ pub struct Texts<'a> {
     /// The buffer as git would store it.
     pub cleaned: Cow<'a, str>,
     pub buffer: &'a str,
-    /// The position of `buffer`, which is 1 after a byte order mark that git does not store.
+    /// The position of `buffer`. It is not 0 for a part of a file, or after a byte order mark that
+    /// git does not store.
     pub start: usize,
     /// Whether restored lines get the buffer's line endings, because git does not store those.
     pub keeps_endings: bool,
@@ -85,9 +85,14 @@ pub struct Comparison<'a> {
 
 impl<'a> Comparison<'a> {
     pub fn new(texts: &'a Texts<'a>) -> Self {
+        Self::with_hunks(texts, Lines::new(texts.staged, &texts.cleaned).hunks)
+    }
+
+    /// Takes the hunks between the staged and the cleaned text, instead of finding them.
+    pub fn with_hunks(texts: &'a Texts<'a>, hunks: Vec<Ranges>) -> Self {
         let [old, new, lines] = [texts.staged, &texts.cleaned, texts.buffer].map(split);
         let sources = align(&new, &lines);
-        let hunks = hunks(&old, &new, Diff::postprocess_lines)
+        let hunks = hunks
             .into_iter()
             .map(|Ranges { old, new }| Hunk {
                 old,
