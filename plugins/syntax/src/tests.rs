@@ -4,6 +4,7 @@ mod fallback;
 mod folding;
 mod outlines;
 mod services;
+mod settling;
 
 use std::ops::Range;
 

@@ -1,5 +1,6 @@
 //! A text and its syntax tree, parsed incrementally and in steps.
 
+use std::iter;
 use std::ops::{ControlFlow, Range};
 use std::time::{Duration, Instant};
 
@@ -10,8 +11,11 @@ use tree_sitter::{
     QueryCursorOptions, QueryCursorState, QueryMatch, StreamingIterator as _, Tree,
 };
 
+use crate::changes::Changes;
+use crate::known_folds::KnownFolds;
 use crate::languages::Language;
 use crate::nesting::Nesting;
+use crate::settling::{Settling, point};
 use crate::trees::Trees;
 use crate::{dialect, excerpt};
 
@@ -27,16 +31,13 @@ const SPLICE_COUNT_MAX: usize = 32;
 /// No keyword is longer.
 const WORD_COUNT_MAX: usize = 32;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
-    NeedsFullParse,
+    Unparsed,
     Edited,
-    /// Edited, and an exact tree is wanted. An incremental parse is tried first.
-    Settling,
-    /// The same, but the text probably has errors, so an incremental parse would be in vain.
-    SettlingWithErrors,
     /// An incremental parse found errors. Recovery from them depends on the order of the edits.
     Approximate,
+    /// Edited or approximate, and an exact tree is wanted.
+    Settling(Settling),
     Exact,
 }
 
@@ -49,13 +50,12 @@ pub struct Document {
     state: State,
     nesting: Nesting,
     /// The bytes whose text or nodes have changed since [`Self::take_changed_lines`].
-    changed: Option<Range<usize>>,
+    changed: Changes,
+    /// The same since the tree was last exact.
+    unsettled: Changes,
+    pub(crate) folds: KnownFolds,
     /// Whether every edit since the last parse has only lengthened a word that is not a keyword.
     has_only_longer_words: bool,
-    /// Whether the unfinished parse has already taken a step.
-    is_resuming: bool,
-    /// Whether the last incremental parse took several steps.
-    is_slow: bool,
     /// The same text, of which only the visible parts are parsed.
     excerpt: Option<Box<Self>>,
 }
@@ -87,12 +87,12 @@ impl Document {
             mirror,
             parser: language.parser(),
             tree: None,
-            changed: None,
+            changed: Changes::default(),
+            unsettled: Changes::default(),
+            folds: KnownFolds::default(),
             has_only_longer_words: false,
-            is_resuming: false,
-            is_slow: false,
             embedded: Trees::default(),
-            state: State::NeedsFullParse,
+            state: State::Unparsed,
         }
     }
 
@@ -111,7 +111,6 @@ impl Document {
         let is_merged = edit.splices.len() > SPLICE_COUNT_MAX;
         self.mirror.apply_with(edit, |text, splice| {
             self.parser.reset();
-            self.is_resuming = false;
             let splice = match is_merged {
                 // The first call has the text before all splices.
                 true if merged.is_some() => return,
@@ -122,10 +121,9 @@ impl Document {
                 let edit = input_edit(text, splice);
                 tree.edit(&edit);
                 self.embedded.edit(&edit);
-                let (start, end) = (edit.start_byte, edit.new_end_byte);
-                let old = self.changed.take().unwrap_or(start..start);
-                let moved_end = (old.end.saturating_add(end)).saturating_sub(edit.old_end_byte);
-                self.changed = Some(old.start.min(start)..moved_end.max(end));
+                self.changed.edit(&edit);
+                self.unsettled.edit(&edit);
+                self.folds.edit(&edit);
                 self.has_only_longer_words = self.has_only_longer_words
                     && self.language.injections().is_none()
                     && lengthens_word(&tree.language(), text, splice);
@@ -171,81 +169,77 @@ impl Document {
         self.excerpt.is_some()
     }
 
-    /// Internal: returns whether the last incremental parse reused too little to keep up with
-    /// typing. That depends on the grammar and on the errors in the text, besides its length.
-    #[doc(hidden)]
-    pub fn is_slow_to_parse(&self) -> bool {
-        self.is_slow
-    }
-
     /// Has [`Self::step`] go on until the tree equals that of a full parse, unless an edit comes
     /// first. Returns whether the tree may change.
     pub fn request_exact_tree(&mut self) -> bool {
-        let excerpt = self.excerpt.take();
-        match self.state {
-            State::Edited => {
-                let tree = excerpt.and_then(|excerpt| excerpt.tree);
-                if tree.is_some_and(|tree| tree.root_node().has_error()) {
-                    self.parser.reset();
-                    self.state = State::SettlingWithErrors;
-                } else {
-                    self.state = State::Settling;
-                }
-                // Parsing these incrementally could find errors too.
-                self.embedded = Trees::default();
-                true
-            }
-            State::Approximate => {
-                self.state = State::NeedsFullParse;
-                self.embedded.discard_approximate();
-                true
-            }
-            State::NeedsFullParse | State::Settling | State::SettlingWithErrors | State::Exact => {
-                self.embedded.discard_approximate()
-            }
+        self.excerpt = None;
+        let (State::Edited | State::Approximate, Some(tree)) = (&self.state, &self.tree) else {
+            return self.embedded.discard_approximate();
+        };
+
+        if matches!(self.state, State::Edited) {
+            // Parsing these incrementally could find errors too.
+            self.embedded = Trees::default();
         }
+        self.embedded.discard_approximate();
+
+        self.parser.reset();
+        self.state = State::Settling(Settling::new(tree, self.mirror.text(), &self.unsettled));
+        true
     }
 
     /// Does some parsing, and returns whether the tree is up to date.
     pub fn step(&mut self) -> bool {
-        let old = match self.state {
+        let reusable = match &self.state {
             State::Approximate | State::Exact => return true,
-            State::Edited | State::Settling => self.tree.as_ref(),
-            State::NeedsFullParse | State::SettlingWithErrors => None,
+            State::Unparsed | State::Edited => self.tree.as_ref(),
+            State::Settling(settling) => settling.reusable.as_ref(),
         };
-        let Some(tree) = parse_step(&mut self.parser, self.mirror.text(), old) else {
-            self.is_resuming = true;
-            return false;
-        };
-
-        let took_several_steps = std::mem::take(&mut self.is_resuming);
-        if old.is_some() {
-            self.is_slow = took_several_steps;
+        if let Some(tree) = parse_step(&mut self.parser, self.mirror.text(), reusable) {
+            self.adopt(tree);
         }
+        self.is_up_to_date()
+    }
 
-        let is_exact = old.is_none() || !tree.root_node().has_error();
-        self.state = if is_exact {
-            State::Exact
-        } else if self.state == State::Settling {
-            State::NeedsFullParse
-        } else {
-            State::Approximate
+    /// Takes the result of a parse.
+    fn adopt(&mut self, tree: Tree) {
+        let text = self.mirror.text();
+        let within_text = |byte: usize| byte.min(text.len_bytes());
+        let bytes = |at: tree_sitter::Range| within_text(at.start_byte)..within_text(at.end_byte);
+        let mut differences = match &self.tree {
+            Some(old) => Vec::from_iter(old.changed_ranges(&tree).map(bytes)),
+            None => Vec::from_iter(iter::once(0..text.len_bytes())),
         };
-        self.changed = Some(match old.zip(self.changed.clone()) {
-            Some((old, edited)) => old.changed_ranges(&tree).fold(edited, |all, at| {
-                all.start.min(at.start_byte)..all.end.max(at.end_byte)
-            }),
-            None => 0..self.mirror.text().len_bytes(),
-        });
+
+        self.state = match &self.state {
+            State::Settling(settling) => {
+                let next = settling.next(&tree, text, &differences);
+                // The comparison does not look into nodes that have kept their kind and size.
+                differences.extend(settling.fresh.iter());
+                next.map_or(State::Exact, State::Settling)
+            }
+            State::Edited if tree.root_node().has_error() => State::Approximate,
+            State::Unparsed | State::Edited | State::Approximate | State::Exact => State::Exact,
+        };
+
+        for changes in [
+            &mut self.changed,
+            &mut self.unsettled,
+            &mut self.folds.changes,
+        ] {
+            changes.add(differences.iter().cloned());
+        }
+        if matches!(self.state, State::Exact) {
+            self.unsettled = Changes::default();
+        }
         self.tree = Some(tree);
         self.has_only_longer_words = true;
-        self.is_up_to_date()
     }
 
     /// Returns the lines whose colours have probably changed since the last call, in code points.
     pub fn take_changed_lines(&mut self) -> Range<usize> {
         let text = self.mirror.text();
-        match self.changed.take() {
+        match std::mem::take(&mut self.changed).extent() {
             // The outer tree does not show what has changed in embedded code.
             Some(_) if self.language.injections().is_some() => 0..text.len_chars(),
             Some(bytes) => {
@@ -260,7 +254,7 @@ impl Document {
     /// letter the colour of its word.
     pub fn can_wait_for_pause(&self) -> bool {
         let last_parsed = self.excerpt.as_deref().unwrap_or(self);
-        last_parsed.state == State::Edited && last_parsed.has_only_longer_words
+        matches!(last_parsed.state, State::Edited) && last_parsed.has_only_longer_words
     }
 
     /// Internal: ends the wait of [`Self::can_wait_for_pause`].
@@ -282,14 +276,13 @@ impl Document {
 
     /// Returns the tree if it matches the text.
     pub fn parsed(&self) -> Option<Parsed<'_>> {
-        let tree = match self.state {
-            State::Edited | State::Settling | State::SettlingWithErrors => return None,
-            State::NeedsFullParse | State::Approximate | State::Exact => self.tree.as_ref()?,
-        };
+        if !self.is_up_to_date() {
+            return None;
+        }
         Some(Parsed {
             language: self.language,
             text: self.mirror.text(),
-            tree,
+            tree: self.tree.as_ref()?,
             embedded: &self.embedded,
         })
     }
@@ -391,13 +384,9 @@ fn merge(text: &Rope, splices: &[Splice]) -> Splice {
 }
 
 fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {
-    let point = |byte| {
-        let row = text.byte_to_line(byte);
-        Point::new(row, byte - text.line_to_byte(row))
-    };
     let start_byte = text.char_to_byte(splice.at.range().start);
     let old_end_byte = text.char_to_byte(splice.at.range().end);
-    let start = point(start_byte);
+    let start = point(text, start_byte);
     let new_end_position = match splice.text.rsplit_once('\n') {
         Some((_, last)) => Point::new(start.row + splice.text.matches('\n').count(), last.len()),
         None => Point::new(start.row, start.column + splice.text.len()),
@@ -407,7 +396,7 @@ fn input_edit(text: &Rope, splice: &Splice) -> InputEdit {
         old_end_byte,
         new_end_byte: start_byte + splice.text.len(),
         start_position: start,
-        old_end_position: point(old_end_byte),
+        old_end_position: point(text, old_end_byte),
         new_end_position,
     }
 }

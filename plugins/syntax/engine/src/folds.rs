@@ -7,14 +7,17 @@ use std::ops::Range;
 
 use tree_sitter::Node;
 
-use crate::document::Parsed;
+use crate::document::{Document, Parsed};
 use crate::embedded::Injection;
+use crate::known_folds::{Fold, Lines, touches};
 
 /// The most ranges in a file. Beyond that, the shortest are left out.
 pub const COUNT_MAX: usize = 10_000;
 
 /// How far back the start of a line is looked for.
 const INDENT_COUNT_MAX: usize = 256;
+
+const ALL_LINES: Lines = 0..=usize::MAX;
 
 /// Kinds of node that fold without brackets. The grammars that share a name agree on its meaning.
 const BLOCKS: &[&str] = &[
@@ -82,9 +85,33 @@ const IMPORTS: &[&str] = &[
 
 /// Returns whole lines, as ranges of code points in order.
 pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
+    reconcile(parsed, &find(parsed, &[ALL_LINES]))
+}
+
+/// Internal: like [`ranges`], but examines only the nodes that have changed since the last call.
+/// Returns `None` if the tree does not match the text.
+#[doc(hidden)]
+pub fn updated_ranges(document: &mut Document) -> Option<Vec<Range<usize>>> {
+    // The outer tree does not show what has changed in embedded code, and a heading of Markdown
+    // ends sections that start far from it.
+    if document.language.injections().is_some() || !document.is_up_to_date() {
+        return document.parsed().map(ranges);
+    }
+
+    let text = document.mirror().text().clone();
+    let changed = document.folds.discard_changed(&text);
+    let found = find(document.parsed()?, &changed);
+    document.folds.folds.extend(found);
+    Some(reconcile(document.parsed()?, &document.folds.folds))
+}
+
+/// Returns the folds of the nodes that touch some lines.
+fn find(parsed: Parsed, wanted: &[Lines]) -> Vec<Fold> {
     let mut finder = Finder {
         parsed,
-        folds: BTreeMap::new(),
+        wanted,
+        source: ALL_LINES,
+        folds: Vec::new(),
         headings: Vec::new(),
     };
     finder.visit(parsed.tree.root_node());
@@ -92,16 +119,42 @@ pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
         finder.visit(part.tree.root_node());
     });
     finder.sections();
-    finder.captures();
+    for lines in wanted {
+        finder.captures(lines);
+    }
+    finder.folds
+}
+
+/// Keeps the longest fold that starts on each line. None hides the first line of a later one.
+fn reconcile(parsed: Parsed, found: &[Fold]) -> Vec<Range<usize>> {
+    let mut last_lines: BTreeMap<usize, usize> = BTreeMap::new();
+    for fold in found {
+        let longest = last_lines.entry(*fold.lines.start()).or_default();
+        *longest = *fold.lines.end().max(longest);
+    }
+
+    let shortened = |(&first, &last): (&usize, &usize)| {
+        (first, last - usize::from(last_lines.contains_key(&last)))
+    };
+    let mut folds: Vec<_> = last_lines.iter().map(shortened).collect();
+    folds.retain(|(first, last)| first < last);
+    if folds.len() > COUNT_MAX {
+        folds.sort_by_key(|(first, last)| std::cmp::Reverse(last - first));
+        folds.truncate(COUNT_MAX);
+        folds.sort_unstable();
+    }
+
     let text = parsed.text;
     let chars = |(first, last)| text.line_to_char(first)..text.line_to_char(last + 1);
-    finder.finish().into_iter().map(chars).collect()
+    folds.into_iter().map(chars).collect()
 }
 
 struct Finder<'a> {
     parsed: Parsed<'a>,
-    /// The last line of the longest fold that starts on each line.
-    folds: BTreeMap<usize, usize>,
+    wanted: &'a [Lines],
+    /// The lines of the node that is being examined.
+    source: Lines,
+    folds: Vec<Fold>,
     /// The line and level of each Markdown heading.
     headings: Vec<(usize, u8)>,
 }
@@ -110,6 +163,11 @@ impl Finder<'_> {
     fn visit(&mut self, root: Node) {
         let (mut parents, mut cursor) = (vec![root], root.walk());
         while let Some(parent) = parents.pop() {
+            self.source = lines_of(parent);
+            if !touches(self.wanted, &self.source) {
+                continue;
+            }
+
             let children: Vec<Node> = parent.children(&mut cursor).collect();
             self.brackets(&children);
             self.block(parent, &children);
@@ -153,14 +211,22 @@ impl Finder<'_> {
     }
 
     /// Adds the nodes that the language's own query names. A word such as `end` closes one.
-    fn captures(&mut self) {
+    fn captures(&mut self, lines: &Lines) {
         let parsed = self.parsed;
         let Some(query) = parsed.language.folds() else {
             return;
         };
         let fold = query.capture_index_for_name("fold").unwrap_or(u32::MAX);
-        parsed.matches(query, 0..parsed.text.len_bytes(), |found| {
+        let byte = |line: usize| parsed.text.line_to_byte(line.min(parsed.text.len_lines()));
+        // A node that ends with a line feed touches the next line.
+        let bytes = byte(*lines.start()).saturating_sub(1)..byte(lines.end().saturating_add(1));
+        parsed.matches(query, bytes, |found| {
             for node in found.nodes_for_capture_index(fold) {
+                self.source = lines_of(node);
+                if !touches(self.wanted, &self.source) {
+                    continue;
+                }
+
                 let tail =
                     std::iter::successors(Some(node), |it| it.children(&mut it.walk()).last());
                 let first = node.start_position().row;
@@ -218,8 +284,10 @@ impl Finder<'_> {
 
     fn add(&mut self, first: usize, last: usize) {
         if last > first {
-            let longest = self.folds.entry(first).or_default();
-            *longest = last.max(*longest);
+            self.folds.push(Fold {
+                lines: first..=last,
+                source: self.source.clone(),
+            });
         }
     }
 
@@ -248,21 +316,10 @@ impl Finder<'_> {
         let is_blank = |c: &char| c.is_whitespace() || is_markdown && *c == '>';
         text.char_to_line(end - before.take_while(is_blank).count())
     }
+}
 
-    /// Returns the first and last lines. No fold hides the first line of one that ends later.
-    fn finish(self) -> Vec<(usize, usize)> {
-        let shortened = |(&first, &last): (&usize, &usize)| {
-            (first, last - usize::from(self.folds.contains_key(&last)))
-        };
-        let mut folds: Vec<_> = self.folds.iter().map(shortened).collect();
-        folds.retain(|(first, last)| first < last);
-        if folds.len() > COUNT_MAX {
-            folds.sort_by_key(|(first, last)| std::cmp::Reverse(last - first));
-            folds.truncate(COUNT_MAX);
-            folds.sort_unstable();
-        }
-        folds
-    }
+fn lines_of(node: Node) -> Lines {
+    node.start_position().row..=node.end_position().row
 }
 
 fn is_among(node: &Node, kinds: &[&str]) -> bool {

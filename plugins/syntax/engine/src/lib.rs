@@ -18,6 +18,12 @@ mod nesting;
 
 mod trees;
 
+mod changes;
+
+mod settling;
+
+mod known_folds;
+
 pub mod document;
 
 mod embedded;

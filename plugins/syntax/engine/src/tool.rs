@@ -2,10 +2,10 @@
 //!
 //! Work is done at three times, so that typing costs the same in a text of any length:
 //!
-//! 1. An edit repaints only the changed lines in the viewports.
+//! 1. An edit parses an excerpt around the viewports, and repaints the changed lines in them.
 //! 2. A short pause does that for the letters that only lengthened a word.
-//! 3. A rest ends a burst of edits, and does all that takes time in the length of the text. It
-//!    makes the tree exact and finds the foldable ranges, which apex has moved through the edits.
+//! 3. A rest ends a burst of edits. It brings their surroundings up to date in the whole tree, and
+//!    in the foldable ranges, which apex has moved through the edits.
 //!
 //! A rest or a scroll also paints a margin around the viewports, so that text usually has its
 //! colours before it scrolls into view.
@@ -47,9 +47,6 @@ const REST_TIMER: u64 = 2;
 const REST_MS: u64 = 1000;
 /// The wait for a rest grows by a millisecond for this much text.
 const REST_COUNT_PER_MS: u64 = 1000;
-/// Even an incremental parse takes longer in a longer text. From this length on, only an excerpt
-/// is parsed until the next rest, as in a shorter text that has proved slow to parse.
-const LONG_COUNT_MIN: u64 = 200_000;
 
 type Ranges = Vec<Range<usize>>;
 type Colour = fn(Parsed, &Range<usize>) -> Vec<highlight::Run>;
@@ -315,8 +312,7 @@ impl<G: Grammars> Syntax<G> {
         let painted = self.painted.get_mut(&buffer.id)?;
         let document = self.buffers.get(buffer.id)?;
         let is_edited = painted.version != buffer.version;
-        let is_slow = buffer.length >= LONG_COUNT_MIN || document.is_slow_to_parse();
-        let wants_excerpt = document.has_excerpt() || is_edited && is_slow;
+        let wants_excerpt = document.has_excerpt() || is_edited;
         if document.mirror().version() != buffer.version || !wants_excerpt {
             return None;
         }
@@ -337,11 +333,13 @@ impl<G: Grammars> Syntax<G> {
             self.folds.entry(id).or_default(),
         );
         let len = document.mirror().text().len_chars();
-        match (folds.version.replace(version), document.parsed()) {
-            (Some(old), _) if old != version => wait_for_rest(len as u64),
-            (None, Some(parsed)) => {
+        match folds.version.replace(version) {
+            Some(old) if old != version => wait_for_rest(len as u64),
+            Some(_) => Ok(()),
+            None => {
                 folds.is_edited = false;
-                let changed = folds.outline.replace(folds::ranges(parsed), len);
+                let ranges = folds::updated_ranges(document).unwrap_or_default();
+                let changed = folds.outline.replace(ranges, len);
                 let mut layer = Layer::default();
                 let ranges = folds.outline.ranges().iter();
                 for range in ranges.filter(|range| changed.contains(&range.start)) {
@@ -350,7 +348,6 @@ impl<G: Grammars> Syntax<G> {
                 let shown = layer.show_within(id, version, FOLD_LAYER, changed.into());
                 shown.inspect_err(|_| folds.outline = Outline::default())
             }
-            _ => Ok(()),
         }
     }
 

@@ -2,7 +2,7 @@ use std::slice;
 
 use syntax_engine::folds;
 
-use super::{SAMPLES, edit, parse, replace, styles, styles_in};
+use super::{SAMPLES, edit, parse, styles, styles_in};
 
 /// Types into the middle of a text, and compares each excerpt with a full parse.
 fn check(language: &str, text: &str) {
@@ -68,27 +68,6 @@ fn one_long_line_has_no_excerpt() {
 fn functions_in_go(count: usize) -> String {
     let function = "func f(a, b int) int {\n\ttotal := g(a, b) + h(a*2, \"text\")\n\treturn a\n}\n";
     format!("package a\n{}", function.repeat(count))
-}
-
-#[test]
-fn an_excerpt_takes_over_only_where_an_incremental_parse_is_slow() {
-    for (language, text, expected) in [
-        ("go", functions_in_go(20), false),
-        ("go", functions_in_go(1000), true),
-        (
-            "rust",
-            "fn f() {\n    return g(1);\n}\n".repeat(1000),
-            false,
-        ),
-    ] {
-        let mut document = parse(language, &text);
-        assert!(!document.is_slow_to_parse());
-
-        let middle = text.len() / 2;
-        let at = middle + text[middle..].find("return").unwrap();
-        replace(&mut document, at..at, "x := g(\n");
-        assert_eq!(document.is_slow_to_parse(), expected, "{language}");
-    }
 }
 
 #[test]
