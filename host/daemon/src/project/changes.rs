@@ -46,7 +46,7 @@ struct Events {
 }
 
 /// The changes since the previous pass.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Changes {
     directories: BTreeSet<String>,
     has_new_rules: bool,
@@ -61,6 +61,8 @@ struct Changes {
 pub(crate) struct Pass<'a> {
     watch: &'a ChangeWatch,
     changes: Changes,
+    /// Whether it leaves the changes and the watches as they are.
+    is_peek: bool,
 }
 
 /// How long a project has stayed unchanged after a pass.
@@ -141,6 +143,18 @@ impl ChangeWatch {
         Pass {
             watch: self,
             changes,
+            is_peek: false,
+        }
+    }
+
+    /// Like [`Self::begin_pass`], but the next pass still gets the changes. So this reading need
+    /// not lead to a snapshot. Blocks.
+    pub(crate) fn peek(&self) -> Pass<'_> {
+        self.catch_up();
+        Pass {
+            watch: self,
+            changes: lock(&self.log.events).pending.clone(),
+            is_peek: true,
         }
     }
 
@@ -169,16 +183,18 @@ impl Pass<'_> {
     /// Returns whether a directory and everything below it is as at the previous pass.
     pub(super) fn is_unchanged(&self, name: &str) -> bool {
         let mut below = self.changes.directories.range(name.to_owned()..);
-        !below
+        let has_change = below
             .next()
-            .is_some_and(|changed| changed.starts_with(name))
+            .is_some_and(|changed| changed.starts_with(name));
+        !has_change
+            && !self.changes.has_new_rules
             && lock(&self.watch.directories).contains_key(name)
     }
 
     /// Must be called before a directory is listed.
     pub(super) fn watch(&self, name: &str, path: &Path) {
         let watched = lock(&self.watch.directories);
-        if watched.contains_key(name) {
+        if self.is_peek || watched.contains_key(name) {
             return;
         }
         let has_room = watched.len() < DIRECTORY_COUNT_MAX;
@@ -204,6 +220,10 @@ impl Pass<'_> {
     }
 
     pub(super) fn ignore(&self, directory: &str, entry: OsString) {
+        if self.is_peek {
+            return;
+        }
+
         let mut events = lock(&self.watch.log.events);
         events
             .ignored

@@ -87,7 +87,7 @@ impl Reader<'_> {
                 && self.survey.may_reuse
                 && pass.is_unchanged(at.prefix)
             {
-                let copy = previous.deep_copy();
+                let copy = previous.share();
                 let mut count = 0;
                 copy.visit("", &mut |_, _, entry| {
                     count += usize::from(!entry.is_ignored);
@@ -144,7 +144,10 @@ impl Reader<'_> {
             );
             entries.order_by(|a, b| a.0.cmp(&b.0));
         }
-        Ok(Kind::Directory(Tree { id: None, entries }))
+        Ok(Kind::Directory(Tree {
+            id: None,
+            entries: entries.into(),
+        }))
     }
 
     /// Returns none if it is gone. There are no rules in an ignored directory.

@@ -24,7 +24,7 @@ pub struct PathSet(pub BTreeSet<String>);
 
 impl Paths {
     /// Returns whether the operation has named only the repository, as a commit does.
-    pub(crate) fn spares_untracked(&self) -> bool {
+    pub fn spares_untracked(&self) -> bool {
         self.named.0.len() == 1 && self.named.covers(GIT_NAME)
     }
 }

@@ -1,6 +1,7 @@
 //! A snapshot's directories. Each is one row of postcard, which later snapshots share.
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -17,9 +18,9 @@ pub struct Tree {
     /// Its row, once it is saved. Trees with the same row have the same entries.
     #[serde(with = "zero_as_none")]
     pub id: Option<TreeId>,
-    /// Sorted by name.
+    /// Sorted by name. Snapshots share these like the rows, so a new one costs what has changed.
     #[serde(skip)]
-    pub entries: Vec<(String, Entry)>,
+    pub entries: Arc<Vec<(String, Entry)>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -141,7 +142,7 @@ impl Clone for Tree {
     fn clone(&self) -> Self {
         Self {
             id: self.id,
-            entries: Vec::new(),
+            entries: Arc::default(),
         }
     }
 }
@@ -155,18 +156,26 @@ impl PartialEq for Tree {
 impl Tree {
     /// Unlike a clone, the copy has the entries.
     #[must_use]
-    pub fn deep_copy(&self) -> Self {
+    pub fn share(&self) -> Self {
+        Self {
+            id: self.id,
+            entries: Arc::clone(&self.entries),
+        }
+    }
+
+    /// Copies the entries first if they are shared. [`Arc::make_mut`] would lose those below them.
+    pub(crate) fn entries_mut(&mut self) -> &mut Vec<(String, Entry)> {
         let copy = |(name, entry): &(String, Entry)| {
             let mut copy = entry.clone();
             if let Some(tree) = entry.tree() {
-                copy.kind = Kind::Directory(tree.deep_copy());
+                copy.kind = Kind::Directory(tree.share());
             }
             (name.clone(), copy)
         };
-        Self {
-            id: self.id,
-            entries: self.entries.iter().map(copy).collect(),
+        if Arc::get_mut(&mut self.entries).is_none() {
+            self.entries = Arc::new(self.entries.iter().map(copy).collect());
         }
+        Arc::get_mut(&mut self.entries).expect("they are not shared now")
     }
 
     pub fn child(&self, name: &str) -> Option<&Entry> {
@@ -185,7 +194,7 @@ impl Tree {
 
     /// Visits every entry below it, with its directory's path and slash, and its name.
     pub fn visit<'a>(&'a self, at: &str, visit: &mut impl FnMut(&str, &str, &'a Entry)) {
-        for (name, entry) in &self.entries {
+        for (name, entry) in self.entries.iter() {
             visit(at, name, entry);
             if let Some(tree) = entry.tree() {
                 tree.visit(&format!("{at}{name}/"), visit);

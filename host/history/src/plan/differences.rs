@@ -192,8 +192,11 @@ fn add_rewritten(
 
 /// Gathers the entries that differ in any way, with everything in them.
 fn collect<'a>(prefix: &str, trees: [Option<&'a Tree>; 2], [olds, news]: [&mut Entries<'a>; 2]) {
-    let [mut old, mut new] =
-        trees.map(|tree| tree.map_or(&[][..], |tree| &tree.entries).iter().peekable());
+    let [mut old, mut new] = trees.map(|tree| {
+        tree.map_or(&[][..], |tree| &tree.entries[..])
+            .iter()
+            .peekable()
+    });
     while let Some(name) = [old.peek(), new.peek()]
         .into_iter()
         .flatten()

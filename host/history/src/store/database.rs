@@ -1,5 +1,6 @@
 //! The SQLite database: files, and their versions as chains of deltas.
 
+use std::cell::RefCell;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -15,6 +16,7 @@ use crate::model::author::Author;
 use crate::model::hash::{Hash, hash};
 use crate::model::ids::{FileId, VersionId};
 use crate::model::stamp::{MODE_MASK, Stamp};
+use crate::model::tree::Tree;
 use crate::names::{name_of, path_of};
 
 /// Each entry leads to the next format.
@@ -34,6 +36,9 @@ const PRAGMAS: &str = "PRAGMA secure_delete = ON; PRAGMA synchronous = EXTRA; \
 #[derive(Debug)]
 pub(crate) struct Database {
     pub(super) sql: Connection,
+    /// The tree that was last read as a project's newest. Other snapshots have most of its rows,
+    /// and reading them all costs about as much as `git status`.
+    pub(super) newest_tree: RefCell<Tree>,
 }
 
 #[derive(Debug)]
@@ -74,7 +79,10 @@ impl Database {
                  BEGIN; {upgrades} PRAGMA user_version = {newest}; COMMIT;"
             ))?;
         }
-        Ok(Self { sql })
+        Ok(Self {
+            sql,
+            newest_tree: RefCell::default(),
+        })
     }
 
     pub(super) fn rows<T>(

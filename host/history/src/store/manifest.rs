@@ -84,9 +84,10 @@ fn convert(db: &Database, row: &Row) -> Result<Option<Entry>> {
 /// Names arrive in order, so a directory precedes its entries.
 fn insert(tree: &mut Tree, path: &str, entry: Entry) {
     let (name, rest) = path.split_once('/').unwrap_or((path, ""));
-    match tree.entries.binary_search_by(|it| it.0.as_str().cmp(name)) {
-        Err(index) if rest.is_empty() => tree.entries.insert(index, (name.into(), entry)),
-        Ok(index) if let Kind::Directory(inner) = &mut tree.entries[index].1.kind => {
+    let entries = tree.entries_mut();
+    match entries.binary_search_by(|(other, _)| other.as_str().cmp(name)) {
+        Err(index) if rest.is_empty() => entries.insert(index, (name.into(), entry)),
+        Ok(index) if let Kind::Directory(inner) = &mut entries[index].1.kind => {
             insert(inner, rest, entry);
         }
         _ => {}

@@ -73,7 +73,11 @@ pub(crate) fn load(db: &Database, id: SnapshotId) -> Result<Option<Snapshot>> {
 }
 
 pub(crate) fn newest(db: &Database, root: &Path) -> Result<Option<Snapshot>> {
-    with_entries(db, newest_header(db, root)?)
+    let newest = with_entries(db, newest_header(db, root)?)?;
+    if let Some(snapshot) = &newest {
+        db.newest_tree.replace(snapshot.disk.share());
+    }
+    Ok(newest)
 }
 
 pub(crate) fn newest_header(db: &Database, root: &Path) -> Result<Option<Snapshot>> {
@@ -103,5 +107,7 @@ fn with_entries(db: &Database, header: Option<Snapshot>) -> Result<Option<Snapsh
     if let Some(id) = snapshot.id {
         snapshot.repository = repository(db, id)?;
     }
-    Ok(trees::load(db, &mut snapshot.disk, 0)?.then_some(snapshot))
+
+    let known = db.newest_tree.borrow();
+    Ok(trees::load(db, &mut snapshot.disk, Some(&known), 0)?.then_some(snapshot))
 }

@@ -8,14 +8,15 @@ use super::columns::{decode, encode};
 use super::delta::{self, Delta};
 use super::policy::DAY_MS;
 use super::version::{NewVersion, Source, Update};
-use super::{NAME, Report, Store};
+use super::{NAME, Report, Store, snapshots, trees};
 use crate::clock::now_ms;
 use crate::model::author::Author;
 use crate::model::hash::hash;
+use crate::model::ids::VersionId;
 use crate::model::operation::About;
 use crate::model::paths::Paths;
-use crate::model::snapshot::Snapshot;
-use crate::model::tree::Entry;
+use crate::model::snapshot::{Captured, Snapshot};
+use crate::model::tree::{self, Entry, Gap, Kind, Tree};
 use crate::testing::{TempDir, assert_fails};
 
 const FIXTURE: &[u8] = include_bytes!("../../../../tests/data/history-1.sqlite");
@@ -296,4 +297,46 @@ fn the_records_of_format_3_encode_to_their_released_bytes() {
     check::<Vec<(String, Entry)>>(store, "SELECT entries FROM trees");
     check::<About>(store, "SELECT operation FROM operations");
     check::<Paths>(store, "SELECT paths FROM operations");
+}
+
+#[test]
+fn a_directory_is_read_again_only_if_its_row_has_changed() {
+    let dir = TempDir::new();
+    let mut store = open(&dir);
+    let root = Path::new("/p");
+    let newest = |store: &mut Store| {
+        let found = store.read(|db| snapshots::newest(db, root));
+        found.unwrap().unwrap_or_default()
+    };
+    let directory = |name: &str, kind| Tree {
+        id: None,
+        entries: vec![(name.into(), Entry::bare(kind))].into(),
+    };
+    let file = Kind::File(tree::Source::Version(VersionId::new(1), hash(b"")));
+
+    let mut listings = Vec::new();
+    for name in ["b", "c"] {
+        let mut disk = directory("a", Kind::Directory(directory("file", file.clone())));
+        disk.entries_mut()
+            .push((name.into(), Entry::bare(Kind::Unknown)));
+        let mut captured = Captured {
+            previous: newest(&mut store),
+            new: Snapshot {
+                disk,
+                ..Snapshot::default()
+            },
+        };
+        let saved = store.write(|db| snapshots::save(db, root, &mut captured));
+        saved.unwrap();
+
+        let read = newest(&mut store);
+        assert!(read.entry(name).is_some());
+        listings.push(read.entry("a").unwrap().tree().unwrap().share());
+    }
+    assert!(Arc::ptr_eq(&listings[0].entries, &listings[1].entries));
+
+    store.write(|db| trees::scrub(db, "gone")).unwrap();
+    let scrubbed = newest(&mut store);
+    let gap = scrubbed.entry("a/file").unwrap().gap();
+    assert_eq!(gap, Some(&Gap::Other("gone".into())));
 }

@@ -38,31 +38,48 @@ impl Pins {
     }
 }
 
-/// Reads the entries of a tree and of those below it. Returns false if its row is lost.
-pub(super) fn load(db: &Database, tree: &mut Tree, depth: usize) -> Result<bool> {
+/// Reads the entries of a tree and of those below it. Returns false if its row is lost. The rows
+/// that a `known` tree of the same directory has are not read again.
+pub(super) fn load(
+    db: &Database,
+    tree: &mut Tree,
+    known: Option<&Tree>,
+    depth: usize,
+) -> Result<bool> {
+    if let Some(same) = known.filter(|known| *known == tree) {
+        *tree = same.share();
+        return Ok(true);
+    }
+
     let entries = match tree.id {
         Some(id) if depth <= DEPTH_MAX => read(db, id)?,
         _ => None,
     };
-    let Some(entries) = entries else {
+    let Some(mut entries) = entries else {
         return Ok(false);
     };
 
-    tree.entries = entries;
-    for (_, entry) in &mut tree.entries {
-        if let Kind::Directory(inner) = &mut entry.kind
-            && !load(db, inner, depth + 1)?
-        {
+    for (name, entry) in &mut entries {
+        let Kind::Directory(inner) = &mut entry.kind else {
+            continue;
+        };
+        let known = known.and_then(|known| known.child(name)?.tree());
+        if !load(db, inner, known, depth + 1)? {
             entry.kind = Kind::Unread(Gap::Other("its snapshot is damaged".into()));
             entry.stamp = Stamp::default();
         }
     }
+    tree.entries = entries.into();
     Ok(true)
 }
 
 /// Gives a tree a row, and adds only those that an earlier tree of the same directory lacks.
 pub(super) fn save(db: &Database, tree: &mut Tree, old: Option<&Tree>) -> Result {
-    for (name, entry) in &mut tree.entries {
+    if old == Some(tree) {
+        return Ok(());
+    }
+
+    for (name, entry) in tree.entries_mut() {
         let Kind::Directory(inner) = &mut entry.kind else {
             continue;
         };
@@ -77,7 +94,7 @@ pub(super) fn save(db: &Database, tree: &mut Tree, old: Option<&Tree>) -> Result
         Some(id) => id,
         None => db.insert(
             "INSERT INTO trees VALUES (NULL, ?)",
-            [encode(&tree.entries)],
+            [encode(&*tree.entries)],
         )?,
     };
     tree.id = Some(id);
@@ -86,6 +103,8 @@ pub(super) fn save(db: &Database, tree: &mut Tree, old: Option<&Tree>) -> Result
 
 /// Removes the references to versions that no longer exist, with the hashes of their contents.
 pub(super) fn scrub(db: &Database, why: &str) -> Result {
+    db.newest_tree.take();
+
     let present = BTreeSet::<VersionId>::from_iter(db.column("SELECT id FROM versions", [])?);
 
     for id in db.column("SELECT id FROM trees", [])? {

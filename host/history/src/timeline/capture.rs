@@ -339,15 +339,26 @@ struct Stock<'a> {
     stored: Vec<(VersionId, u64)>,
 }
 
+impl Stock<'_> {
+    fn add(&mut self, entry: &Entry) {
+        self.count += 1;
+        self.stored
+            .extend(entry.version().map(|id| (id, entry.stamp.len)));
+    }
+}
+
 fn take_stock(tree: &mut Tree) -> Stock<'_> {
     let mut stock = Stock::default();
     let mut rest = vec![(String::new(), tree)];
     while let Some((prefix, tree)) = rest.pop() {
-        for (name, entry) in &mut tree.entries {
-            stock.count += 1;
-            stock
-                .stored
-                .extend(entry.version().map(|id| (id, entry.stamp.len)));
+        // A tree that has a row has no file left to read, and so it can stay shared.
+        if tree.id.is_some() {
+            tree.visit("", &mut |_, _, entry| stock.add(entry));
+            continue;
+        }
+
+        for (name, entry) in tree.entries_mut() {
+            stock.add(entry);
             if entry.gap() == Some(&Gap::Pending) {
                 let name = format!("{prefix}{name}");
                 stock.pending.push(Candidate { name, entry });

@@ -377,3 +377,18 @@ fn a_commit_copies_no_untracked_files() {
 
     assert!(History::connect(&editor.home).list("untracked").is_empty());
 }
+
+#[test]
+fn the_changes_of_a_hook_are_undone_in_a_project_that_is_watched_for_shells() {
+    let editor = start(&["mkdir -p d/e f; echo 1 >d/e/x; echo 2 >f/y; git add .; git commit -m d"]);
+    let watched = editor.window(&["exec", "--wait", "touch new"]);
+    assert_eq!(watched.code, Some(0), "{watched:?}");
+    write_hook(&editor.home, "echo hook >>d/e/x; rm f/y");
+    sh(&editor.home, "echo mine >d/e/x; git add d");
+    let before = state(&editor);
+
+    run(&editor, "0", "Commit one");
+    run(&editor, "0", "Git undo");
+
+    assert_eq!(state(&editor), before);
+}

@@ -33,7 +33,7 @@ use std::path::PathBuf;
 
 use apex_history::service::History;
 pub(in crate::session) use apex_history::timeline::Scope;
-use apex_history::timeline::{self, Served};
+use apex_history::timeline::Served;
 use apex_replica::ids::{AttachmentId, BufferId, Millis, ProcessId, ProposalId, TermId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::Buffer;
@@ -279,11 +279,7 @@ impl Files {
                 "the file history is busy; try again",
             );
         }
-        self.worker.enqueue(reply, move |session| {
-            history_host::with_project(session, &scope, |project| {
-                timeline::serve(project, &scope, request)
-            })
-        });
+        self.commands.serve(&mut self.worker, reply, scope, request);
     }
 
     /// Returns the root of the project in which a directory's commands are recorded, if they are.

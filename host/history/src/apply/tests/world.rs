@@ -196,7 +196,7 @@ impl World {
                 stamp,
                 ..Entry::bare(kind)
             };
-            tree.entries.push((name.into(), entry));
+            tree.entries_mut().push((name.into(), entry));
         }
         tree
     }

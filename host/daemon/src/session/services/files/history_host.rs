@@ -23,7 +23,7 @@ use super::saving::job::wait_for_turn;
 use super::worker::Session;
 use super::{lookup, rebasing};
 use crate::channels::session::Move;
-use crate::project::changes::Pass;
+use crate::project::changes::{ChangeWatch, Pass};
 use crate::project::git::objects::{Objects, Staged};
 use crate::project::git::plumbing::Plumbing;
 use crate::project::survey;
@@ -42,7 +42,17 @@ struct SessionHost<'a> {
     staged: OnceCell<Staged>,
     objects: RefCell<Objects>,
     git: OnceCell<Option<Plumbing>>,
-    pass: Option<&'a Pass<'a>>,
+    changes: KnownChanges<'a>,
+}
+
+/// What is known of the changes to a project since its newest snapshot.
+#[derive(Clone, Copy)]
+pub(super) enum KnownChanges<'a> {
+    None,
+    /// The job must take exactly one snapshot.
+    Pass(&'a Pass<'a>),
+    /// The project is watched for the commands of shells.
+    Watch(&'a ChangeWatch),
 }
 
 /// Runs a job on the timeline of a project.
@@ -52,14 +62,14 @@ pub(super) fn with_project<T>(
     job: impl FnOnce(Project<'_>) -> Result<T>,
 ) -> std::result::Result<T, ErrorMessage> {
     let root = scope.root().map_err(to_wire)?;
-    with_root(session, root, None, job).map_err(to_wire)
+    with_root(session, root, KnownChanges::None, job).map_err(to_wire)
 }
 
-/// The same for a known root. With a `pass`, the job must take exactly one snapshot.
+/// The same for a known root.
 pub(super) fn with_root<T>(
     session: &Session,
     root: PathBuf,
-    pass: Option<&Pass<'_>>,
+    changes: KnownChanges<'_>,
     job: impl FnOnce(Project<'_>) -> Result<T>,
 ) -> Result<T> {
     let timeline = &Timeline::open(&session.history, root.clone(), session.requester);
@@ -69,7 +79,7 @@ pub(super) fn with_root<T>(
         staged: OnceCell::new(),
         objects: RefCell::new(Objects::new(root.clone())),
         git: OnceCell::new(),
-        pass,
+        changes,
         root,
     };
 
@@ -151,7 +161,16 @@ impl Host for SessionHost<'_> {
     }
 
     fn survey(&self, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
-        survey::run(&self.root, survey, previous, self.pass)
+        let run = |pass: Option<&Pass<'_>>| survey::run(&self.root, survey, previous, pass);
+        match self.changes {
+            KnownChanges::Pass(pass) => run(Some(pass)),
+            // A commit puts no file at risk, so it is recorded like one that was typed in a shell.
+            // Other operations do not rely on events, which some ways of writing do not cause.
+            KnownChanges::Watch(watch) if survey.paths.spares_untracked() => {
+                run(Some(&watch.peek()))
+            }
+            KnownChanges::Watch(_) | KnownChanges::None => run(None),
+        }
     }
 
     fn exists(&self, path: &Path) -> bool {
@@ -258,7 +277,8 @@ impl Host for SessionHost<'_> {
                 .as_ref()
                 .map(|trust| trust.status(&self.root));
             git.is_trusted = matches!(status, Some(Ok(TrustStatus::Trusted)));
-            git.is_unchanged = self.pass.is_some_and(Pass::is_repository_unchanged);
+            git.is_unchanged =
+                matches!(self.changes, KnownChanges::Pass(pass) if pass.is_repository_unchanged());
             Some(git)
         };
         Some(self.git.get_or_init(open).as_ref()?)

@@ -16,21 +16,24 @@ use std::time::Duration;
 use apex_config::history::{COMMANDS, SWITCH};
 use apex_config::settings::truth;
 use apex_history::error::{HistoryError, Result};
-use apex_history::timeline::Served;
+use apex_history::timeline::{self, Scope, Served};
 use apex_replica::ids::{ProcessId, TermId};
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::Answer;
+use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use self::projects::WatchedProjects;
 use super::baselines::Runner;
+use super::history_host::with_root;
 use super::worker::{Session, Worker};
 use crate::channels::reply::Reply;
 use crate::lock::lock;
 use crate::mailbox::Mailbox;
 use crate::project;
 use crate::session::context::Context;
+use crate::session::services::history_errors::to_wire;
 use crate::storage::files::path_of;
 use crate::tasks;
 use crate::terminal::ShellEvent;
@@ -115,6 +118,26 @@ impl ShellCommands {
     pub(super) fn prepare(&self, worker: &mut Worker, root: PathBuf) {
         self.enqueue(worker, move |projects, session| {
             projects.prepare(session, &root)
+        });
+    }
+
+    /// Serves a request to the timeline, which can use what is known of the project's changes.
+    pub(super) fn serve(
+        &self,
+        worker: &mut Worker,
+        reply: Reply,
+        scope: Scope,
+        request: TimelineRequest,
+    ) {
+        let projects = self.projects.clone();
+        worker.enqueue(reply, move |session| {
+            let root = scope.root().map_err(to_wire)?;
+            let projects = lock(&projects);
+            let changes = projects.changes_of(&root);
+            let served = with_root(session, root, changes, |project| {
+                timeline::serve(project, &scope, request)
+            });
+            served.map_err(to_wire)
         });
     }
 

@@ -11,7 +11,7 @@ use apex_history::timeline::commands::{self, CLOCK_TICK, Refreshed, ShellCommand
 use tokio::time::Instant;
 
 use super::super::baselines::{Baseline, Runner};
-use super::super::history_host::with_root;
+use super::super::history_host::{KnownChanges, with_root};
 use super::super::worker::Session;
 use super::failures::Failures;
 use crate::project::changes::{ChangeWatch, Quiet};
@@ -65,6 +65,13 @@ impl WatchedProjects {
         self.failures = Failures::default();
     }
 
+    pub(super) fn changes_of(&self, root: &Path) -> KnownChanges<'_> {
+        match self.watched.iter().find(|project| project.root == root) {
+            Some(project) => KnownChanges::Watch(&project.changes),
+            None => KnownChanges::None,
+        }
+    }
+
     /// Makes the snapshot for the next command ready.
     pub(super) fn prepare(&mut self, session: &Session, root: &Path) -> Result<()> {
         let Some(index) = self.find_or_watch(root) else {
@@ -74,7 +81,7 @@ impl WatchedProjects {
 
         project.changes.catch_up();
         if project.changes.quiet().lasted_until(Instant::now())
-            && with_root(session, root.into(), None, commands::baseline)?.is_some()
+            && with_root(session, root.into(), KnownChanges::None, commands::baseline)?.is_some()
         {
             return Ok(());
         }
@@ -104,7 +111,12 @@ impl WatchedProjects {
                 is_ready &= is_unchanged || quiet.lasted_until(started_at);
                 snapshots.previous.or(Some(snapshots.newest))
             }
-            None => with_root(session, root.clone(), None, commands::baseline)?,
+            None => with_root(
+                session,
+                root.clone(),
+                KnownChanges::None,
+                commands::baseline,
+            )?,
         };
 
         let baseline = Baseline {
@@ -169,7 +181,12 @@ impl WatchedProjects {
         let pass = project.changes.begin_pass();
         let quiet = pass.quiet();
 
-        match with_root(session, project.root.clone(), Some(&pass), job) {
+        match with_root(
+            session,
+            project.root.clone(),
+            KnownChanges::Pass(&pass),
+            job,
+        ) {
             Ok(snapshots) => {
                 let ended_at = Instant::now();
                 project.armed_at.get_or_insert(ended_at);
