@@ -133,10 +133,10 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
         watch
     }
 
-    /// Watches a directory, but not the way to it, for entries that are created, written, renamed
+    /// Watches a directory, but not the way to it, for entries that are created, changed, renamed
     /// or deleted. Each key is for the entry with that name, or for all. A link is not followed.
     pub fn directory(&self, path: &Path, keys: &[(Option<&str>, K)]) -> Watch {
-        let events = Events::CREATE | REMOVALS | Events::MODIFY_DATA;
+        let events = ENTRIES | Events::MODIFY_DATA;
         let callbacks: Vec<_> = keys.iter().map(|(_, k)| self.callback(k.clone())).collect();
         let names = keys.iter().map(|(name, _)| name.map(OsStr::new));
         let mut watch = Watch::default();

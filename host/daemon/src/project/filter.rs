@@ -49,6 +49,8 @@ pub(super) struct Rules {
 pub(super) enum Membership {
     Included,
     Excluded,
+    /// Only `.ignore` excludes it, so it still matters to git.
+    Hidden,
     IfTracked,
 }
 
@@ -95,7 +97,7 @@ impl Filter {
     pub(super) fn includes(&self, rules: &Rules, path: &Path, is_directory: bool) -> bool {
         match rules.membership(path, is_directory) {
             Membership::Included => true,
-            Membership::Excluded => false,
+            Membership::Excluded | Membership::Hidden => false,
             Membership::IfTracked => self.is_tracked(rules, path, is_directory),
         }
     }
@@ -211,8 +213,16 @@ impl Rules {
     pub(super) fn membership(&self, path: &Path, is_directory: bool) -> Membership {
         let name = path.file_name().unwrap_or_default();
         let is_marker = VCS_MARKERS.iter().any(|marker| name == *marker);
-        if is_marker || verdict(&self.search_patterns, path, is_directory) == Some(true) {
+        if is_marker {
             Membership::Excluded
+        } else if verdict(&self.search_patterns, path, is_directory) == Some(true) {
+            let is_ignored_by_git =
+                self.is_ignored || verdict(&self.git_patterns, path, is_directory) == Some(true);
+            if is_ignored_by_git {
+                Membership::Excluded
+            } else {
+                Membership::Hidden
+            }
         } else if self.ignores(path, is_directory) {
             Membership::IfTracked
         } else {

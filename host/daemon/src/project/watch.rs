@@ -5,6 +5,9 @@
 //!
 //! Git's index decides only about ignored entries. Each directory remembers those, so a new index
 //! marks just the directories in which one has become tracked or untracked.
+//!
+//! A tool that updates git's status by changed path has to know when the paths are not enough. So a
+//! scan also says whether something else may have changed; see [`Scan::is_incomplete`].
 
 pub mod directories;
 #[cfg(test)]
@@ -43,6 +46,15 @@ pub enum WatchError {
     System(#[from] io::Error),
 }
 
+/// The changes since the previous scan.
+#[derive(Debug, Default)]
+pub struct Scan {
+    pub changes: Vec<(PathBuf, Change)>,
+    /// Whether something may have changed that is not a listed file, but matters to git: a link,
+    /// an ignore rule, a nested repository, or an entry that `.ignore` hides.
+    pub is_incomplete: bool,
+}
+
 #[derive(Debug, PartialEq, Eq)]
 enum Entry {
     Directory {
@@ -51,14 +63,20 @@ enum Entry {
     File {
         inode: u64,
         len: u64,
+        mode: u32,
+        changed: (i64, i64),
+    },
+    /// A link, or a file that `.ignore` hides.
+    Unlisted {
+        inode: u64,
+        len: u64,
         changed: (i64, i64),
     },
 }
 
 /// An entry that belongs to the project only while git tracks it.
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 struct IgnoredEntry {
-    path: PathBuf,
     is_directory: bool,
     is_tracked: bool,
 }
@@ -78,7 +96,10 @@ struct Directory {
     /// Empty if the directory has left the project.
     watches: Vec<Watch>,
     entries: BTreeMap<PathBuf, Entry>,
-    ignored: Vec<IgnoredEntry>,
+    ignored: BTreeMap<PathBuf, IgnoredEntry>,
+    /// Whether `.ignore` hides a directory in it, whose changes are therefore unknown.
+    has_hidden_directory: bool,
+    is_work_tree_root: bool,
     /// The rules by which it was listed.
     rules: Option<Fingerprint>,
 }
@@ -113,8 +134,8 @@ impl Watcher {
         tokio::time::sleep(DELAY).await;
     }
 
-    /// Returns the changes since the previous scan. Blocks.
-    pub fn scan(&mut self) -> Result<Vec<(PathBuf, Change)>, WatchError> {
+    /// Blocks.
+    pub fn scan(&mut self) -> Result<Scan, WatchError> {
         let mut with_new_index = BTreeSet::new();
         for scope in self.events.take() {
             match scope {
@@ -131,10 +152,16 @@ impl Watcher {
             let root = self.root.clone();
             move || Filter::new(&root)
         });
-        let mut changes = Vec::new();
+        let mut scan = Scan {
+            changes: Vec::new(),
+            is_incomplete: with_new_index.iter().any(|path| *path != self.root),
+        };
         while let Some(path) = self.dirty.pop_first() {
-            let old = self.directories.remove(&path).unwrap_or_default();
-            let new = self.read_directory(&path, &filter)?;
+            let mut old = self.directories.remove(&path).unwrap_or_default();
+            if with_new_index.contains(&path) {
+                old.ignored.clear();
+            }
+            let new = self.read_directory(&path, &old, &filter)?;
             #[cfg(test)]
             {
                 self.read_count += 1;
@@ -143,59 +170,83 @@ impl Watcher {
             // Some rules have no watch, such as `info/exclude` and those above the root.
             if new.rules != old.rules {
                 self.mark_below(&path, |_| true);
+                scan.is_incomplete |= old.rules.is_some() && new.rules.is_some();
             } else if with_new_index.contains(&path) {
                 // An entry of a nested repository may differ here, which only costs a reading.
                 let rules = filter.rules(&path);
                 self.mark_below(&path, |directory| directory.is_outdated(&filter, &rules));
             }
 
-            let added = new
-                .entries
-                .keys()
-                .filter(|path| !old.entries.contains_key(*path));
-            for path in old.entries.keys().chain(added) {
-                let pair = [old.entries.get(path), new.entries.get(path)];
-                if pair[0] == pair[1] {
-                    continue;
-                }
-                if pair
-                    .iter()
-                    .any(|entry| matches!(entry, Some(Entry::Directory { .. })))
-                {
-                    self.dirty.insert(path.clone());
-                }
-                let change = match pair.map(|entry| matches!(entry, Some(Entry::File { .. }))) {
-                    [false, true] => Change::Created,
-                    [true, true] => Change::Changed,
-                    [true, false] => Change::Deleted,
-                    [false, false] => continue,
-                };
-                changes.push((path.clone(), change));
-            }
+            self.compare(&old, &new, &mut scan);
             if !new.watches.is_empty() {
                 self.directories.insert(path, new);
             }
         }
-        Ok(changes)
+
+        // The program that has changed these files may have changed hidden ones too.
+        let mut directories = self.directories.values();
+        scan.is_incomplete |=
+            !scan.changes.is_empty() && directories.any(|directory| directory.has_hidden_directory);
+        Ok(scan)
     }
 
-    /// Marks some of the directories inside one, at any depth.
+    /// Adds the differences between two listings to a scan, and marks the directories among them.
+    fn compare(&mut self, old: &Directory, new: &Directory, scan: &mut Scan) {
+        scan.is_incomplete |= old.is_work_tree_root != new.is_work_tree_root
+            || old.has_hidden_directory != new.has_hidden_directory;
+
+        let added = new
+            .entries
+            .keys()
+            .filter(|path| !old.entries.contains_key(*path));
+        for path in old.entries.keys().chain(added) {
+            let pair = [old.entries.get(path), new.entries.get(path)];
+            if pair[0] == pair[1] {
+                continue;
+            }
+
+            for entry in pair.into_iter().flatten() {
+                match entry {
+                    Entry::Directory { .. } => self.dirty.extend([path.clone()]),
+                    Entry::Unlisted { .. } => scan.is_incomplete = true,
+                    Entry::File { .. } => {}
+                }
+            }
+
+            let change = match pair.map(|entry| matches!(entry, Some(Entry::File { .. }))) {
+                [false, true] => Change::Created,
+                [true, true] => Change::Changed,
+                [true, false] => Change::Deleted,
+                [false, false] => continue,
+            };
+            scan.changes.push((path.clone(), change));
+        }
+    }
+
+    /// Marks some of the directories inside one, at any depth. They ask the index again.
     fn mark_below(&mut self, top: &Path, needs_reading: impl Fn(&Directory) -> bool) {
         let after_top = (Bound::Excluded(top), Bound::Unbounded);
-        let later = self.directories.range::<Path, _>(after_top);
+        let later = self.directories.range_mut::<Path, _>(after_top);
         for (path, directory) in later.take_while(|(path, _)| path.starts_with(top)) {
             if needs_reading(directory) {
+                directory.ignored.clear();
                 self.dirty.insert(path.clone());
             }
         }
     }
 
     /// Watches and then lists a directory. One that has left the project is empty.
-    fn read_directory(&self, path: &Path, filter: &Filter) -> Result<Directory, WatchError> {
+    fn read_directory(
+        &self,
+        path: &Path,
+        old: &Directory,
+        filter: &Filter,
+    ) -> Result<Directory, WatchError> {
         let parent = path
             .parent()
             .and_then(|parent| self.directories.get(parent));
-        if path != self.root && parent.is_none_or(|parent| !parent.entries.contains_key(path)) {
+        let entry = parent.and_then(|parent| parent.entries.get(path));
+        if path != self.root && !matches!(entry, Some(Entry::Directory { .. })) {
             return Ok(Directory::default());
         }
         if self.directories.len() >= DIRECTORY_COUNT_MAX {
@@ -216,7 +267,8 @@ impl Watcher {
 
         let mut watches = vec![watch];
         let rules = filter.rules(path);
-        let is_top_of_repository = path == self.root || rules.is_work_tree_root(path);
+        let is_work_tree_root = rules.is_work_tree_root(path);
+        let is_top_of_repository = path == self.root || is_work_tree_root;
         if is_top_of_repository && let Some(git_directory) = rules.git_directory() {
             // Without this watch, only the tracking of an ignored file goes unnoticed.
             let scopes = [(Some("index"), Scope::Index(path.to_owned()))];
@@ -225,59 +277,82 @@ impl Watcher {
 
         let mut directory = Directory {
             watches,
+            is_work_tree_root,
             rules: Some(rules.fingerprint()),
             ..Directory::default()
         };
+        let known = (old.rules == directory.rules).then_some(old);
         for entry in fs::read_dir(path).into_iter().flatten().flatten() {
-            directory.add(&entry, filter, &rules);
+            directory.add(&entry, known, filter, &rules);
         }
         Ok(directory)
     }
 }
 
 impl Directory {
-    fn add(&mut self, entry: &fs::DirEntry, filter: &Filter, rules: &Rules) {
+    /// `known` is an earlier listing by the same rules. It spares a line in a log file the reading
+    /// of the whole index.
+    fn add(&mut self, entry: &fs::DirEntry, known: Option<&Self>, filter: &Filter, rules: &Rules) {
         let path = entry.path();
         let is_directory = entry.file_type().is_ok_and(|kind| kind.is_dir());
-        let is_included = match rules.membership(&path, is_directory) {
+        let membership = rules.membership(&path, is_directory);
+        let is_watched = match membership {
             Membership::Included => true,
             Membership::Excluded => false,
+            Membership::Hidden => {
+                self.has_hidden_directory |= is_directory;
+                !is_directory
+            }
             Membership::IfTracked => {
-                let is_tracked = filter.is_tracked(rules, &path, is_directory);
-                self.ignored.push(IgnoredEntry {
-                    path: path.clone(),
-                    is_directory,
-                    is_tracked,
-                });
-                is_tracked
+                let ignored = match known.and_then(|known| known.ignored.get(&path)) {
+                    Some(ignored) if ignored.is_directory == is_directory => *ignored,
+                    _ => IgnoredEntry {
+                        is_directory,
+                        is_tracked: filter.is_tracked(rules, &path, is_directory),
+                    },
+                };
+                self.ignored.insert(path.clone(), ignored);
+                ignored.is_tracked
             }
         };
 
-        if is_included && let Some(entry) = Entry::read(entry) {
+        if is_watched && let Some(entry) = Entry::read(entry, membership) {
             self.entries.insert(path, entry);
         }
     }
 
     /// Returns whether the index of these rules disagrees with the listing.
     fn is_outdated(&self, filter: &Filter, rules: &Rules) -> bool {
-        self.ignored.iter().any(|entry| {
-            filter.is_tracked(rules, &entry.path, entry.is_directory) != entry.is_tracked
+        self.ignored.iter().any(|(path, entry)| {
+            filter.is_tracked(rules, path, entry.is_directory) != entry.is_tracked
         })
     }
 }
 
 impl Entry {
-    /// Returns `None` for a link, a special file or one that has gone.
-    fn read(entry: &fs::DirEntry) -> Option<Self> {
+    /// Returns `None` for a special file or one that has gone.
+    fn read(entry: &fs::DirEntry, membership: Membership) -> Option<Self> {
         let data = entry.metadata().ok()?;
+        let inode = data.ino();
         if data.is_dir() {
-            return Some(Self::Directory { inode: data.ino() });
+            return Some(Self::Directory { inode });
+        }
+
+        let len = data.len();
+        let changed = (data.ctime(), data.ctime_nsec());
+        if data.is_symlink() || membership == Membership::Hidden {
+            return Some(Self::Unlisted {
+                inode,
+                len,
+                changed,
+            });
         }
 
         data.is_file().then(|| Self::File {
-            inode: data.ino(),
-            len: data.len(),
-            changed: (data.ctime(), data.ctime_nsec()),
+            inode,
+            len,
+            mode: data.mode(),
+            changed,
         })
     }
 }

@@ -8,6 +8,7 @@ const FLUSH_WAIT_MAX: Duration = Duration::from_secs(60);
 struct Project {
     temp: TempDir,
     watcher: Watcher,
+    was_incomplete: bool,
 }
 
 impl Project {
@@ -22,7 +23,11 @@ impl Project {
 
         let mut watcher = Watcher::new(resolve(&temp.join(root)));
         watcher.scan().unwrap();
-        Self { temp, watcher }
+        Self {
+            temp,
+            watcher,
+            was_incomplete: false,
+        }
     }
 
     /// Replaces a repository's index, as git does, with one of version 4 that has these paths.
@@ -47,13 +52,14 @@ impl Project {
     fn scan(&mut self) -> (String, usize) {
         assert!(watch::flush(FLUSH_WAIT_MAX));
         self.watcher.read_count = 0;
-        let changes = self.watcher.scan().unwrap();
+        let scan = self.watcher.scan().unwrap();
+        self.was_incomplete = scan.is_incomplete;
 
         let describe = |(path, change): &(PathBuf, Change)| {
             let name = path.strip_prefix(&self.watcher.root).unwrap();
             format!("{change:?} {}", name.display())
         };
-        let changes = Vec::from_iter(changes.iter().map(describe));
+        let changes = Vec::from_iter(scan.changes.iter().map(describe));
         (changes.join(", "), self.watcher.read_count)
     }
 }
@@ -109,4 +115,43 @@ fn rules_that_have_no_watch_apply_with_the_next_index() {
     project.temp.write(".gitignore", "");
     project.track(".", &[]);
     assert_eq!(project.scan().0, "Created b/b.o");
+}
+
+#[test]
+fn a_scan_is_incomplete_if_more_than_listed_files_may_have_changed() {
+    let mut project = Project::new(".", &[".ignore", "a/a.c", "a/a.o", "b/b.c"]);
+    let mut check = |is_incomplete: bool, change: &dyn Fn(&Project)| {
+        change(&project);
+        let (changes, _) = project.scan();
+        assert_eq!(project.was_incomplete, is_incomplete, "{changes}");
+    };
+    let write = |name: &'static str, text: &'static str| {
+        move |project: &Project| drop(project.temp.write(name, text))
+    };
+
+    check(false, &write("a/a.c", "changed"));
+    check(false, &write("a/a.o", "changed"));
+    check(false, &write("new/new.c", ""));
+    check(false, &|project| project.track(".", &["a/a.c"]));
+    check(true, &|project| {
+        std::os::unix::fs::symlink("a.c", project.temp.join("a/link")).unwrap();
+    });
+    check(true, &write("b/.git/HEAD", ""));
+    check(true, &|project| project.track("b", &["b.c"]));
+
+    check(true, &write(".ignore", "*.lock\nout\nvendor\n"));
+    check(true, &write("a/a.lock", ""));
+    check(false, &write("out/x", ""));
+    check(true, &write("vendor/x", ""));
+    check(true, &write("a/a.c", "changed again"));
+}
+
+#[test]
+fn a_new_mode_is_a_change() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let mut project = Project::new(".", &["a/a.c"]);
+    let mode = fs::Permissions::from_mode(0o755);
+    fs::set_permissions(project.temp.join("a/a.c"), mode).unwrap();
+    assert_eq!(project.scan().0, "Changed a/a.c");
 }

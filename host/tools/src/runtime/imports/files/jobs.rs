@@ -112,14 +112,19 @@ impl Job {
         let mut watcher = Watcher::new(root);
         let mut is_first = true;
         loop {
-            let changes;
-            (changes, watcher) = self.on_thread(move |_| (watcher.scan(), watcher)).await?;
-            let mut changes = changes.map_err(watch_error)?;
+            let scan;
+            (scan, watcher) = self.on_thread(move |_| (watcher.scan(), watcher)).await?;
+            let mut scan = scan.map_err(watch_error)?;
             if std::mem::take(&mut is_first) {
-                changes = Vec::new();
+                scan.changes = Vec::new();
+                scan.is_incomplete = true;
+            }
+
+            // An empty batch tells the tool to read again whatever it needs.
+            if scan.is_incomplete {
                 self.send(Callback::Changed(self.id, Vec::new())).await;
             }
-            for chunk in changes.chunks(CHANGE_BATCH_COUNT) {
+            for chunk in scan.changes.chunks(CHANGE_BATCH_COUNT) {
                 let batch = chunk.iter().map(|(path, change)| FileChange {
                     path: name_of(path),
                     kind: *change as u32,
