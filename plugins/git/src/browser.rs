@@ -19,11 +19,13 @@ use crate::review::files::Reviews;
 use crate::review::log::{Entry, Logs};
 use crate::review::source::{self, Source, Target};
 use crate::review::trace;
+use crate::tracker::Trackers;
 use crate::windows::Kind;
 use crate::{output, paint, tasks};
 
 #[derive(Default)]
 pub struct Browser {
+    pub trackers: Trackers,
     pub panel: Panel,
     pub logs: Logs,
     reviews: Reviews,
@@ -49,11 +51,9 @@ impl Browser {
     }
 
     pub fn handle(&self, event: &Rc<Event>) -> Result {
-        let follow =
-            |at: &Repository, status: &_| self.diffs.reload(at, |subject| subject.row_in(status));
+        self.trackers.handle(event);
         let results = [
             self.diffs.handle(event),
-            self.panel.handle(event, follow),
             self.reviews.handle(event, &self.diffs),
             self.logs.handle(event),
         ];
@@ -63,7 +63,14 @@ impl Browser {
     pub fn flush(&self) -> Result {
         self.reviews.flush();
         self.logs.flush();
-        self.panel.flush()
+
+        let follow =
+            |at: &Repository, status: &_| self.diffs.reload(at, |subject| subject.row_in(status));
+        let mut result = Ok(());
+        for update in self.trackers.flush() {
+            result = result.and(self.panel.receive(update, follow));
+        }
+        result
     }
 
     /// Ends the reviews that [`Visit::show_staged`] began for messages that are gone.
@@ -92,10 +99,11 @@ impl Visit<'_> {
 
     /// Opens the status panel, on a file's row if it has one.
     pub async fn status(&self, path: Option<&Path>) -> Result {
-        let status = self.at.status().await?;
         if !self.call.is_interactive() {
-            return self.call.print(&status.to_string());
+            return self.call.print(&self.at.status().await?.to_string());
         }
+
+        let status = self.browser.trackers.read(self.at).await?;
         let first = status.items.first().map(Selection::item);
         let current = self.browser.panel.show(self.call, self.at, status, path)?;
         match current.or(first) {
@@ -416,6 +424,7 @@ impl Visit<'_> {
         StatusRequest {
             call: self.call,
             at: self.at,
+            trackers: &self.browser.trackers,
             panel: &self.browser.panel,
             view: &self.view,
         }

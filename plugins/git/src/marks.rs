@@ -1,6 +1,6 @@
 //! Keeps the decorations of visible files up to date.
 //!
-//! A file's staged version is fetched when the file is shown or saved, and when apex reports a
+//! A file's staged version is fetched when the file is first shown, and when apex reports a
 //! change to its repository. A clean filter is a program, so it does not run at every pause in
 //! typing, but after a delay. Otherwise a pause paints only the stretch around the edits.
 
@@ -33,6 +33,8 @@ const BELOW_OTHER_SIGNS: Options = Options {
     priority: -10,
 };
 const FETCH_COUNT_MAX: usize = 4;
+/// The most hidden files that keep their baseline, so that going back to one runs no git.
+const HIDDEN_COUNT_MAX: usize = 32;
 /// Every other timer here starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
 /// The pause in typing after which a file is painted. A long file waits for a longer pause if all
@@ -65,6 +67,9 @@ pub struct Extras {
 #[derive(Default)]
 struct Shown {
     baseline: Option<Baseline>,
+    /// The file of the last fetch, if only a change to the repository can give it another result.
+    fetched: Option<File>,
+    is_watched: bool,
     fetch: Schedule,
     fetching: Task<Result<Baseline>>,
     blaming: Task<Result<Annotations>>,
@@ -84,6 +89,8 @@ struct Shown {
 #[derive(Default)]
 pub struct Marks {
     shown: BTreeMap<BufferId, Shown>,
+    /// The files whose repository has not changed since they were hidden, the latest last.
+    hidden: Vec<(BufferId, Shown)>,
     extras: BTreeMap<BufferId, Extras>,
     /// Buffers that are painted when typing pauses.
     edited: BTreeSet<BufferId>,
@@ -129,16 +136,17 @@ impl Marks {
             .iter()
             .map(|view| view.buffer)
             .collect();
-        for (buffer, mut shown) in self
-            .shown
-            .extract_if(.., |buffer, _| !visible.contains(buffer))
-        {
-            repository::unwatch(buffer);
-            // This fails for a closed buffer, which has no decorations anyway.
-            shown.show(buffer, 0, Default::default()).ok();
+        let is_hidden = |buffer: &BufferId, _: &mut Shown| !visible.contains(buffer);
+        for (buffer, shown) in Vec::from_iter(self.shown.extract_if(.., is_hidden)) {
+            self.hide(buffer, shown);
         }
+
         for buffer in visible {
-            self.shown.entry(buffer).or_default();
+            if !self.shown.contains_key(&buffer) {
+                let shown = self.take_hidden(buffer).unwrap_or_default();
+                self.shown.insert(buffer, shown);
+                self.review(buffer);
+            }
         }
     }
 
@@ -164,6 +172,9 @@ impl Marks {
             Event::Closed(buffer) => {
                 self.extras.remove(buffer);
                 self.update_visible();
+                if self.take_hidden(*buffer).is_some() {
+                    repository::unwatch(*buffer);
+                }
             }
             Event::Reset(buffer) => self.refresh(*buffer),
             Event::BufferSetting(id) => {
@@ -185,6 +196,7 @@ impl Marks {
                 }
             }
             Event::Repository(buffer) => {
+                self.take_hidden(*buffer);
                 self.shown
                     .entry(*buffer)
                     .and_modify(|shown| shown.fetch_within(CHANGE_DELAY_MS));
@@ -255,11 +267,50 @@ impl Marks {
         }
     }
 
+    fn hide(&mut self, buffer: BufferId, mut shown: Shown) {
+        // This fails for a closed buffer, which has no decorations anyway.
+        shown.show(buffer, 0, Default::default()).ok();
+        shown.painted = None;
+
+        let is_settled = shown.fetch == Schedule::OnChange && !shown.fetching.is_running();
+        if is_settled && shown.fetched.is_some() {
+            shown.blaming = Task::default();
+            self.hidden.push((buffer, shown));
+        } else if shown.is_watched {
+            repository::unwatch(buffer);
+        }
+
+        if self.hidden.len() > HIDDEN_COUNT_MAX {
+            let (oldest, _) = self.hidden.remove(0);
+            repository::unwatch(oldest);
+        }
+    }
+
+    fn take_hidden(&mut self, buffer: BufferId) -> Option<Shown> {
+        let index = self.hidden.iter().position(|(id, _)| *id == buffer)?;
+        Some(self.hidden.remove(index).1)
+    }
+
     fn refresh(&mut self, buffer: BufferId) {
         self.update_visible();
-        if let Some(shown) = self.shown.get_mut(&buffer) {
+        self.review(buffer);
+    }
+
+    /// Paints a buffer again, and fetches its baseline unless that is known to be the same.
+    fn review(&mut self, id: BufferId) {
+        let Some(shown) = self.shown.get_mut(&id) else {
+            return;
+        };
+        shown.is_painted = false;
+
+        let is_same = session::buffer(id).is_ok_and(|buffer| {
+            let is_same_file = File::of(&buffer).is_ok_and(|file| shown.fetched == Some(file));
+            is_same_file && shown.is_displaced == is_displaced(&buffer)
+        });
+        // Blame is about the file on disk.
+        let extras = self.extras.get(&id);
+        if !is_same || extras.is_some_and(|extras| extras.blame.is_some()) {
             shown.fetch = Schedule::Now;
-            shown.is_painted = false;
         }
     }
 
@@ -273,12 +324,14 @@ impl Marks {
 impl Shown {
     fn start_fetch(&mut self, id: BufferId, extras: &Extras) {
         self.fetch = Schedule::OnChange;
+        self.fetched = None;
         let Some(buffer) = session::buffer(id).ok().filter(BufferInfo::is_file) else {
             self.baseline = None;
             return;
         };
         // The watch comes first, so that no change is missed. If it fails for any reason but a
         // limit, the fetch fails too.
+        self.is_watched = true;
         if repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit) {
             self.fetch_within(RETRY_DELAY_MS);
         }
@@ -290,6 +343,7 @@ impl Shown {
             return;
         }
 
+        self.fetched = File::of(&buffer).ok();
         if let Some(result) = self
             .fetching
             .start(index::fetch_for_marks(id, self.baseline.clone()))
@@ -313,6 +367,16 @@ impl Shown {
             Err(error) if error.kind() == ErrorKind::Failed => log(Level::Debug, &error.message),
             _ => {}
         }
+
+        // A filter depends on the text. An untracked file stays so until the index changes.
+        let is_lasting = match &result {
+            Ok(baseline) => baseline.staged.entry.attributes.filter.is_none(),
+            Err(error) => error.kind() == ErrorKind::NotFound,
+        };
+        if !is_lasting {
+            self.fetched = None;
+        }
+
         let baseline = result.ok();
         self.is_painted &= baseline == self.baseline;
         self.baseline = baseline;

@@ -1,22 +1,22 @@
-//! The status panel, kept in step with the repository while it is visible.
+//! The status panel.
 
 use std::cell::{RefCell, RefMut};
 use std::collections::BTreeSet;
-use std::rc::Rc;
 
 use apex_sdk::panels::{self, Row, TableRow};
-use apex_sdk::{Call, Error, Event, Result, positions, session};
+use apex_sdk::{Call, Error, Result, positions, session};
 
 use crate::path::Path;
 use crate::repository::Repository;
 use crate::status::{Item, Section, Status};
-use crate::tasks::Task;
-use crate::watcher::Watcher;
+use crate::tracker::Update;
+use crate::watcher;
 use crate::windows::Kind;
 
 /// The most repositories that keep their panel. A tool can have only a few.
 const VIEW_COUNT_MAX: usize = 5;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
+const POLLING: &str = "Polling for changes";
 
 /// The files that a row stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,8 +101,8 @@ struct View {
     /// None until git has answered this instance.
     status: Option<Result<Status>>,
     collapsed: BTreeSet<Section>,
-    watcher: Watcher,
-    reading: Task<Result<Status>>,
+    /// Why git has to be polled, if it has to.
+    problem: Option<String>,
 }
 
 impl Panel {
@@ -140,7 +140,7 @@ impl Panel {
         let current = current
             .or_else(|| view.current())
             .filter(|it| !it.items(&status).is_empty());
-        view.set_status(Ok(status));
+        view.status = Some(Ok(status));
         let rows = view.rows();
         views.push(view);
         Kind::Status.show_panel(&at.root, &rows, id.as_deref(), Some(call))?;
@@ -161,15 +161,8 @@ impl Panel {
             return Ok(());
         };
         let current = moved.and_then(|moved| successor(&status, moved));
-        view.set_status(Ok(status));
+        view.status = Some(Ok(status));
         view.paint(current)
-    }
-
-    /// Reads the status again, after a change that no watch reports.
-    pub fn invalidate(&self, at: &Repository) {
-        if let Some(mut view) = self.view(at) {
-            view.watcher.is_stale = true;
-        }
     }
 
     pub fn toggle(&self, at: &Repository, section: Section) -> Result {
@@ -182,20 +175,20 @@ impl Panel {
         view.paint(None)
     }
 
-    /// Takes any event, and calls `follow` with each status that has been read.
-    pub fn handle(
+    /// Shows a new status, and calls `follow` with it. It does neither without a panel.
+    pub fn receive(
         &self,
-        event: &Rc<Event>,
+        update: Update,
         follow: impl Fn(&Repository, &Status) -> Result,
     ) -> Result {
-        self.0
-            .borrow_mut()
-            .iter_mut()
-            .try_for_each(|view| view.handle(event, &follow))
-    }
-
-    pub fn flush(&self) -> Result {
-        self.0.borrow_mut().iter_mut().try_for_each(View::refresh)
+        let Some(mut view) = self.view(&update.at) else {
+            return Ok(());
+        };
+        let followed = match &update.status {
+            Ok(status) => follow(&update.at, status),
+            Err(_) => Ok(()),
+        };
+        view.receive(update).and(followed)
     }
 
     fn view(&self, at: &Repository) -> Option<RefMut<'_, View>> {
@@ -207,12 +200,10 @@ impl Panel {
 impl View {
     fn new(repository: Repository) -> Self {
         Self {
-            watcher: Watcher::new(Kind::Status.name(&repository.root), Some(&repository.root)),
             repository,
             status: None,
             collapsed: BTreeSet::new(),
-
-            reading: Task::default(),
+            problem: None,
         }
     }
 
@@ -220,34 +211,17 @@ impl View {
         Kind::Status.name(&self.repository.root)
     }
 
-    fn handle(
+    fn receive(
         &mut self,
-        event: &Rc<Event>,
-        follow: impl Fn(&Repository, &Status) -> Result,
+        Update {
+            status, problem, ..
+        }: Update,
     ) -> Result {
-        self.watcher.handle(event);
-        let Some(status) = self.reading.handle(event) else {
-            return Ok(());
-        };
-        let followed = status
-            .as_ref()
-            .map_or(Ok(()), |it| follow(&self.repository, it));
-        self.receive(status).and(followed)
-    }
-
-    fn refresh(&mut self) -> Result {
-        if self.reading.is_running() || !self.watcher.take_turn() {
+        if self.status.as_ref() == Some(&status) && self.problem == problem {
             return Ok(());
         }
-        let repository = self.repository.clone();
-        let status = self.reading.start(async move { repository.status().await });
-        status.map_or(Ok(()), |status| self.receive(status))
-    }
 
-    fn receive(&mut self, status: Result<Status>) -> Result {
-        if self.status.as_ref() == Some(&status) {
-            return Ok(());
-        }
+        self.problem = problem;
         let current = status.as_ref().ok().and_then(|it| self.next_current(it));
         self.status = Some(status);
         self.paint(current)
@@ -269,14 +243,9 @@ impl View {
 
     fn current(&self) -> Option<Selection> {
         let cursor = session::selection_of(panels::window_of(&self.name())?, 0).ok()?;
-        let place = positions::to_line_column(self.watcher.buffer()?, cursor.at.q0, 0).ok()?;
+        let buffer = watcher::visible_buffer(&self.name())?;
+        let place = positions::to_line_column(buffer, cursor.at.q0, 0).ok()?;
         Selection::parse(&self.rows().get(place.line as usize)?.row.id)
-    }
-
-    fn set_status(&mut self, status: Result<Status>) {
-        // The running git may have read an older index.
-        self.watcher.is_stale |= std::mem::take(&mut self.reading).is_running();
-        self.status = Some(status);
     }
 
     fn paint(&self, current: Option<Selection>) -> Result {
@@ -289,7 +258,14 @@ impl View {
 
     fn rows(&self) -> Vec<TableRow> {
         match &self.status {
-            Some(Ok(status)) => rows(status, &self.collapsed),
+            Some(Ok(status)) => {
+                let mut rows = rows(status, &self.collapsed);
+                if let Some(problem) = &self.problem {
+                    rows.push(Row::new("polling", 0).text(POLLING, "warning").into());
+                    rows.push(Row::new("problem", 0).text(problem, "ui.virtual").into());
+                }
+                rows
+            }
             Some(Err(error)) => {
                 let reason = error.message.lines().next().unwrap_or_default();
                 vec![Row::new("error", 0).text(reason, "error").into()]

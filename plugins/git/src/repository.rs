@@ -9,12 +9,13 @@ use crate::path::Path;
 use crate::program::{self, Program};
 use crate::recording::{self, Record, SAME_MODE};
 use crate::state::{self, Entries, Entry, INTENDED};
-use crate::status::{Item, LIST_STATUS, Section, Status};
+use crate::status::{
+    ALL_UNTRACKED, IGNORED, Item, LIST_STATUS, PATHSPEC_COUNT_MAX, Section, Status, pathspecs,
+};
 use crate::{flags, running, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
-const ALL_UNTRACKED: &str = "--untracked-files=all";
 const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
 /// Unlike `restore --staged`, this works before the first commit.
 const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
@@ -35,6 +36,13 @@ pub enum Direction {
     Unstage,
 }
 
+/// Whether a status has the ignored files.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Ignored {
+    Listed,
+    Omitted,
+}
+
 impl Repository {
     pub fn git(&self, options: &str) -> Program {
         program::git(options, &self.root)
@@ -50,9 +58,14 @@ impl Repository {
     }
 
     pub async fn status(&self) -> Result<Status> {
-        let list = self.list_status();
+        self.status_with(Ignored::Omitted).await
+    }
+
+    /// Lacks the ignored files anyway if git cannot list them, or does not list all untracked ones.
+    pub async fn status_with(&self, ignored: Ignored) -> Result<Status> {
+        let list = self.list_status(ignored);
         let (list, operation) = tasks::join(list, Operation::read_with_bisection(&self.root)).await;
-        let mut status = Status::parse(&list?);
+        let mut status = list?;
         // The files are of use even if these details cannot be read.
         (status.operation, status.bisection) = operation.unwrap_or_default();
         let texts = status.unmerged.iter().filter(|(_, it)| it.label.is_none());
@@ -65,29 +78,57 @@ impl Repository {
         Ok(status)
     }
 
+    /// Reads the files and the branch, with all untracked files whatever the settings say. If there
+    /// are `paths`, it reads only those, and so may take one half of a rename for a change.
+    pub async fn status_of(&self, paths: &[&str], ignored: Ignored) -> Result<Status> {
+        let mut list = self.git(LIST_STATUS).arguments(&[ALL_UNTRACKED]);
+        if ignored == Ignored::Listed {
+            list = list.arguments(&[IGNORED]);
+        }
+        // An earlier release's grant has no `--` without a path.
+        if ignored == Ignored::Listed || !paths.is_empty() {
+            list = list.arguments(&pathspecs(paths));
+        }
+
+        let mut status = Status::parse(&list.read().await?);
+        status.has_all_untracked = true;
+        if ignored == Ignored::Listed {
+            status.ignored.get_or_insert_default();
+        }
+        Ok(status)
+    }
+
+    /// Reads the items of a few files. Returns none if only the whole status can tell them.
+    pub async fn status_of_files(&self, paths: &[&Path]) -> Option<Status> {
+        if paths.is_empty() || paths.len() > PATHSPEC_COUNT_MAX {
+            return None;
+        }
+        let names = Option::<Vec<_>>::from_iter(paths.iter().map(|path| path.as_str()))?;
+        let status = self.status_of(&names, Ignored::Omitted).await.ok()?;
+
+        let may_be_renamed = |item: &Item| matches!(item.letter, 'A' | 'D' | 'R');
+        (!status.items.iter().any(may_be_renamed)).then_some(status)
+    }
+
     /// Returns the untracked files at or below a path, whatever `status.showUntrackedFiles` says.
     pub async fn untracked(&self, path: &Path) -> Result<Vec<Item>> {
-        let pattern = format!(":(literal){}", argument(path)?);
-        let list = self
-            .git(LIST_STATUS)
-            .arguments(&[ALL_UNTRACKED, "--", &pattern]);
-        Ok(Status::parse(&list.read().await?)
-            .section(Section::Untracked)
-            .to_vec())
+        let status = self.status_of(&[argument(path)?], Ignored::Omitted).await?;
+        Ok(status.section(Section::Untracked).to_vec())
     }
 
     /// Lists every untracked file, unless the user has configured git otherwise.
-    async fn list_status(&self) -> Result<Vec<u8>> {
-        let mut list = self.git(LIST_STATUS);
-        if self
-            .git("config --get status.showUntrackedFiles")
-            .read()
-            .await
-            .is_err()
-        {
-            list = list.arguments(&[ALL_UNTRACKED]);
+    async fn list_status(&self, ignored: Ignored) -> Result<Status> {
+        let setting = self.git("config --get status.showUntrackedFiles").text();
+        if setting.await.is_ok_and(|value| value != "all") {
+            return Ok(Status::parse(&self.git(LIST_STATUS).read().await?));
         }
-        list.read().await
+
+        if ignored == Ignored::Listed
+            && let Ok(status) = self.status_of(&[], ignored).await
+        {
+            return Ok(status);
+        }
+        self.status_of(&[], Ignored::Omitted).await
     }
 
     pub async fn blob(&self, object: &str) -> Result<Vec<u8>> {

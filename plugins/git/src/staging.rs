@@ -10,7 +10,12 @@ use crate::{conflict, leftovers, tasks};
 
 /// Stages or unstages one file.
 pub async fn move_file(at: &Repository, to: Direction, path: &Path) -> Result {
-    move_items(at, to, &[item_of(at, to, path).await?]).await
+    let own = at.status_of_files(&[path]).await;
+    let item = match own.as_ref().map(|status| find(status, to, path)) {
+        Some(Ok(item)) => item.clone(),
+        Some(Err(_)) | None => item_of(at, to, path).await?,
+    };
+    move_items(at, to, &[item]).await
 }
 
 /// Like [`find`] in the current status, also for an untracked file that this does not list.

@@ -8,11 +8,15 @@ use serde::{Deserialize, Serialize};
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::program;
-use crate::status::{LIST_STATUS, NO_FILE};
+use crate::status::{
+    ALL_UNTRACKED, GIT_DIRECTORY, LIST_STATUS, NO_FILE, PATHSPEC_COUNT_MAX, pathspecs,
+};
 use crate::tasks;
 
 const LIST_BRANCHES: &str =
     "for-each-ref --format=%(refname)%00%(objectname)%00%(upstream)%00%(worktreepath) refs/heads";
+/// Lists the paths that differ between the commit and the index, without a look at the files.
+const LIST_STAGED: &str = "diff-index --cached --name-only -z --ignore-submodules=none HEAD --";
 /// The most paths in one command line.
 const PATH_COUNT_MAX: usize = 100;
 /// The stage of a file that was added with `--intent-to-add`.
@@ -56,7 +60,7 @@ impl State {
     pub async fn read(root: &str) -> Result<Self> {
         let git = |options| program::git(options, root);
         let refs = tasks::join(git(LIST_BRANCHES).text(), Stash::list(root));
-        let rest = tasks::join(git(LIST_STATUS).read(), Operation::read(root));
+        let rest = tasks::join(list_status(root), Operation::read(root));
         let ((branches, stashes), (status, operation)) = tasks::join(refs, rest).await;
         let mut state = Self::parse(&status?);
         for line in branches?.lines() {
@@ -141,6 +145,25 @@ impl Stash {
         let records = output.lines().filter_map(|line| line.split_once('\0'));
         Ok(records.map(stash).collect())
     }
+}
+
+/// Runs [`LIST_STATUS`] for at least the staged paths. The others would make git read every file.
+async fn list_status(root: &str) -> Result<Vec<u8>> {
+    let list = program::git(LIST_STATUS, root);
+
+    // This fails before the first commit.
+    if let Ok(output) = program::git(LIST_STAGED, root).read().await
+        && let Ok(text) = str::from_utf8(&output)
+    {
+        let paths = Vec::from_iter(text.split_terminator('\0').chain([GIT_DIRECTORY]));
+        let narrow = list.clone().arguments(&[ALL_UNTRACKED]);
+        if paths.len() <= PATHSPEC_COUNT_MAX
+            && let Ok(status) = narrow.arguments(&pathspecs(&paths)).read().await
+        {
+            return Ok(status);
+        }
+    }
+    list.read().await
 }
 
 pub fn entry(mode: &str, object: &str, stage: u8) -> Entry {

@@ -8,6 +8,18 @@ use crate::path::Path;
 
 /// The git command that prints the status. It takes no lock, so it never disturbs another git.
 pub const LIST_STATUS: &str = "--no-optional-locks status --porcelain=v2 -z --branch --renames";
+pub const ALL_UNTRACKED: &str = "--untracked-files=all";
+pub const IGNORED: &str = "--ignored=matching";
+/// Git compares each pathspec with each file of the index, so more cost as much as a whole status.
+pub const PATHSPEC_COUNT_MAX: usize = 32;
+/// As a path for [`pathspecs`], this leaves only the lines about the branch.
+pub const GIT_DIRECTORY: &str = ".git";
+
+/// Returns the last arguments for a status of some paths, or without any of everything.
+pub fn pathspecs(paths: &[&str]) -> Vec<String> {
+    let literals = paths.iter().map(|path| format!(":(literal){path}"));
+    std::iter::once("--".into()).chain(literals).collect()
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Section {
@@ -101,6 +113,10 @@ pub struct Status {
     /// Sorted by section and path.
     pub items: Vec<Item>,
     pub unmerged: BTreeMap<Path, Unmerged>,
+    /// False if the user has configured git to leave out untracked files.
+    pub has_all_untracked: bool,
+    /// Sorted. None unless git was asked for them.
+    pub ignored: Option<Vec<Path>>,
     pub operation: Option<Operation>,
     /// The branch or commit from which a bisection has started.
     pub bisection: Option<String>,
@@ -111,6 +127,7 @@ impl Status {
     pub fn parse(output: &[u8]) -> Self {
         let (mut headers, mut items) = (Vec::new(), Vec::new());
         let mut unmerged = BTreeMap::new();
+        let mut ignored: Option<Vec<Path>> = None;
         let mut records = output.split(|byte| *byte == 0);
         while let Some(record) = records.next() {
             let field_count = match record.first() {
@@ -118,7 +135,7 @@ impl Status {
                 Some(b'1') => 9,
                 Some(b'2') => 10,
                 Some(b'u') => 11,
-                Some(b'?') => 2,
+                Some(b'?' | b'!') => 2,
                 _ => continue,
             };
             let mut fields: Vec<_> = record.splitn(field_count, |byte| *byte == b' ').collect();
@@ -127,7 +144,7 @@ impl Status {
             };
             let field = |index: usize| String::from_utf8_lossy(fields[index]).into_owned();
             let modes = match record[0] {
-                b'#' | b'?' => Default::default(),
+                b'#' | b'?' | b'!' => Default::default(),
                 b'u' => [4, 5, 6].map(field),
                 _ => [3, 4, 5].map(field),
             };
@@ -142,6 +159,7 @@ impl Status {
             match record[0] {
                 b'#' => headers.push((field(1), String::from_utf8_lossy(last).into_owned())),
                 b'?' => items.push(item(Section::Untracked, '?', Default::default())),
+                b'!' => ignored.get_or_insert_default().push(Path(last.into())),
                 b'u' => {
                     items.push(item(Section::Conflicts, 'U', [field(8), field(9)]));
                     let details = Unmerged::new(fields[1], [field(4), field(5)]);
@@ -158,14 +176,31 @@ impl Status {
                 }
             }
         }
-        items.sort_by(|a, b| (a.section, &a.path).cmp(&(b.section, &b.path)));
-        Self {
+
+        let mut status = Self {
             branch: describe_branch(&headers),
             items,
             unmerged,
-            operation: None,
-            bisection: None,
+            ignored,
+            ..Self::default()
+        };
+        status.sort();
+        status
+    }
+
+    pub fn sort(&mut self) {
+        self.items
+            .sort_by(|a, b| (a.section, &a.path).cmp(&(b.section, &b.path)));
+        if let Some(ignored) = &mut self.ignored {
+            ignored.sort();
         }
+    }
+
+    /// Returns whether a path has a line of its own, as a file or as a directory.
+    pub fn lists(&self, name: &str) -> bool {
+        let paths = self.items.iter().map(|item| &item.path);
+        let mut paths = paths.chain(self.ignored.iter().flatten());
+        paths.any(|Path(path)| path.strip_suffix(b"/").unwrap_or(path) == name.as_bytes())
     }
 
     /// Labels the conflicts that their diff shows to be binary.

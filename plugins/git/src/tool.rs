@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::{
-    Call, Error, Event, Progress, Result, Selector, Span, Tool, files, panels, session,
+    Call, Error, Event, Progress, Result, Selector, ServiceCall, Span, Tool, files, panels,
+    services, session,
 };
 
 use crate::browser::{self, Browser};
@@ -22,7 +23,7 @@ use crate::status::Section;
 use crate::tasks::Task;
 use crate::windows::Kind;
 use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
-use crate::{output, staging};
+use crate::{output, service, staging};
 
 #[derive(Default)]
 pub struct Git {
@@ -73,6 +74,7 @@ impl Tool for Git {
         for (kind, repository) in session::buffers().iter().filter_map(Kind::of) {
             if kind == Kind::Status {
                 kind.bind_panel(&repository.root)?;
+                self.state.browser.trackers.track(&repository);
                 self.state.browser.panel.resume(repository);
             } else if kind.is_open(&repository.root) {
                 // Only the earlier instance knew what these rows stand for.
@@ -80,7 +82,12 @@ impl Tool for Git {
             }
         }
         self.state.workflow.start();
-        Ok(())
+        services::provide(service::NAME)
+    }
+
+    fn answer(&mut self, call: ServiceCall) -> Result<String> {
+        self.state.browser.trackers.defer(&call)?;
+        Ok(String::new())
     }
 
     fn command(&mut self, mut call: Call) -> Result<Progress> {
@@ -270,9 +277,8 @@ impl State {
             ctx.await_turn().await;
             let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
             ctx.end(&outcome).await;
-            self.browser
-                .panel
-                .update(&at, at.status().await?, Some(row))?;
+            let status = self.browser.trackers.read(&at).await?;
+            self.browser.panel.update(&at, status, Some(row))?;
             return self.conclude(ctx, outcome).await;
         }
         if conflict::find(&file::read(&buffer).unwrap_or_default()).is_empty()
@@ -294,7 +300,7 @@ impl State {
         let Context {
             call, at, shared, ..
         } = ctx;
-        self.browser.panel.invalidate(at);
+        self.browser.trackers.invalidate_branch(at);
         shared.top_row.borrow_mut().refresh();
         let conflicts = "git stopped at conflicts; resolve and stage them";
         match (outcome, call.is_interactive()) {

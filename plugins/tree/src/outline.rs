@@ -1,6 +1,6 @@
 //! The expanded directories of a tree, and the rows that show them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_sdk::directories::{DirectoryEntry, Listing};
 use apex_sdk::panels::{Row, TableRow};
@@ -49,6 +49,21 @@ impl Outline {
             .into_iter()
             .flat_map(|it| &it.entries);
         path == self.root || entries.any(|entry| entry.name == name && entry.kind == DIRECTORY)
+    }
+
+    /// Returns the paths that a directory's listing adds. That is the directory itself, unless it
+    /// is already expanded.
+    pub fn additions(&self, path: &str, listing: &Listing) -> Vec<String> {
+        let Some(old) = self.expanded.get(path) else {
+            return vec![path.into()];
+        };
+
+        let known = BTreeSet::from_iter(old.entries.iter().map(|entry| (&entry.name, entry.kind)));
+        let is_new = |entry: &&DirectoryEntry| !known.contains(&(&entry.name, entry.kind));
+        let added = listing.entries.iter().filter(is_new);
+        added
+            .map(|entry| format!("{path}/{}", entry.name))
+            .collect()
     }
 
     /// Expands a directory, or replaces its entries. Those that are gone are collapsed.

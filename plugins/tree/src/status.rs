@@ -1,18 +1,30 @@
 //! The state of files in git.
+//!
+//! It comes from the service `git.status`, which follows changes by path. While that is missing or
+//! fails, the tree runs git itself after each change that it sees.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Instant;
 
 use apex_sdk::program::Program;
 use apex_sdk::tasks::Task;
-use apex_sdk::{Event, Result, files, timers};
+use apex_sdk::{
+    BufferId, ErrorKind, Event, RequestEvent, Response, Result, files, repository, services, timers,
+};
 
 use crate::paths;
 
 const COMMAND: &str = "git --no-optional-locks status --porcelain -z --no-renames \
     --untracked-files=normal --ignored=matching";
-/// The pause after each run of git, which limits the cost of a build that keeps writing files.
-const PAUSE_MS: u64 = 500;
+const SERVICE: &str = "git.status";
+/// The longest that a call can wait for a change. Then it is made again.
+const DEADLINE_MS: u32 = 60_000;
+/// With more new paths than this, the service is asked about the whole project.
+const APPEARED_COUNT_MAX: usize = 100;
+/// The shortest pause after a run of git, which limits the cost of a build that keeps writing
+/// files. After a slower run, the pause is as long as that run.
+const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_TIMER: u64 = 1;
 
 /// The state of a file. A directory shows the greatest among its files.
@@ -88,13 +100,33 @@ impl Marks {
     }
 }
 
-/// Runs git in the background, once at a time.
+/// Keeps the marks up to date.
 #[derive(Default)]
 pub struct Status {
     pub marks: Marks,
-    reading: Task<Result<Vec<u8>>>,
-    is_busy: bool,
+    source: Source,
+    /// Whether the tree has seen no change since it last asked.
     is_current: bool,
+    /// The service's name for the marks, if they are from there.
+    digest: String,
+    /// The paths that are new in the tree. The service does not notice new ignored files itself.
+    appeared: Vec<String>,
+    is_service_refused: bool,
+}
+
+/// The source of the next marks.
+#[derive(Default)]
+enum Source {
+    /// It is chosen after the next change.
+    #[default]
+    Open,
+    /// The call with this id.
+    Service(u64),
+    /// The service has failed, so git has to be started.
+    Fallback,
+    Git(Task<Result<Vec<u8>>>, Instant),
+    /// The pause after that.
+    Pause,
 }
 
 impl Status {
@@ -102,38 +134,107 @@ impl Status {
         self.is_current = false;
     }
 
-    /// Returns whether the marks may be out of date, and git may run again.
-    pub fn is_due(&self) -> bool {
-        !self.is_current && !self.is_busy
+    pub fn note_appeared(&mut self, paths: Vec<String>) {
+        self.appeared.extend(paths);
     }
 
-    /// Starts git. Without git or trust, there are no marks.
-    pub fn update(&mut self, root: &str) {
+    /// Returns whether [`Self::update`] has something to do.
+    pub fn is_due(&self) -> bool {
+        match self.source {
+            Source::Open => !self.is_current,
+            Source::Service(_) => !self.appeared.is_empty(),
+            Source::Fallback => true,
+            Source::Git(..) | Source::Pause => false,
+        }
+    }
+
+    /// Calls the service or starts git. Without git or trust, there are no marks.
+    pub fn update(&mut self, root: &str, panel: BufferId) {
         self.is_current = true;
+        let may_call = !self.is_service_refused && !matches!(self.source, Source::Fallback);
+        let is_repository = matches!(files::kind(&format!("{root}/.git")), Ok(1..));
+        if is_repository
+            && may_call
+            && let Ok(request) = self.call(root, panel)
+        {
+            self.source = Source::Service(request);
+            return;
+        }
+
+        self.digest.clear();
+        self.appeared.clear();
+        // This notices a commit, a checkout or a new repository. It fails without trust.
+        repository::watch(panel).ok();
+
         let argv: Vec<&str> = COMMAND.split_whitespace().collect();
-        self.is_busy = matches!(files::kind(&format!("{root}/.git")), Ok(1..))
-            && self
-                .reading
-                .start(Program::new(&argv, root).read())
-                .is_none();
+        let mut task = Task::default();
+        let is_running = is_repository && task.start(Program::new(&argv, root).read()).is_none();
+        self.source = if is_running {
+            Source::Git(task, Instant::now())
+        } else {
+            Source::Open
+        };
     }
 
     /// Takes any event, and returns whether it replaced the marks.
     pub fn handle(&mut self, root: &str, event: &Event) -> Result<bool> {
-        match event {
-            Event::Timer(PAUSE_TIMER) => self.is_busy = false,
-            Event::Trust | Event::Repository(_) => self.invalidate(),
+        if let Event::Trust | Event::Repository(_) = event {
+            self.invalidate();
+        }
+
+        match (&mut self.source, event) {
+            (Source::Service(own), Event::Request(id, RequestEvent::Finished(result)))
+                if own == id =>
+            {
+                return Ok(self.receive(root, result));
+            }
+            (Source::Git(task, started_at), _) => {
+                if let Some(output) = task.handle(&Rc::new(event.clone())) {
+                    let cost_ms = started_at.elapsed().as_millis() as u64;
+                    self.source = Source::Pause;
+                    self.marks = Marks::parse(root, &output.unwrap_or_default());
+                    timers::set(cost_ms.max(PAUSE_MS_MIN), PAUSE_TIMER)?;
+                    return Ok(true);
+                }
+            }
+            (Source::Pause, Event::Timer(PAUSE_TIMER)) => self.source = Source::Open,
             _ => {}
         }
-        if !self.reading.is_running() {
-            return Ok(false);
+        Ok(false)
+    }
+
+    /// The service answers an earlier call at once, so that need not be cancelled.
+    fn call(&mut self, root: &str, panel: BufferId) -> Result<u64> {
+        let mut appeared = std::mem::take(&mut self.appeared);
+        if appeared.len() > APPEARED_COUNT_MAX {
+            appeared = vec![root.into()];
         }
-        let Some(output) = self.reading.handle(&Rc::new(event.clone())) else {
-            return Ok(false);
-        };
-        timers::set(PAUSE_MS, PAUSE_TIMER)?;
-        self.marks = Marks::parse(root, &output.unwrap_or_default());
-        Ok(true)
+
+        let fields = std::iter::once(&self.digest).chain(&appeared);
+        let request = String::from_iter(fields.flat_map(|field| [field, "\0"]));
+        services::call(SERVICE, Some(panel), &request, DEADLINE_MS)
+    }
+
+    /// Returns whether the result has new marks.
+    fn receive(&mut self, root: &str, result: &Result<Response>) -> bool {
+        // The next call follows at once, and waits for the next change.
+        self.source = Source::Open;
+        self.invalidate();
+
+        match result {
+            Ok(response) => {
+                let (digest, records) = response.output.split_once('\0').unwrap_or_default();
+                self.digest = digest.into();
+                self.marks = Marks::parse(root, records.as_bytes());
+            }
+            // Nothing has changed until the deadline.
+            Err(error) if error.kind() == ErrorKind::Limit => {}
+            Err(error) => {
+                self.is_service_refused = error.kind() == ErrorKind::Unsupported;
+                self.source = Source::Fallback;
+            }
+        }
+        result.is_ok()
     }
 }
 

@@ -1,11 +1,12 @@
 //! The panel of one project, kept in step with the disk and the focus.
 
+use apex_sdk::directories::Listing;
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Table, TableRow};
 use apex_sdk::types::CallId;
 use apex_sdk::{
-    ErrorKind, Event, RequestEvent, Result, Side, WindowId, directories, files, repository,
-    session, storage, viewports,
+    BufferId, ErrorKind, Event, RequestEvent, Result, Side, WindowId, directories, files, session,
+    storage, viewports,
 };
 
 use crate::outline::Outline;
@@ -134,8 +135,7 @@ impl View {
         if self.outline.is_expanded(path) {
             self.outline.collapse(path);
         } else {
-            self.outline
-                .expand(path, directories::read_directory(path)?)?;
+            self.expand(path, directories::read_directory(path)?)?;
         }
         self.is_changed = true;
         Ok(true)
@@ -163,7 +163,7 @@ impl View {
         }
     }
 
-    /// Reads the expanded directories and git's status again.
+    /// Reads the expanded directories again.
     pub fn refresh(&mut self) {
         self.outline
             .expanded()
@@ -187,7 +187,11 @@ impl View {
             Event::Request(id, RequestEvent::Finished(result)) if Some(id) == watch => {
                 result.clone()?;
             }
-            &Event::Focused(Some(window)) if self.is_window(window) => self.refresh(),
+            &Event::Focused(Some(window)) if self.is_window(window) => {
+                self.refresh();
+                // No watch sees every change, as in the directories that `.ignore` hides.
+                self.status.note_appeared(vec![self.root().into()]);
+            }
             &Event::Focused(Some(window)) => {
                 if let Some(path) = paths::resolved(window) {
                     self.reveal(&path);
@@ -200,9 +204,11 @@ impl View {
 
     /// Brings the panel, the watch and the stored state up to date.
     pub fn update(&mut self) -> Result {
-        if self.has_opened && self.status.is_due() {
-            self.watch_repository();
-            self.status.update(self.outline.root());
+        if self.has_opened
+            && self.status.is_due()
+            && let Some(panel) = self.buffer()
+        {
+            self.status.update(self.outline.root(), panel);
         }
         if !std::mem::take(&mut self.is_changed) {
             return Ok(());
@@ -230,12 +236,9 @@ impl View {
         format!("{}{SUFFIX}", self.outline.root())
     }
 
-    /// Notices a commit or a checkout. Without git or trust, that fails and there are no marks.
-    fn watch_repository(&self) {
-        let name = self.name();
-        if let Some(panel) = session::buffers().iter().find(|it| it.name == name) {
-            drop(repository::watch(panel.id));
-        }
+    fn buffer(&self) -> Option<BufferId> {
+        let window = panels::window_of(&self.name())?;
+        Some(session::window(window)?.body)
     }
 
     fn reread(&mut self, path: &str) {
@@ -249,8 +252,14 @@ impl View {
         if self.outline.is_directory(path)
             && let Ok(listing) = directories::read_directory(path)
         {
-            self.is_changed |= self.outline.expand(path, listing).is_ok();
+            self.is_changed |= self.expand(path, listing).is_ok();
         }
+    }
+
+    fn expand(&mut self, path: &str, listing: Listing) -> Result {
+        self.status
+            .note_appeared(self.outline.additions(path, &listing));
+        self.outline.expand(path, listing)
     }
 }
 

@@ -10,8 +10,9 @@ use crate::diff::subject::{Shown, Subject};
 use crate::diff::view::{Focus, View};
 use crate::panel::{Panel, Selection};
 use crate::repository::{self, Direction, Repository, file_changed, index_changed};
-use crate::status::{Item, Section};
+use crate::status::{Item, Section, Status};
 use crate::text::lines::Lines;
+use crate::tracker::Trackers;
 use crate::{leftovers, staging};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -23,6 +24,7 @@ pub enum Action {
 pub struct StatusRequest<'a> {
     pub call: &'a Call,
     pub at: &'a Repository,
+    pub trackers: &'a Trackers,
     pub panel: &'a Panel,
     pub view: &'a View,
 }
@@ -67,7 +69,10 @@ impl StatusRequest<'_> {
     pub async fn act_on_row(&self, action: Action) -> Result {
         let selections = Selection::all_of(self.call)?;
         let shown = Vec::from_iter(selections.iter().map(|it| self.panel.shown(self.at, it)));
-        let status = self.at.status().await?;
+        let status = match self.confirm(&selections, &shown).await {
+            Some(status) => status,
+            None => self.trackers.read(self.at).await?,
+        };
 
         let mut items = Vec::new();
         for (selection, shown) in selections.iter().zip(shown) {
@@ -86,6 +91,22 @@ impl StatusRequest<'_> {
         }
         self.act_on_files(action, &items).await?;
         self.show_rest(&selections[0], None).await
+    }
+
+    /// Returns the status of only the selected files, if they are still as they are shown.
+    async fn confirm(
+        &self,
+        selections: &[Selection],
+        shown: &[Option<Vec<Item>>],
+    ) -> Option<Status> {
+        let paths = Option::<Vec<_>>::from_iter(selections.iter().map(|row| row.path.as_ref()))?;
+        let status = self.at.status_of_files(&paths).await?;
+
+        let is_current = selections.iter().zip(shown).all(|(selection, shown)| {
+            let own = selection.items(&status);
+            !own.is_empty() && shown.as_deref() == Some(own)
+        });
+        is_current.then_some(status)
     }
 
     /// Acts on the selection in the comparison, or without one on its whole file.
@@ -197,7 +218,7 @@ impl StatusRequest<'_> {
 
     /// Shows what is left of a row, at its first change from a line on, or else the next row.
     async fn show_rest(&self, moved: &Selection, line: Option<usize>) -> Result {
-        let status = self.at.status().await?;
+        let status = self.trackers.read(self.at).await?;
         let mut moved = moved.clone();
         if line.is_some() && moved.section == Section::Untracked && moved.items(&status).is_empty()
         {

@@ -99,7 +99,11 @@ impl Reviews {
     pub fn flush(&self) {
         for (at, review) in self.0.borrow_mut().iter_mut() {
             if !review.reading.is_running()
-                && review.watcher.as_mut().is_some_and(Watcher::take_turn)
+                && review
+                    .watcher
+                    .as_mut()
+                    .and_then(Watcher::take_turn)
+                    .is_some()
             {
                 review.reading.start(review.source.clone().list(at.clone()));
             }

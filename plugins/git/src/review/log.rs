@@ -136,7 +136,9 @@ impl Logs {
         if let Some(log) = self.0.borrow_mut().get_mut(at) {
             log.listing = listing;
             // The running git may have read the old commits.
-            log.watcher.is_stale |= std::mem::take(&mut log.reading).is_running();
+            if std::mem::take(&mut log.reading).is_running() {
+                log.watcher.invalidate();
+            }
             let current = new.as_ref().map(Entry::id);
             panels::update_table(&Kind::Log.name(&at.root), &log.rows(), current.as_deref())?;
         }
@@ -158,7 +160,7 @@ impl Logs {
             log.watcher.handle(event);
             if **event == Event::Viewports && log.needs_more() {
                 log.count *= 2;
-                log.watcher.is_stale = true;
+                log.watcher.invalidate();
             }
             if let Some(Ok(listing)) = log.reading.handle(event)
                 && listing != log.listing
@@ -173,7 +175,7 @@ impl Logs {
 
     pub fn flush(&self) {
         for (at, log) in self.0.borrow_mut().iter_mut() {
-            if !log.reading.is_running() && log.watcher.take_turn() {
+            if !log.reading.is_running() && log.watcher.take_turn().is_some() {
                 log.reading
                     .start(Listing::read(at.clone(), log.path.clone(), log.count));
             }
