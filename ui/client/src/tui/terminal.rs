@@ -397,10 +397,15 @@ impl Pen<'_> {
                     same = 0;
                 }
             }
-            for (cell, column) in new[from..to].iter().zip(from..to) {
-                self.cell(*cell, u16::try_from(column).unwrap_or(u16::MAX), y);
+
+            x = from;
+            while x < to {
+                self.cell(new[x], u16::try_from(x).unwrap_or(u16::MAX), y);
+                if let Content::Cluster(cluster) = new_grid.content(new[x]) {
+                    to = to.max(x + width_max(cluster)).min(new.len());
+                }
+                x += 1;
             }
-            x = to;
         }
     }
 
@@ -418,13 +423,11 @@ impl Pen<'_> {
         // Terminals disagree on the width of anything but plain narrow characters.
         let is_certain = match content {
             Content::Cluster(cluster) => {
-                // xterm draws emoji such as ✔️ in one cell, and would leave old text in the other.
                 if cell.is_wide {
-                    self.frame.extend_from_slice(b"  ");
-                    self.at = None;
-                    self.jump(x, y);
+                    self.wide_cluster(cluster, x, y);
+                } else {
+                    self.frame.extend_from_slice(cluster.as_bytes());
                 }
-                self.frame.extend_from_slice(cluster.as_bytes());
                 false
             }
             Content::Char(c) => {
@@ -435,6 +438,23 @@ impl Pen<'_> {
             Content::Half => false,
         };
         self.at = is_certain.then_some((x + 1, y));
+    }
+
+    fn wide_cluster(&mut self, cluster: &str, x: u16, y: u16) {
+        // xterm draws emoji such as ✔️ in one cell, and would leave old text in the other.
+        self.frame.extend_from_slice(b"  ");
+        self.at = None;
+        self.jump(x, y);
+
+        // What does not fit must not wrap into the next row, or scroll the screen.
+        let may_wrap = usize::from(x) + width_max(cluster) > self.grids.1.row(y).len();
+        if may_wrap {
+            self.frame.extend_from_slice(b"\x1b[?7l");
+        }
+        self.frame.extend_from_slice(cluster.as_bytes());
+        if may_wrap {
+            self.frame.extend_from_slice(b"\x1b[?7h");
+        }
     }
 
     fn jump(&mut self, x: u16, y: u16) {
@@ -455,6 +475,12 @@ impl Pen<'_> {
         let digit = u8::try_from(number % 10).expect("a digit is below 10");
         self.frame.push(b'0' + digit);
     }
+}
+
+/// Returns how many cells a terminal may cover with a cluster. Some draw its code points one by
+/// one, such as an emoji and its skin tone, so the cells after it have to be written again.
+fn width_max(cluster: &str) -> usize {
+    2 * cluster.chars().count()
 }
 
 #[cfg(test)]
@@ -637,7 +663,45 @@ mod tests {
             height,
         };
         new.set_cluster(at, "✔️".into(), Role::plain(Surface::Body));
-        check(&old, &new, "^[1;4H^[0m  ^[1;4H✔️");
+        check(&old, &new, "^[1;4H^[0m  ^[1;4H✔️^[1;6H  ");
+    }
+
+    #[test]
+    fn an_emoji_that_is_drawn_in_parts_leaves_the_other_cells_as_they_were() {
+        use alacritty_terminal::term::test::TermSize;
+        use alacritty_terminal::vte::ansi::Processor;
+        use alacritty_terminal::{Term, event, term};
+
+        let (width, height) = (12, 2);
+        let mut plain = Grid::new(Size { width, height });
+        let body = Role::plain(Surface::Body);
+        plain.words(row(&plain, 0), "abcdefghijkl", body);
+        plain.words(row(&plain, 1), "mnopqrstuvwx", body);
+
+        for x in 0..width - 1 {
+            let mut emoji = plain.clone();
+            let at = Rect {
+                x,
+                y: 0,
+                width: 2,
+                height: 1,
+            };
+            emoji.set_cluster(at, "👍🏽".into(), body);
+
+            // Like tmux, this terminal gives the skin tone two cells of its own.
+            let size = TermSize::new(width.into(), height.into());
+            let mut term = Term::new(term::Config::default(), &size, event::VoidListener);
+            let mut parser = <Processor>::new();
+            for pair in [&Grid::default(), &plain, &emoji, &plain].windows(2) {
+                parser.advance(&mut term, frame(None, pair[0], pair[1]).as_bytes());
+                let expected = [pair[1].row(0), pair[1].row(1)].concat();
+                for (cell, shown) in expected.into_iter().zip(term.grid().display_iter()) {
+                    if let Content::Char(c) = pair[1].content(cell) {
+                        assert_eq!(shown.c, c, "with the emoji in column {x}");
+                    }
+                }
+            }
+        }
     }
 
     #[test]
