@@ -139,3 +139,22 @@ fn actions_are_bound_by_name_and_mistakes_are_located() {
     configure(&home, "keys.toml", "[actions]\nCtrl-T = 'sav'");
     Pty::apex(&home, &["a.py"]).wait_for("keys.toml: line 2: unknown action sav");
 }
+
+#[test]
+fn the_doctor_names_mistakes_in_the_settings_of_the_user_and_of_the_project() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    configure(&home, "settings.toml", "wrap = 'off'\nthme = 'dark'\n");
+    fs::create_dir(home.files().join(".apex")).unwrap();
+    home.file(".apex/settings.toml", b"tab = [\n");
+    home.commit_files();
+
+    let report = home.run(&["doctor"]).text();
+    for mistake in [
+        " settings.toml: line 2: unknown setting thme; did you mean theme?",
+        "/.apex/settings.toml: line 1: ",
+    ] {
+        let is_warning = |line: &str| line.starts_with("warning") && line.contains(mistake);
+        assert!(report.lines().any(is_warning), "{report}");
+    }
+}

@@ -7,6 +7,7 @@ mod programs;
 mod report;
 mod running;
 mod servers;
+mod settings;
 mod terminal;
 mod tools;
 
@@ -44,6 +45,7 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
         }
     }
     let programs = programs::Programs::new(&context.directory);
+    report.add("settings", settings::check(&programs));
     report.add("formatters", formatters::check(&programs));
     report.add("runners", running::check_runners(&programs).await);
     report.add("debuggers", running::check_adapters(&programs).await);

@@ -32,9 +32,14 @@ impl Programs {
         }
     }
 
-    /// Returns the root of the directory's project, if that is trusted.
+    /// Returns the root of the directory's project.
+    pub(super) fn root(&self) -> Option<&Path> {
+        project::root(&self.directory)
+    }
+
+    /// Returns that root, if the project is trusted.
     pub(super) fn trusted_root(&self) -> Option<&Path> {
-        project::root(&self.directory).filter(|root| self.is_trusted(root))
+        self.root().filter(|root| self.is_trusted(root))
     }
 
     /// Returns the project's own copy of a program, or else the first on `PATH`.

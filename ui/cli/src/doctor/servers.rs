@@ -8,7 +8,6 @@ use std::time::Duration;
 use std::{env, fs};
 
 use apex_client::config;
-use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
 use apex_replica::model::released_tools::tables;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -18,6 +17,7 @@ use tokio::sync::Semaphore;
 use super::handshake::{self, first_line};
 use super::programs::Programs;
 use super::report::Finding;
+use super::settings::read_project_file;
 use crate::sources;
 
 const BUILT_IN: &str = tables::SERVERS;
@@ -33,7 +33,6 @@ const COMMON: [&str; 5] = [
 ];
 const TIMEOUT_SECONDS: u64 = 20;
 const RUNNING_COUNT_MAX: usize = 4;
-const PROJECT_FILE_LEN_MAX: u64 = 1 << 20;
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
@@ -103,9 +102,7 @@ fn servers(programs: &Programs) -> Result<BTreeMap<String, Server>, String> {
 }
 
 fn project_file(root: &Path) -> Option<File> {
-    let path = root.join(PROJECT_PATH);
-    let bytes = apex_sys::file::read_bounded(&path, PROJECT_FILE_LEN_MAX).ok()?;
-    let values = SettingsFile::parse_for_project(&String::from_utf8_lossy(&bytes), true).values;
+    let values = read_project_file(root, true).ok()?.values;
     let text = apex_config::servers::text(values.iter().map(|(key, it)| (&**key, &**it)));
     config::from_toml(&text).ok()
 }

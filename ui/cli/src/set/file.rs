@@ -10,7 +10,7 @@ pub(crate) fn read(errors: &mut Vec<String>) -> SettingsFile {
 }
 
 /// Returns a line for each mistake in the file.
-pub(super) fn warnings() -> Vec<String> {
+pub(crate) fn warnings() -> Vec<String> {
     let mut warnings = Vec::new();
     let mut file = read(&mut warnings);
     for (key, value) in &file.values {
