@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::names::{self, ANY, Test};
 use crate::outline::{self, Item};
-use crate::runner::{Naming, Runner, is_named};
+use crate::runner::{Format, Naming, Runner, is_named};
 use crate::{cargo, disk, java};
 
 /// Keeps a command line below the 64 KiB that a tool may use.
@@ -26,7 +26,7 @@ pub struct Source {
 }
 
 /// One start of a runner.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Invocation {
     /// The words after the runner's command.
     pub arguments: Vec<String>,
@@ -145,6 +145,51 @@ impl Package {
             is_shared
         });
         batches.map(invocation).collect()
+    }
+
+    /// Returns whether an invocation may run other tests too, and the runner can list them. cargo
+    /// looks for a module's name anywhere in the name of a test.
+    pub fn may_select_others(&self, invocation: &Invocation) -> bool {
+        let runner = &self.runner;
+        let is_module = |test: &Test| test.is_group && !test.names.is_empty();
+        let can_list = runner.output == Format::Cargo && !runner.list.is_empty();
+        if !can_list || !invocation.tests.iter().any(is_module) {
+            return false;
+        }
+
+        // Another harness might run its tests when it is asked for a list.
+        let mut targets = cargo::targets(&self.directory).into_iter();
+        let target = targets.find(|target| target.root == invocation.unit);
+        target.is_some_and(|target| target.kind != "doc" && target.has_harness())
+    }
+
+    /// Returns the starts that replace an invocation, given the names of all that it would run.
+    pub fn exact_invocations(
+        &self,
+        invocation: &Invocation,
+        listed: Vec<Vec<String>>,
+    ) -> Vec<Invocation> {
+        let listed_count = listed.len();
+        // The arguments for a single test would run it even if it is ignored.
+        let as_group = |names| Test {
+            unit: invocation.unit.clone(),
+            names,
+            is_group: true,
+        };
+        let is_selected = |test: &Test| invocation.tests.iter().any(|group| group.covers(test));
+        let selected = Vec::from_iter(listed.into_iter().map(as_group).filter(is_selected));
+        if selected.len() == listed_count {
+            return vec![invocation.clone()];
+        }
+        if selected.is_empty() {
+            return Vec::new();
+        }
+
+        let mut invocations = self.invocations(&selected);
+        for exact in &mut invocations {
+            exact.arguments.push("--exact".into());
+        }
+        invocations
     }
 
     /// Returns the arguments for tests of one unit and kind, or for the package if there are none.

@@ -32,6 +32,15 @@ pub struct PackageRun<'a> {
     pub reasons: Vec<String>,
 }
 
+/// What one start of the runner is for.
+enum Purpose<'a> {
+    Results,
+    /// A list of the tests that an incomplete run should have had.
+    Missing,
+    /// A list of the tests that would run. Only a failure of the build is recorded.
+    Names(&'a mut Vec<Vec<String>>),
+}
+
 impl<'a> PackageRun<'a> {
     pub fn begin(state: &'a RefCell<State>, setup: Setup, tests: &[Test], place: String) -> Self {
         let snapshot = Snapshot::take(&setup.package);
@@ -57,7 +66,11 @@ impl<'a> PackageRun<'a> {
         };
         let before = self.recorder.counts.text();
         for (index, invocation) in invocations.iter().enumerate() {
-            self.invoke(invocation).await?;
+            if package.may_select_others(invocation) {
+                self.invoke_exactly(invocation).await?;
+            } else {
+                self.invoke(invocation).await?;
+            }
             // Cargo's other targets need the first, and would only repeat a compiler's error.
             let is_broken = (self.recorder).is_broken(self.state.borrow_mut().suite(&package));
             if tests.is_empty() && index == 0 && invocations.len() > 1 && is_broken {
@@ -84,11 +97,34 @@ impl<'a> PackageRun<'a> {
         Ok(())
     }
 
+    /// Asks which tests would run, and leaves out those that are outside the selected groups.
+    async fn invoke_exactly(&mut self, invocation: &Invocation) -> Result {
+        let package = self.setup.package.clone();
+        let arguments = self.setup.arguments(&invocation.arguments);
+        let listing = with_options(&arguments, &package.runner.list);
+        let mut listed = Vec::new();
+        let purpose = Purpose::Names(&mut listed);
+        let end = self
+            .start(&listing, invocation.tests.first(), purpose)
+            .await?;
+
+        // Another start would only repeat the compiler's errors, or find no test again.
+        if listed.is_empty() {
+            self.close(end);
+            return Ok(());
+        }
+
+        for exact in package.exact_invocations(invocation, listed) {
+            self.invoke(&exact).await?;
+        }
+        Ok(())
+    }
+
     async fn invoke(&mut self, invocation: &Invocation) -> Result {
         let package = self.setup.package.clone();
         let first = invocation.tests.first();
         let mut arguments = self.setup.arguments(&invocation.arguments);
-        let mut end = self.start(&arguments, first, Kind::Result).await?;
+        let mut end = self.start(&arguments, first, Purpose::Results).await?;
 
         let is_missing = matches!(&end, End::Unmatched(why) if why.contains("not found"));
         if is_missing && self.widens {
@@ -96,7 +132,7 @@ impl<'a> PackageRun<'a> {
                 .recorder
                 .widen(self.state.borrow_mut().suite(&package), &invocation.tests);
             arguments = self.setup.arguments(&package.arguments(&files));
-            end = self.start(&arguments, first, Kind::Result).await?;
+            end = self.start(&arguments, first, Purpose::Results).await?;
         } else if let (true, [test]) = (is_missing, &invocation.tests[..]) {
             end = self.inheritors(test).await?.unwrap_or(end);
         }
@@ -114,14 +150,19 @@ impl<'a> PackageRun<'a> {
         let list = &package.runner.list;
         if (matches!(end, End::Early(_)) || is_cut_short) && !list.is_empty() {
             let listing = with_options(&arguments, list);
-            self.start(&listing, first, Kind::Listed).await?;
+            self.start(&listing, first, Purpose::Missing).await?;
         }
-        let problem = (self.recorder).close(self.state.borrow_mut().suite(&package), &end);
+        self.close(end);
+        Ok(())
+    }
+
+    fn close(&mut self, end: End) {
+        let package = &self.setup.package;
+        let problem = (self.recorder).close(self.state.borrow_mut().suite(package), &end);
         problem.inspect(|it| self.fall_short(it));
         if let End::Unmatched(why) = end {
             self.reasons.push(why);
         }
-        Ok(())
     }
 
     /// Runs a test of a class that is no test class itself in those that inherit it, if any do.
@@ -134,7 +175,7 @@ impl<'a> PackageRun<'a> {
 
         arguments.extend(self.setup.arguments(&[]));
         let before = self.recorder.counts.text();
-        let end = self.start(&arguments, None, Kind::Result).await?;
+        let end = self.start(&arguments, None, Purpose::Results).await?;
         Ok((self.recorder.counts.text() != before).then_some(end))
     }
 
@@ -152,13 +193,13 @@ impl<'a> PackageRun<'a> {
         Ok(is_set)
     }
 
-    /// Runs the runner to its end, for results or only for a list of tests. `first` is one of the
-    /// tests that the arguments select, unless they are for the whole package.
+    /// Runs the runner to its end. `first` is one of the tests that the arguments select, unless
+    /// they are for the whole package.
     async fn start(
         &mut self,
         arguments: &[String],
         first: Option<&Test>,
-        wanted: Kind,
+        mut purpose: Purpose<'_>,
     ) -> Result<End> {
         let package = self.setup.package.clone();
         let unit = first.map(|test| test.unit.as_str());
@@ -170,14 +211,19 @@ impl<'a> PackageRun<'a> {
         let heading = format!("{}: {}\n", self.setup.directory, abridged(&words));
         let mut record = |batch: Batch| {
             let mut state = self.state.borrow_mut();
-            if wanted == Kind::Result {
+            if !matches!(purpose, Purpose::Missing) {
                 append(&mut state.latest.log, &batch.text, LOG_LEN_MAX);
             }
-            let reports = batch.reports.into_iter();
-            for report in reports.filter(|it| wanted == Kind::Result || it.kind == wanted) {
-                let suite = state.suite(&package);
-                self.recorder
-                    .record(suite, unit.unwrap_or_default(), report);
+            for report in batch.reports {
+                match (&mut purpose, report.kind == Kind::Listed) {
+                    (Purpose::Names(listed), true) => listed.push(report.names),
+                    (Purpose::Missing, false) => {}
+                    _ => {
+                        let suite = state.suite(&package);
+                        self.recorder
+                            .record(suite, unit.unwrap_or_default(), report);
+                    }
+                }
             }
             state.latest.counts = self.recorder.counts;
         };

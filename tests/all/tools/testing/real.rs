@@ -78,6 +78,27 @@ fn cargo() {
 }
 
 #[test]
+fn cargo_leaves_out_the_modules_with_similar_names() {
+    if harness::is_left_to_long("running") {
+        return;
+    }
+    let own = "#[test] fn good() {}\n#[test] #[ignore] fn slow() { panic!() }\n";
+    let others = "mod a; mod data { #[test] fn b() { panic!() } }\n\
+                  mod c { mod a { #[test] fn good() { panic!() } } }";
+    let project = Project::new(&[
+        ("src/a.rs", own),
+        ("src/lib.rs", others),
+        ("Cargo.toml", "package.name = 'p'"),
+    ]);
+    let summary = project.pass("Test file");
+    assert!(summary.contains("1 passed, 1 skipped"), "{summary}");
+
+    project.editor.home.file("src/lib.rs", b"mod a; mistake");
+    let error = project.fail("Test file");
+    assert!(error.contains("1 failed"), "{error}");
+}
+
+#[test]
 fn vitest() {
     node(
         "vitest",
