@@ -1,5 +1,7 @@
 //! Lists the tasks that apply at a place in a project.
 
+use std::collections::BTreeSet;
+
 use apex_sdk::{Error, Result};
 use runners::disk;
 use runners::managers::{self, Node};
@@ -97,10 +99,7 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
         directory: directory.into(),
         kind: Kind::Command(words, target.parameters),
     };
-    let read = |name: &str| {
-        let text = disk::read(&disk::join(directory, name))?;
-        Some(text.trim_start_matches('\u{feff}').to_owned())
-    };
+    let read = |name: &str| read_text(&disk::join(directory, name));
 
     let mut tasks = Vec::new();
     let scripts = Scripts::of(directory).0.into_iter();
@@ -123,15 +122,38 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
     let included = Vec::from_iter(targets::includes(&makefile).filter_map(read));
     makefile.extend(included.iter().flat_map(|text| ["\n", text]));
     let justfile = JUSTFILES.into_iter().find_map(read).unwrap_or_default();
+    let mut recipes = Vec::new();
+    add_recipes(directory, &justfile, &mut BTreeSet::new(), &mut recipes);
 
-    for (program, targets) in [
-        ("make", targets::of_makefile(&makefile)),
-        ("just", targets::of_justfile(&justfile)),
-    ] {
+    for (program, targets) in [("make", targets::of_makefile(&makefile)), ("just", recipes)] {
         for target in targets {
             let words = vec![program.into(), target.name.clone()];
             tasks.push(task(program, target, words));
         }
     }
     tasks
+}
+
+/// Adds the recipes of a justfile, and of the files that it imports unless they have been `seen`.
+fn add_recipes(directory: &str, text: &str, seen: &mut BTreeSet<String>, all: &mut Vec<Target>) {
+    // A recipe overrides an imported one of the same name.
+    for recipe in targets::of_justfile(text) {
+        if all.iter().all(|known| known.name != recipe.name) {
+            all.push(recipe);
+        }
+    }
+
+    for name in targets::imports(text) {
+        let path = disk::join(directory, name);
+        if seen.insert(path.clone())
+            && let Some(imported) = read_text(&path)
+        {
+            add_recipes(disk::parent(&path), &imported, seen, all);
+        }
+    }
+}
+
+fn read_text(path: &str) -> Option<String> {
+    let text = disk::read(path)?;
+    Some(text.trim_start_matches('\u{feff}').to_owned())
 }

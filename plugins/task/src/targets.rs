@@ -59,6 +59,15 @@ pub fn includes(text: &str) -> impl Iterator<Item = &str> {
     lists.flat_map(str::split_whitespace)
 }
 
+/// Returns the paths of the files that a justfile imports.
+pub fn imports(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|line| {
+        let rest = line.strip_prefix("import")?.trim_start_matches(['?', ' ']);
+        let quote = rest.chars().next().filter(|c| "'\"".contains(*c))?;
+        Some(rest[1..].split_once(quote)?.0)
+    })
+}
+
 /// Returns the recipes that are not private.
 pub fn of_justfile(text: &str) -> Vec<Target> {
     let mut targets = Vec::new();

@@ -97,6 +97,20 @@ fn a_script_lists_and_runs_the_tasks_of_each_kind_and_gets_their_status() {
 }
 
 #[test]
+fn the_recipes_that_a_justfile_imports_are_listed_once() {
+    let (editor, _daemon) = open(&[
+        (
+            "justfile",
+            "import 'ci/a.just'\nimport? 'none.just'\nown:\n",
+        ),
+        ("ci/a.just", "import \"b.just\" # More\nown:\nlint:\n"),
+        ("ci/b.just", "import '../justfile'\nimport-data:\n"),
+    ]);
+    let listed = editor.window(&["exec", "--wait", "Task"]).text();
+    assert_eq!(listed, "just: own\njust: lint\njust: import-data\n");
+}
+
+#[test]
 fn a_task_needs_trust_and_its_earlier_run_ends_before_it_starts_again() {
     let makefile = "serve:\n\t@trap 'sleep 0.2; touch cleaned; exit' INT; echo $$$$ >>pids; \
         echo run$$(wc -l <pids); while :; do sleep 1; done";
