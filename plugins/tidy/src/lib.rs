@@ -1,6 +1,7 @@
 //! Removes trailing whitespace and adds a missing final newline when the user saves a file.
 
 mod rules;
+mod strings;
 
 mod policy;
 

@@ -12,6 +12,8 @@
 //! A [`Scan`] takes the text in pieces of any size, so that the longest file costs no more memory
 //! than its changes.
 
+use std::ops::Range;
+
 /// Where the text begins, in code points, to where it ends, and what comes in its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fix {
@@ -21,6 +23,20 @@ pub struct Fix {
     pub q1: u64,
     /// What comes; empty where something only goes.
     pub text: &'static str,
+}
+
+impl Fix {
+    #[must_use]
+    pub fn removes_blanks(&self) -> bool {
+        self.q0 < self.q1
+    }
+
+    /// Returns whether it removes blanks from one of these ranges, which must be in order.
+    #[must_use]
+    pub fn removes_blanks_in(&self, ranges: &[Range<u64>]) -> bool {
+        let next = ranges.get(ranges.partition_point(|range| range.end <= self.q0));
+        self.removes_blanks() && next.is_some_and(|range| range.start < self.q1)
+    }
 }
 
 /// The settings of the tool, as the user wrote them: file name patterns, parted by commas or

@@ -12,10 +12,13 @@ use formatting::{exempt, scope};
 
 use crate::policy::{self, Sniffer};
 use crate::rules::{Fix, Rules, Scan, Settings};
+use crate::strings::Syntax;
 
 const HOOK_ORDER: u32 = 100;
 /// A longer text would exceed the time limit of a call.
 const CHAR_COUNT_MAX: u64 = 32 << 20;
+/// A text that is searched for strings must fit into the tool's memory.
+const SEARCHED_CHAR_COUNT_MAX: u64 = 2 << 20;
 /// A larger change is too much of a surprise for a save.
 const FIX_COUNT_MAX: usize = 50_000;
 
@@ -153,6 +156,18 @@ fn find_fixes(buffer: &BufferInfo, rules: Rules) -> Result<Vec<Fix>> {
             "has too many lines to tidy: more than {FIX_COUNT_MAX}"
         ));
     }
+
+    if fixes.iter().any(Fix::removes_blanks)
+        && let Some(syntax) = Syntax::of(&settings)
+    {
+        if length > SEARCHED_CHAR_COUNT_MAX {
+            return refuse(format!("is too long to tidy: {length} characters"));
+        }
+        let text = buffer.chunks().collect::<Result<String>>()?;
+        let strings = syntax.long_strings(&text);
+        fixes.retain(|fix| !fix.removes_blanks_in(&strings));
+    }
+
     let typing = scope::typing_lines(&settings);
     if !typing.is_empty() {
         fixes.retain(|&Fix { q0, q1, .. }| {
