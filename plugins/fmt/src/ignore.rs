@@ -51,7 +51,7 @@ fn decide(line: &str, path: &str, is_directory: bool) -> Option<bool> {
 }
 
 /// Translates the gitignore forms that the glob crate lacks: `\x`, `[^x]`, and `**` within a name.
-fn to_glob(segment: &str) -> String {
+pub(crate) fn to_glob(segment: &str) -> String {
     let mut glob = String::new();
     let mut chars = segment.chars();
     while let Some(c) = chars.next() {

@@ -7,6 +7,7 @@ mod config;
 mod ignore;
 
 mod rust;
+mod taplo;
 
 mod plan;
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::config::{Lookup, nearest};
 use crate::formatters::{Settings, command, describe};
 use crate::ignore::is_ignored;
-use crate::rust;
+use crate::{rust, taplo};
 
 /// How to format a file.
 #[derive(Debug, PartialEq, Eq)]
@@ -68,6 +68,7 @@ pub fn plan(
         }
         // Given one file, stylua overlooks the patterns for its directories.
         "stylua" => is_listed_in(".styluaignore")?,
+        "taplo" => taplo::is_excluded(path, lookup)?,
         "black" | "ruff" => is_git_ignored()?,
         _ => false,
     };

@@ -1,8 +1,8 @@
 //! Reads what a Rust project specifies about formatting.
 
-use toml::de::{DeTable, DeValue};
+use toml::de::DeValue;
 
-use crate::config::{ConfigFile, Lookup, nearest};
+use crate::config::{ConfigFile, Lookup, nearest, parse, value};
 
 const RUSTFMT_NAMES: [&str; 2] = [".rustfmt.toml", "rustfmt.toml"];
 
@@ -70,22 +70,6 @@ pub(crate) fn has_custom_toolchain(lookup: Lookup<'_>) -> Result<bool, String> {
         // The older format is just the toolchain's name.
         Err(_) => !is_channel(file.text.trim()),
     })
-}
-
-fn parse<'a>(file: &'a ConfigFile, name: &str) -> Result<DeValue<'a>, String> {
-    match DeTable::parse(&file.text) {
-        Ok(table) => Ok(DeValue::Table(table.into_inner())),
-        Err(error) => Err(format!(
-            "invalid {name} in {}: {}",
-            file.directory,
-            error.message()
-        )),
-    }
-}
-
-fn value<'a, 'b>(table: &'a DeValue<'b>, path: &str) -> Option<&'a DeValue<'b>> {
-    path.split('.')
-        .try_fold(table, |table, key| Some(table.get(key)?.get_ref()))
 }
 
 fn string(table: &DeValue<'_>, path: &str) -> Option<String> {

@@ -124,6 +124,39 @@ fn tidy_leaves_data_and_exempted_files_alone() {
 }
 
 #[test]
+fn tidy_keeps_the_blanks_in_strings_that_span_lines() {
+    let mut fixture = Fixture::new("tidy");
+    for (name, kept) in [
+        ("a.py", "é = '''a \n \n'''"),
+        ("a.rs", "f('\"', r#\"a\" \n\"#)"),
+        ("a.ts", "`a \n${`b \n`}`"),
+        ("a.go", "`a\\` + ` \n`"),
+        ("a.sh", "cat <<END\na \nEND\n:"),
+        ("a.yaml", "a: |\n  b \nc: d"),
+    ] {
+        fixture.save(name, format!(" \n{kept} \n"));
+        fixture.wait_file(name, &format!("\n{kept}\n"));
+    }
+}
+
+#[test]
+fn taplo_does_not_get_a_file_that_its_configuration_excludes() {
+    let mut fixture = Fixture::new("fmt");
+    fixture.script("bin/taplo", UPPERCASE);
+    fixture.write("p/taplo.toml", "exclude = ['made/**']");
+    fixture.write(
+        "p/.apex/settings.toml",
+        "language.toml.format-on-save = true",
+    );
+    fixture.home.ok(&["trust", "p"]);
+
+    fixture.save("p/made/a.toml", "a\n");
+    fixture.save("p/b.toml", "b\n");
+    fixture.wait_file("p/b.toml", "B\n");
+    assert_eq!(fixture.fmt_log().matches("runs ").count(), 1);
+}
+
+#[test]
 fn fmt_obeys_the_project_and_reports_a_missing_formatter_once() {
     let mut fixture = Fixture::new("fmt");
     fixture.script("bin/rustfmt", "cat; echo \"$@\"");

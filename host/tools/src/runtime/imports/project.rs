@@ -35,6 +35,8 @@ const CONFIG_NAMES: &[&str] = &[
     ".clang-format-ignore",
     ".prettierignore",
     ".styluaignore",
+    "taplo.toml",
+    ".taplo.toml",
     ".gitignore",
 ];
 /// The files that a tool may only locate, to run a formatter beside them. Their text is withheld.
@@ -42,12 +44,10 @@ const LOCATED_NAMES: &[&str] = &[
     ".buildifier.json",
     ".formatter.exs",
     ".stylua.toml",
-    ".taplo.toml",
     "biome.json",
     "biome.jsonc",
     "mix.exs",
     "stylua.toml",
-    "taplo.toml",
 ];
 
 impl Host for Guest {
