@@ -177,6 +177,10 @@ impl Driver {
             },
             Some(result) = self.jobs.finished() => Event::JobDone(result),
             event = self.keys.change() => event,
+            synced = self.spool.sync_when_due() => match synced {
+                Ok(()) => return false,
+                Err(error) => sync_failure(&error),
+            },
             Some(url) = self.browser.failed() => {
                 self.apply(frontend, Effect::Copy(url.clone()));
                 self.handle(Event::Clipboard(url.clone()));
@@ -270,6 +274,13 @@ impl Driver {
     }
 
     fn remove_orphans(&mut self) {
+        // Their edits are about to be only in this UI's file.
+        if !self.orphans.is_empty()
+            && let Err(error) = self.spool.sync_now()
+        {
+            self.handle(sync_failure(&error));
+        }
+
         for orphan in std::mem::take(&mut self.orphans) {
             if let Err(error) = orphan.remove() {
                 self.handle(Event::Failed(format!(
@@ -313,6 +324,12 @@ fn describe(saved: io::Result<std::path::PathBuf>) -> Result<String, String> {
 
 fn failure(error: &io::Error) -> Event {
     Event::Fatal(error.to_string())
+}
+
+fn sync_failure(error: &io::Error) -> Event {
+    Event::Failed(format!(
+        "cannot sync the recovery file, so a power failure could lose your last edits: {error}"
+    ))
 }
 
 /// Returns the event for a connection that has closed or could not be made.

@@ -1,21 +1,27 @@
 //! Stores the [spool](apex_ui_model::spool) in a file.
 //!
-//! The file is not synced, so it survives a kill of this program, which may truncate the last
-//! frame, but not a loss of power. It is locked while its program runs, and removed if the program
-//! ends with nothing in it.
+//! The file survives a kill of this program, which may truncate the last frame. Edits that stay in
+//! it are synced on another thread, so that they survive a loss of power too. It is locked while
+//! its program runs, and removed if the program ends with nothing in it.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use apex_replica::ids::{BufferId, Seq, SessionId};
 use apex_sys::errors::in_directory;
 use apex_sys::private;
 use apex_ui_model::spool::{Change, Recording};
+use tokio::task::JoinHandle;
+use tokio::time::Instant;
 
 use super::rescue::quarantine_spool;
+
+/// A daemon that is connected confirms an edit sooner than this, and the file then needs no sync.
+const SYNC_DELAY: Duration = Duration::from_millis(500);
 
 /// This program's file, which is created when there is something to store.
 #[derive(Debug)]
@@ -24,6 +30,11 @@ pub struct SpoolFile {
     file: Option<(PathBuf, File)>,
     /// The length of the whole frames in the file.
     len: u64,
+    /// When to sync the changes since the last sync.
+    sync_due: Option<Instant>,
+    syncing: Option<JoinHandle<io::Result<()>>>,
+    /// Whether the file had frames at its last sync. They would return after a loss of power.
+    has_synced_frames: bool,
 }
 
 impl SpoolFile {
@@ -33,6 +44,9 @@ impl SpoolFile {
             dir,
             file: None,
             len: 0,
+            sync_due: None,
+            syncing: None,
+            has_synced_frames: false,
         }
     }
 
@@ -45,7 +59,59 @@ impl SpoolFile {
             }),
             Change::Clear => self.truncate(0),
         };
+        self.schedule_sync();
         applied.map_err(in_directory(&self.dir))
+    }
+
+    fn schedule_sync(&mut self) {
+        if self.len == 0 && !self.has_synced_frames {
+            self.sync_due = None;
+        } else if self.sync_due.is_none() {
+            self.sync_due = Some(Instant::now() + SYNC_DELAY);
+        }
+    }
+
+    /// Waits until a sync is due, and until another thread has made it. Safe to cancel.
+    pub(crate) async fn sync_when_due(&mut self) -> io::Result<()> {
+        let syncing = match (&mut self.syncing, self.sync_due) {
+            (Some(syncing), _) => syncing,
+            (None, None) => return std::future::pending().await,
+            (None, Some(due)) => {
+                tokio::time::sleep_until(due).await;
+                let job = self.sync_job();
+                self.syncing.insert(tokio::task::spawn_blocking(job))
+            }
+        };
+
+        let finished = syncing.await;
+        self.syncing = None;
+        finished?
+    }
+
+    /// Syncs on this thread, if that is needed.
+    pub(crate) fn sync_now(&mut self) -> io::Result<()> {
+        if self.sync_due.is_none() && self.syncing.is_none() {
+            return Ok(());
+        }
+        self.sync_job()()
+    }
+
+    /// Returns the work that puts the changes so far on the disk, and counts them as synced.
+    fn sync_job(&mut self) -> impl FnOnce() -> io::Result<()> + use<> {
+        self.sync_due = None;
+        self.has_synced_frames = self.len > 0;
+
+        let file = self.file.as_ref().map(|(_, file)| file.try_clone());
+        let dir = self.dir.clone();
+        move || {
+            let Some(file) = file else {
+                return Ok(());
+            };
+            let synced = file.and_then(|file| apex_sys::file::sync_data(&file));
+            // The file's name is in its directory, which some file systems cannot sync.
+            drop(File::open(&dir).and_then(|dir| apex_sys::file::sync_all(&dir)));
+            synced.map_err(in_directory(&dir))
+        }
     }
 
     fn append(&mut self, frames: &[u8]) -> io::Result<()> {
@@ -78,6 +144,7 @@ impl SpoolFile {
             new.write_all(&frames)
                 .inspect_err(|_| drop(fs::remove_file(&path)))?;
             self.file = Some((path, new));
+            self.schedule_sync();
         }
         Ok(())
     }
@@ -92,6 +159,9 @@ impl SpoolFile {
     /// Removes the file, unless it holds edits that are nowhere else. Returns its path then.
     pub(crate) fn close(mut self) -> Option<PathBuf> {
         self.check();
+        // After a failure, the file is still the best copy.
+        drop(self.sync_now());
+
         let (path, _lock) = self.file?;
         if self.len == 0 {
             // If it cannot be removed, it is at least empty.
@@ -256,6 +326,48 @@ mod tests {
         spool.apply(&Change::Clear).unwrap();
         assert_eq!(spool.close(), None);
         assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
+    }
+
+    /// Returns how many syncs follow if nothing more is written.
+    async fn sync_count(spool: &mut SpoolFile) -> usize {
+        let mut count = 0;
+        while let Ok(synced) = tokio::time::timeout(SYNC_DELAY * 2, spool.sync_when_due()).await {
+            synced.unwrap();
+            count += 1;
+        }
+        count
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_edits_that_stay_unconfirmed_are_synced_and_so_is_their_removal() {
+        let scratch = Scratch::new();
+        let mut spool = SpoolFile::new(scratch.path().join("spool"));
+        let key = Change::Append("a".into());
+
+        for (changes, expected) in [
+            (&[&key, &Change::Clear][..], 0),
+            (&[&key, &key, &key], 1),
+            (&[&key], 1),
+            (&[&Change::Clear], 1),
+            (&[&key, &Change::Clear], 0),
+        ] {
+            for change in changes {
+                spool.apply(change).unwrap();
+            }
+            assert_eq!(sync_count(&mut spool).await, expected, "{changes:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn steady_typing_does_not_put_a_sync_off() {
+        let scratch = Scratch::new();
+        let mut spool = SpoolFile::new(scratch.path().join("spool"));
+        spool.apply(&Change::Append("a".into())).unwrap();
+        let due = spool.sync_due;
+
+        tokio::time::advance(SYNC_DELAY / 2).await;
+        spool.apply(&Change::Append("b".into())).unwrap();
+        assert_eq!(spool.sync_due, due);
     }
 
     #[test]
