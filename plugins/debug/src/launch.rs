@@ -15,6 +15,8 @@ mod vscode;
 mod c;
 mod cargo;
 mod inputs;
+mod socket;
+
 mod plan;
 
 mod remote;
@@ -83,6 +85,7 @@ pub async fn plan(target: &Target, say: &dyn Fn(&str)) -> Result<Plan> {
         plan.arguments[key] = value.clone();
     }
     plan.test = chosen.and_then(|it| it.package.runner.debug.clone());
+    plan.provide_socket(&workspace).await?;
     Ok(plan)
 }
 

@@ -52,12 +52,11 @@ pub fn handle(run: &mut Run, event: &Event, workspace: &mut Workspace) {
         (ChildEvent::Writable, Some(session)) => session.link.child.flush(),
         (ChildEvent::Exited(status), Some(session)) => {
             if session.phase < Phase::Terminating && *id == run.main {
-                let problem = format!("the adapter has exited with status {}", code_of(status));
-                run.fail(*id, problem, workspace);
+                run.fail(*id, describe_exit(status), workspace);
             }
             run.close(*id, workspace);
         }
-        (ChildEvent::Exited(status), None) => exited(run, *id, status),
+        (ChildEvent::Exited(status), None) => exited(run, *id, status, workspace),
         _ => {}
     }
 }
@@ -70,8 +69,19 @@ fn code_of(status: &ExitStatus) -> i64 {
     }
 }
 
+fn describe_exit(status: &ExitStatus) -> String {
+    format!("the adapter has exited with status {}", code_of(status))
+}
+
 /// Takes the end of a process that is not a session.
-fn exited(run: &mut Run, id: u64, status: &ExitStatus) {
+fn exited(run: &mut Run, id: u64, status: &ExitStatus, workspace: &mut Workspace) {
+    // A relay that has not connected yet would go on waiting for its adapter.
+    let main = run.sessions.get(&run.main);
+    let is_unanswered = main.is_some_and(|session| session.phase == Phase::Initializing);
+    if is_unanswered && run.processes.is_socket_adapter(id) {
+        run.fail(run.main, describe_exit(status), workspace);
+        run.processes.kill();
+    }
     // js-debug does not report the code.
     if run.processes.is_program(id) {
         run.exit_code.get_or_insert(code_of(status));

@@ -1,6 +1,6 @@
 //! The adapters, connections and terminals of a run. The host ends them if the tool crashes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_sdk::program::Program;
 use apex_sdk::{ChildEvent, Error, Result, files, process, programs, streams, terminal};
@@ -44,6 +44,13 @@ impl Processes {
                 let adapter = adapter.map_or_else(|| self.start_adapter(), Ok)?;
                 streams::connect(adapter, port.into(), LISTEN_DEADLINE_MS)?
             }
+            (adapter, _, Transport::Socket(socket)) => {
+                let relay = socket.relay();
+                if adapter.is_none() {
+                    self.start_adapter()?;
+                }
+                relay.start_conversation()?.release()
+            }
         };
         self.running.insert(id);
         Ok(id)
@@ -65,7 +72,7 @@ impl Processes {
         Ok(*self.adapter.insert(id))
     }
 
-    pub fn open_terminal(&mut self, request: RunInTerminal) -> Result<u64> {
+    pub fn open_terminal(&mut self, mut request: RunInTerminal) -> Result<u64> {
         let mut command = request.args;
         let directory = match request.cwd.as_str() {
             "" => &self.plan.directory,
@@ -78,6 +85,7 @@ impl Processes {
             }
         };
 
+        hide_inspector(&mut request.env);
         let variables = request.env.into_iter();
         let variables = variables.filter_map(|(name, value)| Some((name, value?)));
         let id = terminal::open(&command, directory, &Vec::from_iter(variables), None)
@@ -98,6 +106,11 @@ impl Processes {
             ChildEvent::Stdout(_) | ChildEvent::Stderr(_) => {}
         }
         true
+    }
+
+    /// Returns whether a process is an adapter that sessions reach through a socket.
+    pub fn is_socket_adapter(&self, id: u64) -> bool {
+        self.adapter == Some(id) && matches!(self.plan.transport, Transport::Socket(_))
     }
 
     pub fn is_idle_terminal(&self, id: u64) -> bool {
@@ -136,5 +149,15 @@ impl Processes {
 impl Drop for Processes {
     fn drop(&mut self) {
         self.kill();
+    }
+}
+
+/// Node's inspector listens on loopback, and runs code for anyone who knows its random path.
+/// js-debug has Node tell that path to whoever asks, only to keep it out of the terminal.
+fn hide_inspector(variables: &mut BTreeMap<String, Option<String>>) {
+    // Without the loader that this variable configures, js-debug has to ask for the path itself.
+    let has_loader = matches!(variables.get("VSCODE_INSPECTOR_OPTIONS"), Some(Some(_)));
+    if has_loader && let Some(Some(options)) = variables.get_mut("NODE_OPTIONS") {
+        *options = options.replace("--inspect-publish-uid=http", "--inspect-publish-uid=stderr");
     }
 }

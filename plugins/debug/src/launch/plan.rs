@@ -2,6 +2,7 @@
 
 use std::hash::{BuildHasher, RandomState};
 
+use apex_sdk::Result;
 use apex_sdk::program::Program;
 use runners::Debugging;
 use serde::Serialize;
@@ -9,6 +10,8 @@ use serde_json::{Value, json};
 
 use super::adapters::Adapter;
 use super::configuration::Configuration;
+use super::socket::{self, Socket};
+use super::workspace::Workspace;
 
 pub struct Plan {
     /// A short name for the user.
@@ -33,6 +36,8 @@ pub enum Transport {
     Stdio,
     /// The adapter listens on this port.
     Port(u16),
+    /// The adapter listens on this socket.
+    Socket(Socket),
     /// The command passes its input and output on to an adapter elsewhere.
     Relay,
 }
@@ -80,5 +85,20 @@ impl Plan {
             terminal: None,
             test: None,
         }
+    }
+
+    /// Gives the adapter a socket, if its command asks for one.
+    pub(super) async fn provide_socket(&mut self, workspace: &Workspace<'_>) -> Result {
+        let has_placeholder = |word: &String| word.contains(socket::PLACEHOLDER);
+        if !self.command.iter().any(has_placeholder) {
+            return Ok(());
+        }
+
+        let socket = Socket::create(workspace).await?;
+        for word in &mut self.command {
+            *word = word.replace(socket::PLACEHOLDER, &socket.path());
+        }
+        self.transport = Transport::Socket(socket);
+        Ok(())
     }
 }

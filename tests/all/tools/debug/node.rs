@@ -1,8 +1,12 @@
-//! js-debug. No registry has it, so `APEX_JS_DEBUG` must name its `dapDebugServer.js`.
+//! js-debug. No registry has it, so `APEX_JS_DEBUG` must name its `dapDebugServer.js`. The tests
+//! of how apex connects to it use a mock.
 
+use std::path::Path;
+
+use apex_tests::harness::home::Patience;
 use apex_tests::harness::{self, running};
 
-use super::{BREAK, CONTINUE, DEBUG, DEBUG_TEST, Project, scenario, tests};
+use super::{BREAK, CONTINUE, DEBUG, DEBUG_TEST, Project, STOP, scenario, tests};
 use crate::tools::runnable;
 
 const PROGRAM: &str = "function twice(n) {
@@ -46,11 +50,48 @@ fn project(files: &[(&str, &str)]) -> Option<Project> {
     };
     let project = Project::new(&["python"], files);
     let home = &project.editor.home;
-    let config = format!("adapter.js-debug.command = [{server:?}, '{{port}}', '127.0.0.1']");
+    let config = format!("adapter.js-debug.command = [{server:?}, '{{socket}}']");
     runnable::configure(home, "debug", &config);
     let modules = running::directory("node").join("node_modules");
     std::os::unix::fs::symlink(modules, home.files().join("node_modules")).unwrap();
     Some(project)
+}
+
+/// Has a mock of js-debug, which gets the built-in arguments.
+fn mocked_project() -> Project {
+    let mock = ("mock.js", include_str!("socket_adapter.js"));
+    let project = Project::new(&["python"], &[("a.js", "\n"), mock]);
+    let config = "adapter.js-debug.programs = ['mock.js']";
+    runnable::configure(&project.editor.home, "debug", config);
+    project
+}
+
+#[test]
+fn other_users_can_reach_neither_the_adapter_nor_the_inspector() {
+    let mut project = mocked_project();
+    project.keys(&[DEBUG]);
+    let console = project.read("+Debug", "/socket in mode 700");
+    project.see("listing: 404");
+
+    let socket = console.split(' ').find(|word| word.ends_with("/socket"));
+    let directory = Path::new(socket.unwrap()).parent().unwrap();
+    assert!(directory.exists());
+    project.keys(&[STOP]);
+    project.wait_no_process();
+
+    let patience = Patience::new();
+    while directory.exists() {
+        patience.check(|| format!("{} is left", directory.display()));
+    }
+}
+
+#[test]
+fn an_adapter_that_exits_before_it_listens_is_reported() {
+    let mut project = mocked_project();
+    project.editor.home.file("broken", b"");
+    project.keys(&[DEBUG]);
+    project.read("+Debug", "the adapter has exited with status 7");
+    project.wait_no_process();
 }
 
 #[test]
