@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::io;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -67,6 +68,20 @@ struct Subscriber {
     events: Events,
     source: Source,
     callback: Callback,
+    coverage: Coverage,
+}
+
+/// The numbers of a device and an inode.
+type Inode = (u64, u64);
+
+/// What is known about the kernel's watch for a row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Coverage {
+    Requested,
+    /// Other rows for this inode can rely on it. If it has just ended, they will be told too.
+    Watches(Inode),
+    /// A new file may have the same inode number, so only `notify` can tell.
+    MayHaveEnded,
 }
 
 pub(super) struct Table(BTreeMap<Key, Subscriber>);
@@ -77,29 +92,51 @@ pub(super) fn subscribe<'a>(
     events: Events,
     callbacks: impl IntoIterator<Item = (Option<&'a OsStr>, &'a Callback)>,
 ) -> Result<Vec<Subscription>> {
-    static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
     // A stalled file system usually blocks here, where it delays nobody else.
-    let path = path.canonicalize().map_err(|error| errno(&error))?;
+    let metadata = path.metadata().map_err(|error| errno(&error))?;
+    let watches = Coverage::Watches((metadata.dev(), metadata.ino()));
     let source = if events.intersects(WRITES) {
         Source::EntriesAndWrites
     } else {
         Source::Entries
     };
-    // The rows come first, so that they learn of a watch that ends at once.
-    let add_row = |(name, callback): (_, &Callback)| {
-        let key = Key::new(&path, name, NEXT_NUMBER.fetch_add(1, Ordering::Relaxed));
-        let subscriber = Subscriber {
-            events,
-            source,
-            callback: Arc::clone(callback),
+    let add_rows = |table: &mut Table, path: &Path, coverage| {
+        let add_row = |(name, callback): (_, &Callback)| {
+            let subscriber = Subscriber {
+                events,
+                source,
+                callback: Arc::clone(callback),
+                coverage,
+            };
+            table.add(path, name, subscriber)
         };
-        lock(&TABLE).0.insert(key.clone(), subscriber);
-        Subscription(key, source)
+        Vec::from_iter(callbacks.into_iter().map(add_row))
     };
-    let subscriptions: Vec<_> = callbacks.into_iter().map(add_row).collect();
+
+    // Open files share most of their directories, and a call to `notify` waits for its thread.
+    let mut table = lock(&TABLE);
+    let is_shared = |(_, row): Row<'_>| row.source == source && row.coverage == watches;
+    if table.at(path).any(is_shared) {
+        return Ok(add_rows(&mut table, path, watches));
+    }
+    drop(table);
+
+    // The rows come first, so that they learn of a watch that ends at once.
+    let path = path.canonicalize().map_err(|error| errno(&error))?;
+    let subscriptions = add_rows(&mut lock(&TABLE), &path, Coverage::Requested);
     if !subscriptions.is_empty() {
         source.watch(&path)?;
     }
+
+    let mut table = lock(&TABLE);
+    for Subscription(key, _) in &subscriptions {
+        if let Some(row) = table.0.get_mut(key)
+            && row.coverage == Coverage::Requested
+        {
+            row.coverage = watches;
+        }
+    }
+    drop(table);
     Ok(subscriptions)
 }
 
@@ -132,7 +169,6 @@ impl Source {
         &WATCHERS[self as usize]
     }
 
-    /// Asks `notify` even for a known path, which may lead to another inode by now.
     fn watch(self, path: &Path) -> Result<()> {
         let config = Config::default().with_event_kinds(match self {
             Self::Entries => ENTRIES,
@@ -155,10 +191,7 @@ impl Source {
             // It repeats both halves of a rename.
             Some(_) => return,
             // Events may have been lost.
-            None => (
-                Vec::from_iter(lock(&TABLE).0.iter().map(|row| call(row, None))),
-                None,
-            ),
+            None => (lock(&TABLE).end_tree(Path::new("/"), None), None),
         };
         for (callback, is_entry) in calls {
             callback(if is_entry { name } else { None });
@@ -179,6 +212,15 @@ impl Key {
 type Row<'a> = (&'a Key, &'a Subscriber);
 
 impl Table {
+    fn add(&mut self, path: &Path, name: Option<&OsStr>, subscriber: Subscriber) -> Subscription {
+        static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
+
+        let key = Key::new(path, name, NEXT_NUMBER.fetch_add(1, Ordering::Relaxed));
+        let source = subscriber.source;
+        self.0.insert(key.clone(), subscriber);
+        Subscription(key, source)
+    }
+
     /// Returns the rows for a path and for all paths below it, which sort right after it.
     fn tree(&self, path: &Path) -> impl Iterator<Item = Row<'_>> {
         let rows = self.0.range(Key::new(path, None, 0)..);
@@ -195,7 +237,7 @@ impl Table {
     }
 
     /// An event does not say whether it comes from the watch of the path or that of its parent.
-    fn callbacks(&self, source: Source, path: &Path, kind: EventKind) -> Vec<Call> {
+    fn callbacks(&mut self, source: Source, path: &Path, kind: EventKind) -> Vec<Call> {
         let is_gone = matches!(
             kind,
             EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_))
@@ -209,13 +251,24 @@ impl Table {
             rows.extend(self.at(path));
         }
         rows.retain(|(_, row)| row.source == source && row.events.matches(&kind));
+        let mut calls = Vec::from_iter(rows.into_iter().map(|row| call(row, path.parent())));
+
         if is_gone {
             // These watches have ended, or follow an inode that is no longer at their path.
-            rows.extend(self.tree(path));
+            calls.extend(self.end_tree(path, path.parent()));
         }
-        rows.into_iter()
-            .map(|row| call(row, path.parent()))
-            .collect()
+        calls
+    }
+
+    /// Stops relying on the watches at and below a path, and returns their callbacks.
+    fn end_tree(&mut self, path: &Path, parent: Option<&Path>) -> Vec<Call> {
+        let rows = self.0.range_mut(Key::new(path, None, 0)..);
+        let mut calls = Vec::new();
+        for (key, row) in rows.take_while(|(key, _)| key.path.starts_with(path)) {
+            row.coverage = Coverage::MayHaveEnded;
+            calls.push(call((key, row), parent));
+        }
+        calls
     }
 }
 

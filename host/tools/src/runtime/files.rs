@@ -137,13 +137,16 @@ impl Files {
             let name = buffer.name();
             let saved = buffer.saved().filter(|saved| saved.path == name);
             let saved = saved.map(|saved| saved.digest);
-            let unchanged = before.filter(|old| old.name == name && old.saved == saved);
+            before = before.filter(|old| old.name == name);
+            let unchanged = before.take_if(|old| old.saved == saved);
             let watched = unchanged.unwrap_or_else(|| {
                 self.reports.remove(&id);
                 self.schedule(id, Instant::now() + QUIET);
                 Watched {
                     name: name.to_owned(),
                     saved,
+                    // The check renews it, which is cheap while its directories stay watched.
+                    watch: before.map(|old| old.watch).unwrap_or_default(),
                     ..Watched::default()
                 }
             });

@@ -54,6 +54,26 @@ fn subscribers_to_one_directory_get_only_their_own_events() {
     assert_eq!(f.keys(), []);
 }
 
+/// Most file systems give the new directory the old one's inode number.
+#[test]
+fn a_watch_is_not_shared_after_its_directory_was_recreated_or_replaced_unseen() {
+    let f = Fixture::new();
+    let directory = f.dir.join("d/sub");
+    let mut watches = Vec::new();
+    for round in 0..20 {
+        fs::create_dir_all(&directory).unwrap();
+        f.keys();
+        watches.push(f.watcher.directory(&directory, &[(None, round)]));
+        assert!(f.kernel_watches("d/sub"), "round {round}");
+
+        if round % 2 == 0 {
+            fs::remove_dir(&directory).unwrap();
+        } else {
+            f.rename("d", &format!("old{round}"));
+        }
+    }
+}
+
 #[test]
 fn the_kernel_watch_ends_with_the_last_subscription() {
     let f = Fixture::new();
