@@ -7,6 +7,7 @@
 //!    the user type, all versions are forgotten. A command then gets no row instead of a wrong one.
 //! 4. Whenever no proposal is undecided, a buffer that lacks the latest rows is repaired.
 
+mod past;
 mod rows;
 mod table;
 #[cfg(test)]
@@ -25,12 +26,14 @@ use apex_replica::model::records::Codec as _;
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::extension::call::SelectionList;
 
+use self::past::Past;
+use self::rows::PlacedRow;
 pub(super) use self::rows::{Rows, STYLE_LEN_MAX};
 pub(super) use self::table::plain;
 
-/// The most bytes of earlier rows that are kept for commands on their way.
-const HISTORY_LEN_MAX: usize = 16 << 20;
-const HISTORY_COUNT_MAX: usize = 512;
+/// The most bytes of rows that are kept for the versions that proposals will produce.
+const EXPECTED_LEN_MAX: usize = 16 << 20;
+const EXPECTED_COUNT_MAX: usize = 512;
 /// The most repairs in a row. One waits 5 s for a disconnected UI, which leads for 60 s.
 const REPAIR_COUNT_MAX: u32 = 16;
 /// The most commands whose rows are remembered.
@@ -53,8 +56,9 @@ pub(super) struct Panel {
     dock: String,
     goal: Goal,
     rows: Arc<Rows>,
-    /// The rows of past and expected versions, in ascending order.
+    /// The rows of the buffer's version and of the expected ones, in ascending order.
     versions: VecDeque<(Version, Arc<Rows>)>,
+    past: Past,
     /// The buffer and its version at the last comparison.
     checked: Option<(BufferId, Version)>,
     /// Whether the session has the styles of that version's rows.
@@ -72,6 +76,7 @@ impl Panel {
             goal: Goal::Keep,
             rows: Arc::default(),
             versions: VecDeque::new(),
+            past: Past::default(),
             checked: None,
             is_styled: false,
             undecided: BTreeMap::new(),
@@ -173,18 +178,22 @@ impl Panel {
             let body = ViewId::Body(exec.view.window()?);
             (buffer.version(), buffer.view(body)?.dot)
         };
-        self.rows_at(version)?.id_at(at.q0)
+        self.row_at(version, at.q0).map(|row| row.id)
     }
 
     /// Returns the ids of the rows that a UI reports as selected together. It selects the first
     /// character of each, where a cursor never is.
     fn selected(&self, list: &SelectionList) -> Option<BTreeSet<String>> {
-        let rows = self.rows_at(list.version)?;
+        let version = list.version;
+        if self.rows_at(version).is_none() && self.past.rows_at(version).is_none() {
+            return None;
+        }
         let selections = list.selections()?;
 
         let marks = selections.spans().filter(|at| at.len() == 1);
-        let ids = marks.filter_map(|at| rows.id_starting_at(at.q0));
-        Some(ids.map(String::from).collect())
+        let starting_at = |q| self.row_at(version, q).filter(|row| row.start == q);
+        let rows = marks.filter_map(|at| starting_at(at.q0));
+        Some(rows.map(|row| row.id.into()).collect())
     }
 
     pub(super) fn has_row(&self, id: &str) -> bool {
@@ -201,7 +210,15 @@ impl Panel {
         found.map(|(_, rows)| &**rows)
     }
 
-    /// Forgets all versions unless the buffer has the text that was expected.
+    fn row_at(&self, version: Version, q: u64) -> Option<PlacedRow<'_>> {
+        match self.rows_at(version) {
+            Some(rows) => rows.row_at(q),
+            None => self.past.rows_at(version)?.row_at(q),
+        }
+    }
+
+    /// Moves the versions before the buffer's to the past, or forgets all versions if the buffer
+    /// lacks the text that was expected.
     fn observe(&mut self, state: &State) {
         let found = self.buffer(state);
         let now = found.map(|(id, buffer)| (id, buffer.version()));
@@ -218,8 +235,19 @@ impl Panel {
                     || oldest.is_some_and(|(oldest, _)| version < *oldest))
         });
         if !is_expected {
-            self.versions.clear();
+            return self.forget_versions();
         }
+
+        let reached = now.map(|(_, version)| version);
+        let is_passed = |(version, _): &mut (Version, _)| Some(*version) < reached;
+        while let Some((version, rows)) = self.versions.pop_front_if(is_passed) {
+            self.past.push(version, &rows);
+        }
+    }
+
+    fn forget_versions(&mut self) {
+        self.versions.clear();
+        self.past = Past::default();
     }
 
     fn changes(&mut self, state: &State, current: Option<usize>, takes_focus: bool) -> Vec<Change> {
@@ -252,7 +280,7 @@ impl Panel {
 
     fn create(&mut self) -> Change {
         if self.undecided.is_empty() {
-            self.versions.clear();
+            self.forget_versions();
         }
         let last = self.versions.back();
         let (base, old) = last.map_or((Version::default(), ""), |(it, rows)| (*it, rows.text()));
@@ -274,8 +302,8 @@ impl Panel {
         let unknown = || (reached, Arc::new(Rows::without_ids(buffer.text())));
         let (base, old) = last.cloned().unwrap_or_else(unknown);
         let dot = buffer.views().next().map_or(0, |(_, view)| view.dot.q0);
-        let current = match self.rows_at(reached).and_then(|rows| rows.id_at(dot)) {
-            Some(id) => old.index_of(id),
+        let current = match self.row_at(reached, dot) {
+            Some(row) => old.index_of(row.id),
             None => old.index_at(dot),
         };
         let splices = old.splices_to(&self.rows, current);
@@ -297,8 +325,8 @@ impl Panel {
         self.versions.push_back((version, Arc::clone(&self.rows)));
         self.is_styled &= self.checked.is_none_or(|(_, reached)| reached != version);
         let mut len: usize = self.versions.iter().map(|(_, rows)| rows.size()).sum();
-        while self.versions.len() > HISTORY_COUNT_MAX
-            || len > HISTORY_LEN_MAX && self.versions.len() > 2
+        while self.versions.len() > EXPECTED_COUNT_MAX
+            || len > EXPECTED_LEN_MAX && self.versions.len() > 2
         {
             len -= self.versions.pop_front().map_or(0, |(_, rows)| rows.size());
         }

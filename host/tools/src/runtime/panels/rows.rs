@@ -42,6 +42,22 @@ struct Line {
     start: u64,
 }
 
+/// A row's id, and its start in code points.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PlacedRow<'a> {
+    pub(super) start: u64,
+    pub(super) id: &'a str,
+}
+
+impl Line {
+    fn placed(&self) -> Option<PlacedRow<'_>> {
+        Some(PlacedRow {
+            start: self.start,
+            id: self.id.as_deref()?,
+        })
+    }
+}
+
 impl Rows {
     /// Checks and renders a tool's rows.
     pub(in crate::runtime) fn new(rows: Vec<Row>) -> Result<Self> {
@@ -150,14 +166,13 @@ impl Rows {
         after.checked_sub(1)
     }
 
-    pub(super) fn id_at(&self, q: u64) -> Option<&str> {
-        self.lines[self.index_at(q)?].id.as_deref()
+    /// Returns the row at a position.
+    pub(super) fn row_at(&self, q: u64) -> Option<PlacedRow<'_>> {
+        self.lines[self.index_at(q)?].placed()
     }
 
-    /// Returns the id of the row that starts exactly at a position.
-    pub(super) fn id_starting_at(&self, q: u64) -> Option<&str> {
-        let line = &self.lines[self.index_at(q)?];
-        line.id.as_deref().filter(|_| line.start == q)
+    pub(super) fn placed(&self) -> impl Iterator<Item = PlacedRow<'_>> {
+        self.lines.iter().filter_map(Line::placed)
     }
 
     pub(super) fn ids(&self) -> impl Iterator<Item = &str> {

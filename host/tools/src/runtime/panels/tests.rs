@@ -7,6 +7,7 @@ use apex_replica::replica::node::Node;
 use apex_replica::text::edit;
 use apex_replica::text::{Span, Text};
 
+use super::past::PAST_LEN_MAX;
 use super::*;
 use crate::runtime::bindings::wit::panels::{Row, Segment};
 
@@ -180,6 +181,39 @@ fn a_command_gets_the_row_of_the_version_that_the_user_saw() {
     assert_eq!(link.panel.row_of(state, &first), Some("b"));
     assert_eq!(link.panel.row_of(state, &third), Some("x"));
     assert!(!link.panel.has_row("x"));
+}
+
+#[test]
+fn past_versions_keep_only_their_ids_and_within_a_limit() {
+    const ROW_COUNT: usize = 500;
+    let ids_in = |round| (0..ROW_COUNT).map(move |row| format!("{round}/{row:0>200}"));
+    let show = |link: &mut Link, round: usize| {
+        let words: Vec<_> = ids_in(round).map(|id| id + "=text").collect();
+        link.update(&words.join(" "), None);
+        link.settle();
+    };
+
+    let mut link = Link::new("");
+    let mut seen = Vec::new();
+    for round in 0..50 {
+        show(&mut link, round);
+        link.select(7);
+        seen.push(link.exec());
+
+        assert_eq!(
+            link.panel.versions.len(),
+            1,
+            "only the shown rows are whole"
+        );
+        assert!(link.panel.past.size() <= PAST_LEN_MAX);
+    }
+
+    let state = link.node.state();
+    assert_eq!(link.panel.row_of(state, &seen[0]), None);
+    for (round, exec) in seen.iter().enumerate().skip(20) {
+        let id = ids_in(round).nth(7);
+        assert_eq!(link.panel.row_of(state, exec), id.as_deref());
+    }
 }
 
 #[test]
