@@ -1,17 +1,18 @@
 //! The journal service: sends a session's entries to the journal's thread and tracks its progress.
 
 mod export;
+mod worth;
 
 use std::path::PathBuf;
 
 use apex_history::service::History;
 use apex_replica::ids::{Millis, Place};
-use apex_replica::journal::{Item, Marks};
-use apex_replica::model::entry::{Op, TermOp};
+use apex_replica::journal::Marks;
 use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 
 use self::export::ExportSource;
+use self::worth::{Debt, Worth};
 use crate::channels::reply::Reply;
 use crate::clock::Clock;
 use crate::durations::Durations;
@@ -20,7 +21,7 @@ use crate::session::context::{Context, Level};
 use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::usage::Usage;
-use crate::storage::journal::writer::JournalWriter;
+use crate::storage::journal::writer::{Goal, JournalWriter};
 use crate::tasks;
 
 /// The delay before a journal that has failed is tried again, in milliseconds.
@@ -89,8 +90,7 @@ struct Schedule {
     retry_at: Option<Millis>,
     /// Whether items were sent that [`Journal::linger`] has not waited for.
     has_flushed: bool,
-    /// Whether the last items were sent without asking for a sync.
-    owes_sync: bool,
+    debt: Debt,
 }
 
 impl Journal {
@@ -175,17 +175,18 @@ impl Journal {
         self.schedule.flush_at = Some(self.schedule.flush_at.map_or(due, |at| at.min(due)));
     }
 
+    pub(in crate::session) const fn is_flush_due(&self) -> bool {
+        self.schedule.is_flush_due
+    }
+
     /// Returns the last item sent, if it flushed.
     pub(in crate::session) fn flush_if_due(&mut self, ctx: &mut Context) -> Option<Place> {
         let last = std::mem::take(&mut self.schedule.is_flush_due).then(|| {
             self.flush(ctx);
             self.sent
         });
-        if let Some(writer) = &self.writer
-            && ctx.authority.awaits_sync()
-            && std::mem::take(&mut self.schedule.owes_sync)
-        {
-            writer.put(Vec::new());
+        if ctx.authority.awaits_sync() {
+            self.pay_debt();
         }
         last
     }
@@ -196,20 +197,37 @@ impl Journal {
         let (Some(&(last, _)), Some(writer)) = (items.last(), &self.writer) else {
             return;
         };
-        let needs_sync = !items.iter().all(|(_, item)| is_screen(item));
+        let worth = items.iter().map(|(_, item)| Worth::of(item)).max();
+        let worth = worth.unwrap_or(Worth::Work);
         let is_wasteful = self.usage.record(&items, ctx.state());
         self.history.follow(&items, ctx.state());
-        if needs_sync {
-            self.timing.start(last, ctx.clock.now_us());
-            writer.put(items);
-        } else {
-            writer.put_unsynced(items);
-        }
+
+        let goal = match worth {
+            Worth::Screen => Goal::Written,
+            Worth::Position => Goal::Reported,
+            Worth::Work => {
+                self.timing.start(last, ctx.clock.now_us());
+                Goal::Synced
+            }
+        };
+        writer.put_until(goal, items);
         if is_wasteful {
             writer.compact();
         }
+
         self.sent = last;
-        (self.schedule.has_flushed, self.schedule.owes_sync) = (needs_sync, !needs_sync);
+        self.schedule.has_flushed = worth > Worth::Screen;
+        self.schedule.debt = self.schedule.debt.after(worth, ctx.now());
+    }
+
+    /// Syncs the items that were only written, if there are any.
+    fn pay_debt(&mut self) {
+        let debt = std::mem::take(&mut self.schedule.debt);
+        if let Some(writer) = &self.writer
+            && debt != Debt::None
+        {
+            writer.put(Vec::new());
+        }
     }
 
     /// Spins briefly after a flush, while `is_idle`. Being woken by the writer would take longer.
@@ -277,13 +295,20 @@ impl Journal {
     }
 
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
-        let Schedule {
-            flush_at, retry_at, ..
-        } = self.schedule;
-        flush_at.into_iter().chain(retry_at).min()
+        let schedule = &self.schedule;
+        let deadlines = [schedule.flush_at, schedule.retry_at, schedule.debt.due_at()];
+        deadlines.into_iter().flatten().min()
     }
 
     pub(in crate::session) fn tick(&mut self, ctx: &mut Context) {
+        if self
+            .schedule
+            .debt
+            .due_at()
+            .is_some_and(|at| at <= ctx.now())
+        {
+            self.pay_debt();
+        }
         if self
             .schedule
             .retry_at
@@ -349,17 +374,6 @@ impl Journal {
         // `remove` logs its own failure.
         drop(tasks::run_blocking(move || journal::remove(&dir)).await);
     }
-}
-
-/// Returns whether an item holds only what a terminal's program has printed.
-fn is_screen(item: &Item) -> bool {
-    let Item::Entries(records) = item else {
-        return false;
-    };
-    records.iter().all(|record| match &record.entry.op {
-        Op::Term(op) => !matches!(op, TermOp::Create { .. } | TermOp::Exit { .. }),
-        _ => false,
-    })
 }
 
 /// Measures the journal's latency. It times one flush at a time, so a hung disk costs no memory.

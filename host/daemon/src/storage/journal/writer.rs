@@ -1,7 +1,7 @@
 //! The thread that writes a session's journal, and the session's handle to it.
 //!
 //! 1. The session queues items and never waits. The thread takes all that is queued, writes it at
-//!    once, reports that, syncs it, and reports again. A terminal's screen alone is only written.
+//!    once, reports that, syncs it, and reports again. The session can ask for less than that.
 //! 2. Each checkpoint is written by another thread, while items continue to be written.
 //! 3. A reader gets open files that contain everything that was queued before its request.
 //! 4. After a failure, a file is never written again: the session is told, and continues in a new
@@ -49,9 +49,18 @@ pub struct Progress {
     pub len: u64,
 }
 
+/// How far some items have to get. Each goal includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Goal {
+    /// They survive the daemon, but not the machine.
+    Written,
+    /// Their author is told so.
+    Reported,
+    Synced,
+}
+
 enum Message {
-    /// Items, and whether they are worth a sync.
-    Items(Vec<(Place, Item)>, bool),
+    Items(Vec<(Place, Item)>, Goal),
     Checkpoint(Box<Checkpoint>),
     /// The checkpoint with this number has been written, and has this length.
     CheckpointDone(u64, Result<u64, DiskJournalError>),
@@ -93,12 +102,12 @@ impl JournalWriter {
 
     /// Queues the next items.
     pub fn put(&self, items: Vec<(Place, Item)>) {
-        self.send(Message::Items(items, true));
+        self.put_until(Goal::Synced, items);
     }
 
-    /// Queues items that must survive the daemon, but need not survive the machine.
-    pub(crate) fn put_unsynced(&self, items: Vec<(Place, Item)>) {
-        self.send(Message::Items(items, false));
+    /// Like [`Self::put`], for items that may not need a sync yet.
+    pub(crate) fn put_until(&self, goal: Goal, items: Vec<(Place, Item)>) {
+        self.send(Message::Items(items, goal));
     }
 
     /// Queues a checkpoint, which replaces all items before it.
@@ -237,15 +246,18 @@ impl Worker {
 
     fn run(&mut self, inbox: &Receiver<Message>) {
         while let Ok(first) = inbox.recv() {
-            let (mut close, mut needs_sync) = (None, false);
+            let (mut close, mut goal) = (None, Goal::Written);
             for message in iter::once(first).chain(inbox.try_iter()) {
-                needs_sync |= !matches!(message, Message::Items(_, false));
+                goal = match &message {
+                    Message::Items(_, own) => goal.max(*own),
+                    _ => Goal::Synced,
+                };
                 match message {
                     Message::Close(last, reply) => close = Some((last, reply)),
                     message => self.attempt(|this| this.handle(message)),
                 }
             }
-            self.attempt(if needs_sync { Self::flush } else { Self::write });
+            self.attempt(|this| this.reach(goal));
             self.serve_readers();
             apex_sys::allocator::free_empty_pages();
             if let Some((last, reply)) = close {
@@ -371,23 +383,19 @@ impl Worker {
         lens.sum::<u64>() > 4 * self.checkpoint_len + 2 * CHECKPOINT_LEN_MIN
     }
 
-    /// Writes the buffered items. Nobody waits for them, so it reports only a due checkpoint.
-    fn write(&mut self) -> Result<(), DiskJournalError> {
+    /// Writes the buffered items, and syncs them if that is the goal.
+    fn reach(&mut self, goal: Goal) -> Result<(), DiskJournalError> {
         if let Some(segment) = self.segment.as_mut().filter(|it| !it.is_written()) {
             segment.write()?;
-            if segment.file_len() > CHECKPOINT_LEN_MIN.max(self.checkpoint_len) {
+            let needs_checkpoint = segment.file_len() > CHECKPOINT_LEN_MIN.max(self.checkpoint_len);
+            if goal >= Goal::Reported || needs_checkpoint {
                 self.report();
             }
         }
-        Ok(())
-    }
-
-    /// Writes and then syncs the buffered items, with a report after each step.
-    fn flush(&mut self) -> Result<(), DiskJournalError> {
-        if let Some(segment) = self.segment.as_mut().filter(|it| !it.is_written()) {
-            segment.write()?;
-            self.report();
+        if goal < Goal::Synced {
+            return Ok(());
         }
+
         if let Some(segment) = self.segment.as_mut().filter(|it| !it.is_synced()) {
             segment.sync()?;
             self.verify()?;
@@ -444,7 +452,7 @@ impl Worker {
         {
             self.attempt(|this| this.handle(message));
         }
-        self.attempt(|this| this.flush().and_then(|()| this.verify()));
+        self.attempt(|this| this.reach(Goal::Synced).and_then(|()| this.verify()));
     }
 
     fn report(&mut self) {
@@ -524,7 +532,7 @@ mod tests {
         worker.segment = Some(segment);
         std::fs::remove_dir_all(&dir).unwrap();
 
-        worker.attempt(Worker::flush);
+        worker.attempt(|worker| worker.reach(Goal::Synced));
         let progress = writer.take_progress().unwrap();
         // This error comes only after a sync that has succeeded.
         assert!(progress.error.unwrap().contains("removed or truncated"));
