@@ -24,6 +24,9 @@ pub mod typing;
 #[doc(hidden)]
 pub mod shared_buffers;
 
+#[doc(hidden)]
+pub mod terminal_readers;
+
 pub mod session_link;
 
 #[doc(hidden)]

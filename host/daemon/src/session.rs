@@ -212,7 +212,8 @@ impl Session {
         let timer = tokio::time::sleep_until(never);
         tokio::pin!(timer);
         loop {
-            if queue.is_empty() && std::mem::take(&mut self.has_sent) {
+            if queue.is_empty() && std::mem::take(&mut self.has_sent) && self.journal.is_flush_due()
+            {
                 // Clients get their messages before the journal's thread is woken.
                 yield_now().await;
             }
@@ -665,6 +666,7 @@ impl Session {
             Inspection::Export => return self.journal.export(ctx, reply),
             Inspection::Hashes(of) => {
                 if let Some(connection) = reply.connection() {
+                    self.tools.send_unread(ctx);
                     ctx.authority
                         .request_hashes(connection, reply.id, of, &mut ctx.out);
                     ctx.clients.relay(connection, reply, ctx.clock.now());

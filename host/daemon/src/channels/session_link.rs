@@ -11,6 +11,7 @@ use uuid::Uuid;
 use super::reply::{Delivery, Peer};
 use super::session::{ConnectionIds, Input, Queued, SessionGone, SessionHandle};
 use super::shared_buffers::SharedBuffers;
+use super::terminal_readers::TerminalReaders;
 use super::tool_channel::Channel;
 use super::typing::Typing;
 use crate::environment::Environments;
@@ -44,6 +45,9 @@ pub struct SessionLink {
     /// Internal: the buffers whose memory the tool host's replica can share.
     #[doc(hidden)]
     pub buffers: SharedBuffers,
+    /// Internal: the tools that need a terminal's output at once.
+    #[doc(hidden)]
+    pub terminal_readers: TerminalReaders,
 }
 
 impl SessionLink {
@@ -64,6 +68,7 @@ impl SessionLink {
             channel: Channel::default(),
             typing: Typing::default(),
             buffers: SharedBuffers::default(),
+            terminal_readers: TerminalReaders::default(),
         }
     }
 

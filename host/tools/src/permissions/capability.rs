@@ -177,6 +177,14 @@ impl Permission {
         self.cap == cap && (self.cap == Cap::Notify || wildcard::matches(&self.scope, subject))
     }
 
+    /// Returns false if this cannot cover following any terminal, whatever its command.
+    pub(crate) fn may_cover_terminals(&self) -> bool {
+        let literal_start = self.scope.split(['*', '?']).next().unwrap_or_default();
+        let is_for_terminals =
+            literal_start.starts_with("term:") || "term:".starts_with(literal_start);
+        self.cap == Cap::Follow && is_for_terminals
+    }
+
     /// Returns the text that identifies it in stored files.
     pub(crate) fn key(&self) -> String {
         match self.directory.as_str() {
@@ -235,4 +243,30 @@ fn is_service(name: &str) -> bool {
 
 pub(crate) fn is_variable(name: &str) -> bool {
     !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_scope_with_wildcards_may_cover_terminals() {
+        let may_cover = |cap, scope: &str| {
+            let permission = Permission {
+                cap,
+                scope: scope.into(),
+                directory: String::new(),
+                reason: String::new(),
+                is_optional: false,
+            };
+            permission.may_cover_terminals()
+        };
+        for scope in ["term:*", "term:cargo test", "*", "t*", "?erm:sh"] {
+            assert!(may_cover(Cap::Follow, scope), "{scope}");
+        }
+        for scope in ["buffer:*", "buffer:term:*", "meta", "layout"] {
+            assert!(!may_cover(Cap::Follow, scope), "{scope}");
+        }
+        assert!(!may_cover(Cap::Propose, "*"));
+    }
 }

@@ -54,6 +54,9 @@ pub(super) async fn run(
     saved: Option<Vec<u8>>,
     mark_start: &(dyn Fn() -> Option<Start> + Sync),
 ) -> Option<Vec<u8>> {
+    let _reader = config
+        .may_read_terminals()
+        .then(|| config.link.terminal_readers.add());
     let attached = tokio::select! {
         attached = Actor::attach(config) => attached,
         () = config.stopped() => return None,

@@ -5,6 +5,7 @@ mod feed;
 mod grants;
 mod leases;
 mod markers;
+mod unread;
 
 use std::collections::BTreeSet;
 
@@ -25,6 +26,7 @@ use self::decorations::Decorations;
 use self::feed::Feed;
 use self::leases::Leases;
 use self::markers::Markers;
+use self::unread::UnreadOutput;
 use crate::channels::decorations::Update;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session_link::SessionLink;
@@ -63,7 +65,8 @@ impl Tools {
         link.is_live = true;
         link.channel = Channel::new(mailbox.map(Event::Decorations));
         let caught_up = mailbox.map(|()| Event::CaughtUp);
-        let feed = Feed::new(host.clone(), link.buffers.clone(), caught_up);
+        let unread = UnreadOutput::new(link.terminal_readers.clone());
+        let feed = Feed::new(host.clone(), link.buffers.clone(), unread, caught_up);
         let markers = Markers::new(mailbox.map(|()| Event::MarkersChanged));
         let (mut watch, mut grants) = (JoinSet::new(), host.grants().subscribe());
         watch.spawn(async move {
@@ -119,6 +122,11 @@ impl Tools {
             }
         }
         self.feed.publish(&ctx.authority, records);
+    }
+
+    /// Gives the tool host the terminals' output that none of its tools has needed yet.
+    pub(in crate::session) fn send_unread(&mut self, ctx: &Context) {
+        self.feed.send_unread(&ctx.authority);
     }
 
     /// All entries must have been published before [`Event::CaughtUp`].

@@ -13,6 +13,7 @@ use tokio::time::Instant;
 use super::registry::Registry;
 use crate::log::ToolLog;
 use crate::packages::owner::Owner;
+use crate::permissions::capability::Permission;
 use crate::permissions::live::Permissions;
 use crate::runtime::code::Code;
 use crate::runtime::instance::Crash;
@@ -57,6 +58,12 @@ pub(in crate::runtime) struct Config {
 impl Config {
     pub(super) const fn is_dry_run(&self) -> bool {
         self.trust.is_none()
+    }
+
+    /// Goes by what the tool asks for, because it can be granted more while it runs.
+    pub(super) fn may_read_terminals(&self) -> bool {
+        let wants = &self.tool.code.manifest().wants;
+        wants.iter().any(Permission::may_cover_terminals)
     }
 
     pub(super) fn log(&self, line: &str) {

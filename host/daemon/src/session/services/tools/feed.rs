@@ -8,6 +8,7 @@ use apex_replica::replica::authority::Authority;
 use apex_replica::replica::private::PrivateShards;
 use tokio::sync::Semaphore;
 
+use super::unread::UnreadOutput;
 use crate::channels::shared_buffers::SharedBuffers;
 use crate::channels::tool_host::{
     RECORD_QUEUE_COUNT_MAX, SessionRecords, SessionSnapshot, ToolHandle, ToolHostMessage,
@@ -33,10 +34,16 @@ pub(super) struct Feed {
     /// One permit for each record that may wait for the tool host.
     room: Arc<Semaphore>,
     private: PrivateShards,
+    unread: UnreadOutput,
 }
 
 impl Feed {
-    pub(super) fn new(host: ToolHandle, buffers: SharedBuffers, caught_up: Mailbox<()>) -> Self {
+    pub(super) fn new(
+        host: ToolHandle,
+        buffers: SharedBuffers,
+        unread: UnreadOutput,
+        caught_up: Mailbox<()>,
+    ) -> Self {
         Self {
             host,
             buffers,
@@ -44,6 +51,7 @@ impl Feed {
             replica: Replica::None,
             room: Arc::new(Semaphore::new(RECORD_QUEUE_COUNT_MAX)),
             private: PrivateShards::new(),
+            unread,
         }
     }
 
@@ -54,6 +62,7 @@ impl Feed {
     pub(super) fn follow(&mut self, authority: &Authority, number: Option<u64>) {
         self.replica = number.map_or(Replica::None, Replica::Current);
         drop(self.buffers.take());
+        drop(self.unread.take());
         let Some(wish) = number else { return };
         let state = authority.node().state();
         let (mut snapshot, mut marks) = (state.clone(), authority.node().log().marks());
@@ -87,27 +96,47 @@ impl Feed {
         let Replica::Current(number) = self.replica else {
             return;
         };
-        records.retain(|record| !self.private.contains(record.shard));
-        let permit = Arc::clone(&self.room).try_acquire_many_owned(permits(records.len()));
-        match permit.ok().filter(|_| !must_retract) {
-            Some(_) if records.is_empty() => {}
-            Some(permit) => {
-                self.buffers.offer(authority.node().state(), &records);
-                self.host.send(ToolHostMessage::Records(SessionRecords {
-                    session: authority.session(),
-                    records: records.into(),
-                    permit,
-                }));
-            }
-            None => {
-                self.replica = Replica::Behind(number);
-                let (room, caught_up) = (Arc::clone(&self.room), self.caught_up.clone());
-                tasks::spawn(async move {
-                    drop(room.acquire_many(permits(usize::MAX)).await);
-                    caught_up.post(());
-                });
-            }
+        if must_retract {
+            return self.fall_behind(number);
         }
+
+        records.retain(|record| !self.private.contains(record.shard));
+        let due = self.unread.pass(records);
+        self.send(authority, number, due);
+    }
+
+    pub(super) fn send_unread(&mut self, authority: &Authority) {
+        if let Replica::Current(number) = self.replica {
+            let records = self.unread.take();
+            self.send(authority, number, records);
+        }
+    }
+
+    fn send(&mut self, authority: &Authority, number: u64, records: Vec<SharedRecord>) {
+        if records.is_empty() {
+            return;
+        }
+        let room = Arc::clone(&self.room);
+        let Ok(permit) = room.try_acquire_many_owned(permits(records.len())) else {
+            return self.fall_behind(number);
+        };
+
+        self.buffers.offer(authority.node().state(), &records);
+        self.host.send(ToolHostMessage::Records(SessionRecords {
+            session: authority.session(),
+            records: records.into(),
+            permit,
+        }));
+    }
+
+    /// Sends nothing more until the tool host has processed what it has, and then a snapshot.
+    fn fall_behind(&mut self, number: u64) {
+        self.replica = Replica::Behind(number);
+        let (room, caught_up) = (Arc::clone(&self.room), self.caught_up.clone());
+        tasks::spawn(async move {
+            drop(room.acquire_many(permits(usize::MAX)).await);
+            caught_up.post(());
+        });
     }
 }
 
@@ -121,13 +150,15 @@ mod tests {
     use apex_replica::replica::authority::Output;
 
     use super::*;
+    use crate::channels::terminal_readers::TerminalReaders;
     use crate::session::context::Context;
 
     #[tokio::test]
     async fn a_tool_host_that_falls_behind_gets_a_snapshot_instead_of_a_gap() {
         let ((host, mut messages), (mailbox, mut signals)) =
             (ToolHandle::new(), Mailbox::channel());
-        let mut feed = Feed::new(host, SharedBuffers::default(), mailbox);
+        let unread = UnreadOutput::new(TerminalReaders::default());
+        let mut feed = Feed::new(host, SharedBuffers::default(), unread, mailbox);
         let mut ctx = Context::for_test();
         ctx.append_meta(MetaOp::Label("new".into()));
         ctx.settle();
