@@ -70,6 +70,9 @@ use crate::mailbox::Mailbox;
 const FRAME_MS: u64 = 5;
 /// The same while the program prints on and on.
 const FLOOD_FRAME_MS: u64 = 16;
+/// How long output that is no echo waits for more, in milliseconds. Many programs write a line and
+/// its end separately, and each would cost a frame in every UI.
+const GATHER_MS: u64 = 1;
 /// How long lines may wait that scrolled off while the program prints on and on, in milliseconds.
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
@@ -146,6 +149,8 @@ pub struct Terminal {
     /// The foreground group at the last inspection, if no command can start or end unnoticed for as
     /// long as it stays there and only text is typed.
     steady_group: Option<Pid>,
+    /// The foreground group at the last inspection.
+    inspected_group: Option<Pid>,
     /// Whether there is something that was not told.
     is_changed: bool,
     /// Where the program is.
@@ -160,6 +165,8 @@ pub struct Terminal {
     burst_len: usize,
     /// When something was read last.
     read_at: Instant,
+    /// When the first output came that no frame has shown yet.
+    unshown_since: Option<Instant>,
     /// When the last frame was told, and the last one with what scrolled off.
     told_at: Instant,
     scrolled_at: Instant,
@@ -254,6 +261,7 @@ impl Terminal {
             notifications: Throttle::default(),
             polling: Polling::new(now),
             steady_group: None,
+            inspected_group: None,
             directory: None,
             is_changed: false,
             is_flooding: false,
@@ -261,6 +269,7 @@ impl Terminal {
             needs_inspection: false,
             burst_len: 0,
             read_at: long_ago,
+            unshown_since: None,
             told_at: long_ago,
             scrolled_at: long_ago,
         };
@@ -385,6 +394,7 @@ impl Terminal {
                     return self.stop(&report).await;
                 }
                 permit = Some(told);
+                self.needs_inspection = self.needs_inspection && self.may_be_between_commands();
                 // The session tells it before anything else is looked at.
                 tokio::task::yield_now().await;
             }
@@ -399,6 +409,8 @@ impl Terminal {
         let is_waiting = self.is_changed && permit.is_none();
         let due = is_waiting.then(|| self.next_frame());
         let due = [due, self.screen.update_end()].into_iter().flatten().min();
+        // Being woken only to hear that would often wake a second thread as well.
+        let needs_permit = self.is_changed || self.needs_inspection;
         let permitted = async {
             match permit {
                 // A session that drops it has ended; the next report says so.
@@ -410,7 +422,7 @@ impl Terminal {
         tokio::select! {
             biased;
             control = controls.recv() => Wake::Control(control),
-            () = permitted => Wake::Permitted,
+            () = permitted, if needs_permit => Wake::Permitted,
             () = sleep_until(due.unwrap_or(self.told_at)), if due.is_some() => Wake::Due,
             code = self.parent.wait(self.program.pid) => Wake::Exited(code),
             () = self.program.keys.flush() => Wake::Written,
@@ -465,6 +477,7 @@ impl Terminal {
         self.needs_inspection |= has_newline;
         let now = Instant::now();
         if len > 0 {
+            self.unshown_since.get_or_insert(now);
             self.note_keys(now);
             if has_newline {
                 self.polling.note_output(now);
@@ -545,7 +558,11 @@ impl Terminal {
         } else {
             FRAME_MS
         };
-        self.told_at + Duration::from_millis(ms)
+        let paced = self.told_at + Duration::from_millis(ms);
+        match self.unshown_since {
+            Some(since) => paced.max(since + Duration::from_millis(GATHER_MS)),
+            None => paced,
+        }
     }
 
     /// Returns whether the next frame may come now. The echo of what was typed never waits: nobody
@@ -554,6 +571,13 @@ impl Terminal {
         let is_echo = self.program.keys.take_typed();
         self.needs_inspection |= !is_echo;
         is_echo || Instant::now() >= self.next_frame()
+    }
+
+    /// Returns whether the latest output may be the sign of a command's start or end. Otherwise a
+    /// program is only printing, and the next poll is soon enough.
+    fn may_be_between_commands(&self) -> bool {
+        let awaits_job = self.polling.is_fast() && !self.foreground.has_job();
+        awaits_job || self.program.foreground_group() != self.inspected_group
     }
 
     fn set_system_mode(&mut self, bit: u64, is_set: bool) {
@@ -568,6 +592,7 @@ impl Terminal {
         self.needs_inspection = false;
         // This comes first, so that a change during the inspection counts as one after it.
         let group = self.program.foreground_group();
+        self.inspected_group = group;
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         self.set_system_mode(mode::JOBS, self.program.has_jobs());
         let foreground = self.program.foreground_name();
@@ -625,6 +650,7 @@ impl Terminal {
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         frame.modes |= self.system_modes | self.foreground.modes();
         self.told_at = now;
+        self.unshown_since = None;
         if has_scrolled {
             self.scrolled_at = now;
         }

@@ -34,6 +34,10 @@ impl Foreground {
         self.name.clone()
     }
 
+    pub(super) const fn has_job(&self) -> bool {
+        self.name.is_some()
+    }
+
     /// Returns the count of finished commands as mode bits.
     pub(super) fn modes(&self) -> u64 {
         u64::from(self.finished_count) << mode::FINISHED_SHIFT

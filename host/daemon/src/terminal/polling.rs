@@ -47,7 +47,7 @@ impl Polling {
     /// Returns when to look next. `is_settling` means that the last look has to be confirmed.
     pub(super) fn next(&self, is_settling: bool) -> Option<Instant> {
         let last = self.polled_at;
-        if is_settling || last < self.entered_at + POLL_SPAN {
+        if is_settling || self.is_fast() {
             return Some(last + FAST_POLL);
         }
         if let Some(resumed_at) = self.resumed_at
@@ -58,9 +58,14 @@ impl Polling {
         if let Some(printed_at) = self.printed_at
             && last < printed_at + POLL_SPAN
         {
-            return Some(last.max(printed_at) + SLOW_POLL);
+            return Some(last + SLOW_POLL);
         }
         Some(self.echoed_at? + SLOW_POLL)
+    }
+
+    /// Returns whether a key that may start or end a command is still being followed.
+    pub(super) fn is_fast(&self) -> bool {
+        self.polled_at < self.entered_at + POLL_SPAN
     }
 
     pub(super) fn note_poll(&mut self, now: Instant) {
@@ -145,6 +150,18 @@ mod tests {
             polling.note_unsteady();
         });
         assert_eq!((enter, unsteady), (121, 121));
+    }
+
+    #[test]
+    fn steady_output_does_not_put_off_the_next_look() {
+        let start = Instant::now();
+        let mut polling = Polling::new(start);
+        let polled_at = start + POLL_SPAN;
+        polling.note_output(polled_at);
+        polling.note_poll(polled_at);
+
+        polling.note_output(polled_at + SLOW_POLL - FAST_POLL);
+        assert_eq!(polling.next(false), Some(polled_at + SLOW_POLL));
     }
 
     #[test]
