@@ -275,6 +275,18 @@ fn output_for_a_place_that_was_changed_meanwhile_is_refused_with_words() {
 }
 
 #[test]
+fn a_conflict_after_an_earlier_step_says_that_the_step_remains() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f", "one two three|"));
+    world.edit(0, "$a/!/\n0/two/ |slow");
+    world.act(0, "wait 200\npress1 two\nrelease1 two");
+    world.act(0, "key Delete\nkey Delete\nkey Delete\ntype 2");
+    world.end_slow();
+    assert_eq!(world.shown(0, view), "one 2| three!");
+    assert!(errors(&world).contains("; only a part was applied, so check"));
+}
+
+#[test]
 fn no_save_overtakes_a_pipe() {
     for delay in [0, 300, 60_000] {
         for save in ["key Ctrl-S", "key F8\ntype Putall\\n", "key F8\nkey Ctrl-S"] {

@@ -2,7 +2,7 @@
 //!
 //! Every buffer is checked before any text changes, so a conflict that this node can see applies
 //! nothing. The changes are then appended where that is possible and proposed elsewhere, all in one
-//! undo group. If a proposal is refused, the appended changes stay.
+//! undo group. If a proposal is refused, the appended changes stay, and the error says so.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -65,6 +65,14 @@ enum OnRebase {
     Stop,
 }
 
+/// What a conflict leaves of the command's changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Remains {
+    Nothing,
+    /// Those of earlier steps, or in other buffers. Running the command again would repeat them.
+    OtherChanges,
+}
+
 /// Returns the lease to wait for, so that the user's next keys act at the script's selection.
 pub(super) fn missing_lease(cx: &mut Context<'_>, script: &Script) -> Option<Shard> {
     let shard = Shard::Buffer(script.staged[script.current?].buffer);
@@ -81,6 +89,10 @@ pub(super) fn may_select(cx: &mut Context<'_>, view: ViewId) -> bool {
 pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<Committed> {
     let mut batch = Batch::default();
     let mut reveal = None;
+    let remains = match cx.task().applied {
+        Applied::Nothing => Remains::Nothing,
+        Applied::Group(..) | Applied::Irreversible => Remains::OtherChanges,
+    };
     for index in 0..script.staged.len() {
         let Some(part) = Part::take(cx, script, index)? else {
             continue;
@@ -93,13 +105,13 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<Commit
         if part.rewrite.splices.is_empty() {
             part.select(cx)?;
         } else {
-            part.check(&cx.env, script)?;
+            part.check(&cx.env, script, remains)?;
             script.is_rebased |= part.was_stale;
             batch.add(&cx.env, part);
         }
     }
 
-    let committed = batch.apply(cx, script)?;
+    let committed = batch.apply(cx, script, remains)?;
     if committed == Committed::Applied {
         cx.effects.extend(reveal);
         script.refresh(cx);
@@ -177,7 +189,7 @@ impl Part {
     }
 
     /// Refuses changes whose positions cannot be carried to the present text.
-    fn check(&self, env: &Env<'_>, script: &Script) -> Result {
+    fn check(&self, env: &Env<'_>, script: &Script, remains: Remains) -> Result {
         let buffer = self.rewrite.buffer;
 
         // The positions of a pending pipe cannot be rebased across the script's own changes.
@@ -185,7 +197,7 @@ impl Part {
         let is_pipe_stale = self.was_stale && has_pipe;
         let is_base_gone = || script.staged[self.index].is_retracted(env.node());
         if is_pipe_stale || env.is_loading(buffer) || is_base_gone() {
-            return Err(conflict(env, buffer));
+            return Err(conflict(env, buffer, remains));
         }
         Ok(())
     }
@@ -201,7 +213,12 @@ impl Batch {
         }
     }
 
-    fn apply(self, cx: &mut Context<'_>, script: &mut Script) -> Result<Committed> {
+    fn apply(
+        self,
+        cx: &mut Context<'_>,
+        script: &mut Script,
+        remains: Remains,
+    ) -> Result<Committed> {
         let Some(&first) = self.indices.first() else {
             return Ok(Committed::Applied);
         };
@@ -210,18 +227,26 @@ impl Batch {
             (Committed::Applied, undo_group(cx, script))
         } else {
             // A proposal cannot be taken back, so the other changes must be known to fit.
-            check_all_fit(&cx.env, &self.appended)?;
+            check_all_fit(&cx.env, &self.appended, remains)?;
             let on_rebase = match script.outcome {
                 Some(_) => OnRebase::Stop,
                 None => OnRebase::Continue,
             };
-            (Committed::Proposed, propose(cx, self.proposed, on_rebase)?)
+            let remains = if self.appended.is_empty() {
+                remains
+            } else {
+                Remains::OtherChanges
+            };
+            (
+                Committed::Proposed,
+                propose(cx, self.proposed, on_rebase, remains)?,
+            )
         };
 
         let buffers = self.appended.iter().map(|rewrite| rewrite.buffer);
         script.changed.extend(buffers);
         let rewritten = rewriting::rewrite(cx.env.node_mut(), self.appended, group);
-        rewritten.map_err(|refusal| refused(&cx.env, &refusal))?;
+        rewritten.map_err(|refusal| refused(&cx.env, &refusal, remains))?;
 
         // If the script fails later, its changes can be undone only if they are all in one group.
         cx.task().applied = match cx.task().applied {
@@ -243,10 +268,10 @@ fn can_append(env: &Env<'_>, buffer: BufferId) -> bool {
     env.leads(buffer) && !env.node().has_draft(buffer)
 }
 
-fn check_all_fit(env: &Env<'_>, rewrites: &[Rewrite]) -> Result {
+fn check_all_fit(env: &Env<'_>, rewrites: &[Rewrite], remains: Remains) -> Result {
     for rewrite in rewrites {
         let rebased = rewriting::carried_part(env.node(), rewrite.clone());
-        rebased.map_err(|refusal| refused(env, &refusal))?;
+        rebased.map_err(|refusal| refused(env, &refusal, remains))?;
     }
     Ok(())
 }
@@ -265,7 +290,12 @@ fn advance_bases(env: &Env<'_>, script: &mut Script, indices: Vec<usize>) -> Res
 }
 
 /// Proposes changes to other leaders. Returns the undo group that they will have.
-fn propose(cx: &mut Context<'_>, rewrites: Vec<Rewrite>, on_rebase: OnRebase) -> Result<GroupId> {
+fn propose(
+    cx: &mut Context<'_>,
+    rewrites: Vec<Rewrite>,
+    on_rebase: OnRebase,
+    remains: Remains,
+) -> Result<GroupId> {
     let splices = rewrites.iter().flat_map(|rewrite| &rewrite.splices);
     let len: usize = splices.map(|splice| splice.text.len() + SPLICE_LEN).sum();
     if len > PROPOSAL_LEN_MAX {
@@ -289,13 +319,22 @@ fn propose(cx: &mut Context<'_>, rewrites: Vec<Rewrite>, on_rebase: OnRebase) ->
     let id = cx.propose(changes);
     cx.on_decision(id, move |cx, outcome| {
         let title = cx.task().title.clone();
-        let all = outcome.map_err(|refusal| refused(&cx.env, &refusal).titled(&title))?;
+        let all = outcome.map_err(|refusal| refused(&cx.env, &refusal, remains).titled(&title))?;
+        let has_landed = all.iter().any(|landed| landed.refusal.is_none());
+        let remains = if has_landed {
+            Remains::OtherChanges
+        } else {
+            remains
+        };
+
         for (landed, (base, dot)) in all.into_iter().zip(selections) {
-            cx.attempt(|cx| match verify(&cx.env, &landed, base, on_rebase) {
-                Ok(Fit::Exact) => select_if_allowed(cx, dot),
-                Ok(Fit::Rebased) => Ok(()),
-                Err(error) => Err(error.titled(&title)),
-            });
+            cx.attempt(
+                |cx| match verify(&cx.env, &landed, base, on_rebase, remains) {
+                    Ok(Fit::Exact) => select_if_allowed(cx, dot),
+                    Ok(Fit::Rebased) => Ok(()),
+                    Err(error) => Err(error.titled(&title)),
+                },
+            );
         }
         Ok(())
     });
@@ -309,9 +348,15 @@ enum Fit {
     Rebased,
 }
 
-fn verify(env: &Env<'_>, landed: &Landed, base: Version, on_rebase: OnRebase) -> Result<Fit> {
+fn verify(
+    env: &Env<'_>,
+    landed: &Landed,
+    base: Version,
+    on_rebase: OnRebase,
+    remains: Remains,
+) -> Result<Fit> {
     if let Some(refusal) = &landed.refusal {
-        return Err(refused(env, refusal));
+        return Err(refused(env, refusal, remains));
     }
     if landed.version == base.next() {
         return Ok(Fit::Exact);
@@ -346,24 +391,31 @@ pub(super) fn undo_group(cx: &mut Context<'_>, script: &mut Script) -> GroupId {
         .get_or_insert_with(|| cx.env.node_mut().new_group())
 }
 
-fn conflict(env: &Env<'_>, buffer: BufferId) -> Error {
+fn conflict(env: &Env<'_>, buffer: BufferId, remains: Remains) -> Error {
     let name = match env.name(buffer) {
         "" => "the buffer",
         name => name,
     };
-    let message =
-        format!("{name} changed while the command ran; nothing was applied, so try again");
+    let advice = match remains {
+        Remains::Nothing => "nothing was applied, so try again",
+        Remains::OtherChanges => {
+            "only a part was applied, so check the result before you try again"
+        }
+    };
+    let message = format!("{name} changed while the command ran; {advice}");
     Error {
         is_conflict: true,
         ..Error::logged(message)
     }
 }
 
-fn refused(env: &Env<'_>, refusal: &Refusal) -> Error {
+fn refused(env: &Env<'_>, refusal: &Refusal, remains: Remains) -> Error {
     match refusal {
-        Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => conflict(env, *buffer),
+        Refusal::Conflict { buffer, .. } | Refusal::Stale { buffer, .. } => {
+            conflict(env, *buffer, remains)
+        }
         Refusal::Several(all) => {
-            let errors = Vec::from_iter(all.iter().map(|one| refused(env, one)));
+            let errors = Vec::from_iter(all.iter().map(|one| refused(env, one, remains)));
             let messages = Vec::from_iter(errors.iter().map(|error| error.message.as_str()));
             Error {
                 is_conflict: errors.iter().any(|error| error.is_conflict),
