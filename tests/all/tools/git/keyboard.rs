@@ -205,3 +205,30 @@ fn the_first_screen_lists_the_changed_files_and_prints_nothing() {
     editor.ui.click(Button::B1, (x, y + 1));
     editor.ui.wait_for("1 new");
 }
+
+#[test]
+fn an_edit_far_into_a_file_updates_the_marks_around_it_and_keeps_the_others() {
+    let middle: String = (0..200).map(|line| format!("é {line}\n")).collect();
+    let committed = format!("alpha\n{middle}omega\n");
+    let mut editor = open_trusted("a.txt", &committed, &format!("added\n{committed}"));
+    wait_sign(&editor, "added", Some('+'));
+    editor.command("InlineDiff");
+    editor.command("BlameFile");
+    editor.ui.wait_for("Not committed yet");
+
+    editor.ui.keys(TO_END);
+    editor.ui.wait_gone("Not committed yet");
+    editor.ui.keys("\x7f\x7f\x7fn\rtyped\r");
+    wait_sign(&editor, "typed", Some('~'));
+    editor.ui.wait_for("omega");
+    editor.ui.wait_for("Not committed yet");
+
+    editor.ui.keys("\x1b[A");
+    editor.command("RevertHunk");
+    editor.ui.wait_gone("typed");
+    editor.ui.wait_gone("Not committed yet");
+    wait_sign(&editor, "omega", None);
+
+    editor.ui.keys(TO_START);
+    wait_sign(&editor, "added", Some('+'));
+}
