@@ -5,12 +5,14 @@ use std::time::Duration;
 use apex_tests::bench::attach::{self, Leader};
 use apex_tests::bench::beside::{self, Company};
 use apex_tests::bench::keys::{self, Place};
+use apex_tests::bench::table::Table;
 use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
     edit, entries, followers, history, idle, journal, link, open, recovery, run, selections,
     session, terminals, typists, vim,
 };
+use apex_tests::harness::Home;
 use apex_tests::harness::deadlines::{Deadline, with_real};
 
 #[test]
@@ -81,18 +83,30 @@ const TINY_SESSION: session::Amount = session::Amount {
     quiet: Duration::from_millis(10),
 };
 
+/// Returns the tables and the failures of some parts of a session.
+fn tiny_session(parts: &[session::Part]) -> (String, Vec<String>) {
+    let mut tables = Vec::new();
+    let mut show = |table: Table| tables.push(table.to_string());
+    let kept_trees = Home::new();
+    let failures = session::run(parts, &kept_trees.files(), 20, TINY_SESSION, &mut show);
+    (tables.concat(), failures)
+}
+
 #[test]
 fn the_session_bench_commits_and_replaces_as_git_and_sed_do() {
-    let table = session::run(20, TINY_SESSION).unwrap().to_string();
+    let (tables, failures) = tiny_session(&session::Part::WORK);
+    assert!(failures.is_empty(), "{tables}");
     for what in ["committing", "10x the lines", "tmux", "in 3 files", "sed"] {
-        assert!(table.contains(what), "{table}");
+        assert!(tables.contains(what), "{tables}");
     }
 }
 
 #[test]
-fn the_session_bench_sees_the_open_file_follow_each_checkout() {
-    let table = session::run_checkouts(20, TINY_SESSION).unwrap();
-    assert!(table.to_string().contains("2 checkouts"), "{table}");
+fn the_session_bench_follows_checkouts_and_continues_after_a_failed_part() {
+    // The second part fails because its branches exist already. The third finds the tree reset.
+    let (tables, failures) = tiny_session(&[session::Part::CHECKOUTS; 3]);
+    assert_eq!(failures, ["checkouts with 20 files"], "{tables}");
+    assert_eq!(tables.matches("2 checkouts").count(), 2, "{tables}");
 }
 
 #[test]
@@ -133,7 +147,8 @@ fn the_running_bench_types_during_each_load() {
 
 #[test]
 fn the_terminals_bench_sees_keys_and_output_come_back() {
-    let table = terminals::run(1, 3, 200_000).unwrap().to_string();
+    let round_trips = terminals::run_round_trips(1, 3).unwrap();
+    let table = format!("{round_trips}{}", terminals::run(1, 3, 200_000).unwrap());
     for what in [
         "a key",
         "relay",
@@ -234,11 +249,11 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, keys, static, vim, changes, typists, selections, \
-                 highlight, colours, lsp, terminals, tools, entries, beside, languages, journal, \
-                 history, timeline, followers, attach, open, files, global, reload, link, find, \
-                 diff, compare, status, tree, idle, memory, large, scripts, filter, running, \
-                 recovery, session";
+    let known = "edit, scale, snapshot, regexp, latency, keys, static, vim, changes, typists, \
+                 selections, highlight, colours, lsp, terminals, tools, entries, beside, \
+                 languages, journal, history, timeline, followers, attach, open, files, global, \
+                 reload, link, find, diff, compare, status, tree, idle, memory, large, scripts, \
+                 filter, running, recovery, session";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -276,9 +291,9 @@ fn the_compare_bench_finds_every_change() {
 }
 
 #[test]
-fn the_status_bench_sees_each_change_in_the_panel() {
+fn the_status_bench_sees_the_changes_in_the_panel() {
     let table = apex_tests::bench::status::run(1, 200).unwrap();
-    assert!(table.to_string().contains("git add"));
+    assert!(table.to_string().contains("opening"));
 }
 
 #[test]
@@ -308,7 +323,7 @@ fn the_tree_bench_opens_and_closes_the_tree() {
 
 #[test]
 fn the_scripts_bench_sees_the_command_of_a_reloaded_tool() {
-    let table = apex_tests::bench::scripts::run_in(&apex_tests::harness::Home::new(), 2);
+    let table = apex_tests::bench::scripts::run_in(&Home::new(), 2);
     let table = table.unwrap().to_string();
     assert!(table.contains("from save to reload"), "{table}");
 }
@@ -347,7 +362,7 @@ fn a_large_file_is_held_once_by_each_program_until_it_is_closed() {
 fn a_cost_fails_if_it_has_risen_or_is_not_recorded() {
     use apex_tests::bench::costs::figures::{Figure, Unit, compare, parse, print};
 
-    let cost = |what, value| [Figure::new(what, Unit::Instructions, value)];
+    let cost = |what, value| [Figure::new(what, Unit::Growth, value)];
     let text = print(&cost("a key", 100.0));
     let failures = |what, value| compare(&cost(what, value), &parse(&text).unwrap()).1;
     assert!(failures("a key", 105.0).is_empty() && failures("a key", 50.0).is_empty());

@@ -81,8 +81,6 @@ pub mod memory;
 
 pub mod large;
 
-mod untidy;
-
 pub mod changes;
 
 pub mod costs;
@@ -107,11 +105,12 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 41] = [
+pub const NAMES: [&str; 42] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
+    "latency",
     "keys",
     "static",
     "vim",
@@ -163,11 +162,14 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
     // Who closed the output wants no table.
     let mut show = |table: table::Table| drop(writeln!(out, "{table}"));
     let table = match name {
+        "latency" => {
+            show(keys::run(&[(keys::Place::Source, 3)], 200)?);
+            terminals::run_round_trips(3, 200)?
+        }
         "keys" => {
             let long = [1_000_000, 1_000_000_000].map(|len| (keys::Place::Long(len), 2));
             let all = [
                 (keys::Place::New, 5),
-                (keys::Place::Source, 3),
                 (keys::Place::Windows(20), 2),
                 (keys::Place::Files(10), 3),
                 (keys::Place::Files(1000), 3),

@@ -55,7 +55,7 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         }
         toolchain::require("rg script setpriv")?;
         if names.is_empty() || names.iter().any(|name| name == "changes") {
-            toolchain::require("cc vim")?;
+            toolchain::require("vim")?;
         }
         if names.is_empty() || names.iter().any(|name| name == "session") {
             toolchain::require("git sed tmux")?;

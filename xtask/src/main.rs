@@ -80,7 +80,7 @@ const CHORES: &str = "the tasks are
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail
   bench [NAME...]        run benchmarks
-  costs [--record]       compare instructions, memory and code size with the record, or write it
+  costs [--record]       compare growth, memory and code size with the record, or write it
   plugins [NAME...]      build the named tools in plugins/, or all tools
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts, workflows and page

@@ -8,13 +8,14 @@ use std::time::Duration;
 use portable_pty::CommandBuilder;
 
 use super::BenchError;
-use super::keys::{SILENCE, SOURCE, START, built};
+use super::keys::{SILENCE, SOURCE, START, built, source_file, start_bundled_tools};
 use super::processes::{cpu_ms, wait_idle};
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
-use super::untidy::{SIZES, Session};
 use crate::harness::Home;
 
+/// The columns and rows of the screen.
+const SIZE: (u16, u16) = (120, 40);
 const DOWN: &[u8] = b"\x1b[B";
 const TO_END: &[u8] = b"\x1b[1;5F";
 /// Covers the daemon's later check that a file has really only grown.
@@ -61,7 +62,7 @@ pub fn scrolled_bytes(count: usize) -> Result<[f64; 2], BenchError> {
     let _daemon = home.daemon();
     let measure = |mut command: CommandBuilder| {
         command.arg("source.txt");
-        let mut terminal = Terminal::spawn_sized(&home, None, command, SIZES[0])?;
+        let mut terminal = Terminal::spawn_sized(&home, None, command, SIZE)?;
         terminal.until(|screen| screen.find("use std::io").is_some())?;
         terminal.press(&DOWN.repeat(100))?;
         terminal.until(|screen| screen.find("use std::io").is_none())?;
@@ -83,15 +84,22 @@ pub fn scrolled_bytes(count: usize) -> Result<[f64; 2], BenchError> {
 
 /// Returns the daemon's CPU time for each line that another program appends to an open log.
 fn appended_ms(line_count: usize, count: usize) -> Result<f64, BenchError> {
-    let (session, mut text) = (Session::start()?, String::new());
+    let home = Home::new();
+    // This makes the directory a repository.
+    source_file(&home);
+    let daemon = home.daemon();
+    start_bundled_tools(&home);
+    home.ok(&["term", "new", "sh"]);
+
+    let mut text = String::new();
     for number in 0..line_count {
         writeln!(text, "2026-01-01 12:00:00 INFO request {number} took 7 ms").ok();
     }
-    let path = (session.home).file(&format!("{line_count}.log"), text.as_bytes());
+    let path = home.file(&format!("{line_count}.log"), text.as_bytes());
     let command = CommandBuilder::from_argv(vec![built("apex")?.into(), path.clone().into()]);
-    let mut ui = Terminal::spawn_for(&session.home, command)?;
+    let mut ui = Terminal::spawn_for(&home, command)?;
     ui.until(|screen| screen.find("request 1 ").is_some())?;
-    let pid = session.daemon.pid();
+    let pid = daemon.pid();
     wait_idle(&[pid], 4 * START)?;
     ui.press(TO_END)?;
     ui.until(|screen| {

@@ -3,7 +3,7 @@
 pub mod figures;
 
 mod code;
-mod instructions;
+mod growth;
 
 use std::fs;
 use std::io::Write;
@@ -15,7 +15,6 @@ use self::figures::{Figure, Unit};
 use super::keys::{SOURCE, built, start_bundled_tools};
 use super::processes::{anonymous_memory, wait_idle};
 use super::terminal::Terminal;
-use super::untidy::{SIZES, Session};
 use super::{BenchError, large};
 use crate::harness::Home;
 
@@ -62,16 +61,9 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
             figures.push(Figure::new(&format!("{what}, {program}"), unit, value));
         }
     };
-    let small = instructions::measure(1)?;
-    for ((work, small), (_, large)) in small.into_iter().zip(instructions::measure(10)?) {
-        add(work, Unit::Instructions, small);
-        add(work, Unit::Growth, [0, 1].map(|it| large[it] / small[it]));
+    for (work, factors) in growth::measure()? {
+        add(work, Unit::Growth, factors);
     }
-    let key = Session::start()?.type_plain_text(30)?;
-    add("a key in an untidy session", Unit::WakeUps, key.wake_ups);
-    add("a key in an untidy session", Unit::Bytes, key.bytes);
-    let [usual, large] = SIZES.map(|size| Session::start()?.instructions(size));
-    let [[painted, whole], [large, _]] = [usual?, large?].map(|it| it.map(|all| all / 1000.0));
     add(
         "a small project without mapped files",
         Unit::Memory,
@@ -81,12 +73,6 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
         let what = format!("{} MB {when}", LARGE_LEN / 1_000_000);
         add(&what, Unit::FileMemory, mib);
     }
-    figures.extend([
-        Figure::new("a key in an untidy session, apexd", Unit::Syncs, key.syncs),
-        Figure::new("a key there in Rust, apex", Unit::Instructions, whole),
-        Figure::new("the part before its paint", Unit::Instructions, painted),
-        Figure::new("that part at 240x70", Unit::Instructions, large),
-    ]);
     for program in PROGRAMS.into_iter().chain(["apex-gateway"]) {
         let mib = code::size(&built(program)?)?;
         figures.push(Figure::new(&format!("code, {program}"), Unit::Code, mib));

@@ -93,9 +93,9 @@ impl Filter {
     }
 
     fn run_in(&self, runtime: Runtime, arguments: &[&str]) -> Result<Computation, BenchError> {
-        let before_ms = processes::children_cpu_ms()?;
+        let before_ms = processes::children_cpu_ms();
         let checksum = processes::run(&mut runtime.command(&self.home, &self.path, arguments))?;
-        let cpu_ms = processes::children_cpu_ms()? - before_ms;
+        let cpu_ms = processes::children_cpu_ms() - before_ms;
         Ok(Computation { checksum, cpu_ms })
     }
 

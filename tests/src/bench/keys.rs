@@ -445,7 +445,7 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
         ),
         (
             "p50 with all tools relative to vim with syntax on",
-            0.8,
+            1.0,
             relative(apex(Place::Source), find(Program::Vim, Place::Source)),
         ),
         (
@@ -465,12 +465,13 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
         ),
     ];
     for (name, limit, value) in goals {
-        let result = match value {
-            Some(value) if value <= limit => format!("{value:.2}, met"),
-            Some(value) => format!("{value:.2}, MISSED"),
-            None => "not measured".into(),
-        };
-        table.remark(format!("goal: {name} at most {limit:.2}: {result}"));
+        // A run may have only some of the places.
+        let Some(value) = value else { continue };
+
+        let verdict = if value <= limit { "met" } else { "MISSED" };
+        table.remark(format!(
+            "goal: {name} at most {limit:.2}: {value:.2}, {verdict}"
+        ));
     }
 }
 

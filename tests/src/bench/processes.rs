@@ -1,7 +1,7 @@
 //! What a process holds and does, as the system counts it.
 
-use std::collections::BTreeMap;
 use std::fs;
+use std::mem::MaybeUninit;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -81,21 +81,6 @@ pub fn work(pid: u32) -> Result<Work, BenchError> {
     Ok(work)
 }
 
-/// Returns the wake-ups of each thread. A total would fall when a thread exits.
-pub(super) fn wake_counts(pid: u32) -> Result<BTreeMap<PathBuf, u64>, BenchError> {
-    let threads = fs::read_dir(format!("/proc/{pid}/task")).map_err(|_| unreadable(pid))?;
-    let count = |thread: PathBuf| {
-        let status = read(thread.join("status")).ok()?;
-        Some((thread, number(&status, "voluntary_ctxt_switches:")?))
-    };
-    Ok(threads.filter_map(|it| count(it.ok()?.path())).collect())
-}
-
-/// Returns the bytes that a process has written to files, sockets and terminals.
-pub(super) fn written_len(pid: u32) -> Result<u64, BenchError> {
-    number(&read(format!("/proc/{pid}/io").into())?, "wchar:").ok_or_else(|| unreadable(pid))
-}
-
 /// Returns a process's CPU time in steps of 10 ms. Unlike [`work`], it includes exited threads.
 pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
     user_and_system_ms(pid, 11)
@@ -111,9 +96,18 @@ pub(super) fn reaped_cpu_ms(pid: u32) -> Result<f64, BenchError> {
     user_and_system_ms(pid, 13)
 }
 
-/// Like [`cpu_ms`], for all the children that this process has waited for.
-pub(super) fn children_cpu_ms() -> Result<f64, BenchError> {
-    reaped_cpu_ms(std::process::id())
+/// Returns the exact CPU time of all the children that this process has waited for.
+#[expect(unsafe_code, reason = "rustix has no getrusage")]
+pub(super) fn children_cpu_ms() -> f64 {
+    let mut usage = MaybeUninit::zeroed();
+    // SAFETY: The pointer is valid for writing, and zeroes are a valid `rusage` too.
+    let usage: libc::rusage = unsafe {
+        libc::getrusage(libc::RUSAGE_CHILDREN, usage.as_mut_ptr());
+        usage.assume_init()
+    };
+
+    let in_ms = |time: libc::timeval| time.tv_sec as f64 * 1e3 + time.tv_usec as f64 / 1e3;
+    in_ms(usage.ru_utime) + in_ms(usage.ru_stime)
 }
 
 /// Adds two neighbouring times in a process's `stat`. The index counts from after its name.
@@ -152,13 +146,18 @@ pub(super) fn is_busy(pid: u32) -> Result<bool, BenchError> {
     Ok(states.any(|it| it.contains(") R ") || it.contains(") D ")))
 }
 
-/// Returns the processes that a process's main thread has started.
-///
-/// # Errors
-/// There is no such process.
-pub fn children(pid: u32) -> Result<Vec<u32>, BenchError> {
-    let list = read(format!("/proc/{pid}/task/{pid}/children").into())?;
-    Ok(list.split_whitespace().flat_map(str::parse).collect())
+/// Returns the children of all of a process's threads, or none if it has exited meanwhile.
+pub(super) fn children(pid: u32) -> Vec<u32> {
+    let Ok(threads) = fs::read_dir(format!("/proc/{pid}/task")) else {
+        return Vec::new();
+    };
+
+    let mut children = Vec::new();
+    for thread in threads.flatten() {
+        let list = fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+        children.extend(list.split_whitespace().flat_map(str::parse::<u32>));
+    }
+    children
 }
 
 fn unreadable(pid: u32) -> BenchError {

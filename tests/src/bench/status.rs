@@ -1,4 +1,4 @@
-//! The time from a change in a large repository until git's panel shows it, beside `git status`.
+//! The time to open git's panel in a large repository, beside `git status`.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::harness::{Editor, Home};
 /// Longer than the panel's pause between two runs of git.
 const REST: Duration = Duration::from_millis(300);
 
-/// Changes one in a hundred of `file_count` files, and then a few more with the panel open.
+/// Changes one in a hundred of `file_count` files, and opens the panel in each round.
 ///
 /// # Errors
 /// The files cannot be written.
@@ -27,59 +27,41 @@ pub fn run(rounds: usize, file_count: usize) -> Result<Table, BenchError> {
     home.ok(&["trust"]);
     let path = home.files().join(name(0));
     let mut editor = Editor::open(home, "git", &path);
+    let changes = format!("Changed {change_count}");
     editor.command("Status");
-    editor.ui.wait_for(&format!("Changed {change_count}"));
+    editor.ui.wait_for(&changes);
     let Editor { home, ui, .. } = &mut editor;
     home.git(&["status"]);
-    let [mut git, mut written, mut staged, mut opened] = <[Samples; 4]>::default();
-    for round in 1..=rounds {
-        let status = || home.git(&["--no-optional-locks", "status"]);
-        measure(home, &mut git, || {}, status);
-        let write = || drop(home.file(&name(round), b"changed\n"));
-        measure(home, &mut written, write, || {
-            ui.wait_for(&format!("Changed {}", change_count + 1));
-        });
-        let stage = || home.git(&["add", &name(round)]);
-        measure(home, &mut staged, stage, || {
-            ui.wait_for(&format!("Staged {round}"));
-        });
-    }
+
+    let [mut git, mut opened] = <[Samples; 2]>::default();
     for _ in 0..rounds {
         ui.keys("q");
-        ui.wait_gone("Staged");
-        measure(
-            home,
-            &mut opened,
-            || {},
-            || {
-                ui.keys("\x1b[19~Status\r");
-                ui.wait_for("Staged");
-            },
-        );
+        ui.wait_gone(&changes);
+        measure(home, &mut git, || {
+            home.git(&["--no-optional-locks", "status"]);
+        });
+        measure(home, &mut opened, || {
+            ui.keys("\x1b[19~Status\r");
+            ui.wait_for(&changes);
+        });
     }
+
     let mut table = Table::new(
         format!("status: milliseconds with {file_count} files and {change_count} changes"),
-        &["after", "panel", "git status", "ratio"],
+        &["what", "panel", "git status", "ratio"],
     );
-    for (title, samples) in [
-        ("Status", opened),
-        ("writing a file", written),
-        ("git add", staged),
-    ] {
-        let [own, git] = [samples.median(), git.median()];
-        table.row([title.into(), figure(own), figure(git), ratio(own, git)]);
-    }
+    let [own, git] = [opened.median(), git.median()];
+    table.row(["opening".into(), figure(own), figure(git), ratio(own, git)]);
     table.remark("goal: within 1.25x of git status");
-    table.remark("the last two rows include 100 ms in which the daemon gathers changes");
     Ok(table)
 }
 
 #[expect(clippy::disallowed_methods, reason = "the tool has to be idle")]
-fn measure(home: &Home, samples: &mut Samples, prepare: impl FnOnce(), timed: impl FnOnce()) {
+fn measure(home: &Home, samples: &mut Samples, timed: impl FnOnce()) {
     // This takes as long as a refresh that is still running.
     home.git(&["--no-optional-locks", "status"]);
     std::thread::sleep(REST);
-    prepare();
+
     let start = now();
     timed();
     samples.push(start.elapsed().as_secs_f64() * 1e3);

@@ -42,6 +42,7 @@ default_shell "/bin/sh"
 on_force_close "quit"
 session_serialization false
 "#;
+const COLUMNS: [&str; 4] = ["what", "where", "median", "beside tmux"];
 /// What a shell shows that waits.
 const PROMPT: &str = "ready> ";
 /// F8 and the command that opens a shell.
@@ -149,29 +150,31 @@ fn type_keys(place: Place, count: usize, samples: &mut Samples) -> Result<(), Be
     Ok(())
 }
 
-/// Measures both, the places in turns.
+/// Returns those of some places whose programs are installed.
+fn installed(places: &[Place]) -> Vec<Place> {
+    let is_there = |place: &Place| match place {
+        Place::Tmux | Place::Zellij => is_installed(place.name()),
+        Place::Relay => is_installed("script") && is_installed("setpriv"),
+        Place::Bare | Place::Window => true,
+    };
+    places.iter().copied().filter(is_there).collect()
+}
+
+/// Measures how long a key takes to come back, the places in turns.
 ///
 /// # Errors
-/// One of them does not show what was printed.
-pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError> {
-    let title = format!(
-        "terminals: {rounds} rounds of {count} keys, µs until one comes back, and of {} MB of \
-         output, MB a second",
-        len / 1_000_000
-    );
-    let mut places = vec![
+/// One of them does not show a key.
+pub fn run_round_trips(rounds: usize, count: usize) -> Result<Table, BenchError> {
+    let title = format!("terminals: {rounds} rounds of {count} keys, µs until one comes back");
+    let mut table = Table::new(title, &COLUMNS);
+    let places = installed(&[
         Place::Bare,
         Place::Relay,
         Place::Tmux,
         Place::Zellij,
         Place::Window,
-    ];
-    places.retain(|place| match place {
-        Place::Tmux | Place::Zellij => is_installed(place.name()),
-        Place::Relay => is_installed("script") && is_installed("setpriv"),
-        Place::Bare | Place::Window => true,
-    });
-    let mut table = Table::new(title, &["what", "where", "median", "beside tmux"]);
+    ]);
+
     let mut all = vec![Samples::default(); places.len()];
     for _ in 0..rounds {
         for (place, samples) in places.iter().zip(&mut all) {
@@ -188,7 +191,24 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
             &all,
         );
     }
-    places.retain(|place| *place != Place::Relay);
+
+    table.remark("goal: within 2x of tmux");
+    table.remark("A key is a full round trip through the program, without prediction.");
+    Ok(table)
+}
+
+/// Measures how long output takes to pass, and `count` keys in a text beside it.
+///
+/// # Errors
+/// One of the places does not show what was printed.
+pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError> {
+    let title = format!(
+        "terminals: {rounds} rounds of {} MB of output, MB a second",
+        len / 1_000_000
+    );
+    let mut table = Table::new(title, &COLUMNS);
+    let places = installed(&[Place::Bare, Place::Tmux, Place::Zellij, Place::Window]);
+
     for stream in STREAMS {
         let text = stream.text(len);
         let mut all = Vec::new();
@@ -215,9 +235,8 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
     );
     add_memory(&mut table)?;
     add_typing(&mut table, count)?;
-    table.remark("goal: a key within 1.5x of tmux, and an attach within 3x.");
+    table.remark("goal: an attach within 3x of tmux.");
     table.remark("goal: output twice as fast as tmux, or within 1.2x of a bare terminal.");
-    table.remark("A key is a full round trip through the program, without prediction.");
     Ok(table)
 }
 

@@ -129,11 +129,11 @@ fn commands(
         )));
     }
 
-    let start = children_cpu_ms()?;
+    let start = children_cpu_ms();
     for _ in 0..rounds {
         home.git(&["--no-optional-locks", "status"]);
     }
-    Ok([idle, changing, (children_cpu_ms()? - start) / count])
+    Ok([idle, changing, (children_cpu_ms() - start) / count])
 }
 
 fn stage(home: Home, name: &str, rounds: usize) -> Result<[Samples; 2], BenchError> {

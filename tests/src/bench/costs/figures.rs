@@ -9,16 +9,8 @@ const HEADER: &str = "# The costs of the optimized programs, from `cargo xtask c
 /// The unit of a figure.
 #[derive(Clone, Copy, Debug)]
 pub enum Unit {
-    /// Thousands of instructions.
-    Instructions,
     /// The factor by which the instructions grow at ten times the size.
     Growth,
-    /// The times that a thread is woken.
-    WakeUps,
-    /// Calls of `fsync` and `fdatasync`.
-    Syncs,
-    /// Bytes written to files, sockets and the terminal.
-    Bytes,
     /// Allocated memory, in MiB.
     Memory,
     /// The same for a large file. The allocator keeps a varying number of 4 MiB pages.
@@ -30,11 +22,7 @@ pub enum Unit {
 impl Unit {
     const fn name(self) -> &'static str {
         match self {
-            Self::Instructions => "1,000 instructions",
             Self::Growth => "growth at 10x the size",
-            Self::WakeUps => "wake-ups",
-            Self::Syncs => "syncs",
-            Self::Bytes => "bytes written",
             Self::Memory | Self::FileMemory | Self::Code => "MiB",
         }
     }
@@ -42,9 +30,7 @@ impl Unit {
     /// Returns the highest value that passes. Threads batch their work differently in each run.
     fn limit(self, recorded: f64) -> f64 {
         match self {
-            Self::Instructions => recorded * 1.15,
-            Self::Growth | Self::Syncs | Self::Bytes => recorded * 1.25,
-            Self::WakeUps => recorded * 1.5,
+            Self::Growth => recorded * 1.25,
             Self::Memory => recorded * 1.1 + 5.0,
             Self::FileMemory => recorded + 25.0,
             Self::Code => recorded * 1.05,

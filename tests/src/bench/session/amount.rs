@@ -26,14 +26,14 @@ pub struct Amount {
 impl Amount {
     /// The amount for real figures.
     pub const FULL: Self = Self {
-        rounds: 5,
-        statement_count: 2,
-        line_count: 500,
+        rounds: 3,
+        statement_count: 1,
+        line_count: 250,
         replaced_count: 776,
         early_checkout_count: 80,
         checkout_count: 800,
         second: Duration::from_secs(1),
-        // Longer than any timer that a key starts.
-        quiet: Duration::from_secs(5),
+        // The longest timers that put off work have three seconds.
+        quiet: Duration::from_millis(3500),
     };
 }

@@ -2,19 +2,22 @@
 
 use std::ops::Range;
 
-use super::project::{self, MARKER, Project, TypedFile};
-use super::workspace::Workspace;
+use super::project::{self, MARKER, OLD_NAME, Project, TypedFile};
+use super::report::{Comparison, Report};
+use super::workspace::{NO_CHANGES, Workspace, command};
 use crate::bench::BenchError;
 use crate::bench::processes::anonymous_memory;
-use crate::bench::table::{Table, figure, ratio};
 
-/// The branches differ in the open file and in so many others.
+/// The branches differ in the shown file and in so many others.
 const CHANGED_COUNT_MAX: usize = 100;
-const GROWTH_TARGET: &str = "1.2x";
+/// So many of those are open too.
+const OPEN_COUNT_MAX: usize = 5;
+/// In those files, the second branch adds a line after every so many.
+const ADDED_LINE_STRIDE: usize = 40;
 
 struct Branch {
     name: &'static str,
-    /// What the open file shows on it.
+    /// What the shown file has on it.
     marker: &'static str,
 }
 
@@ -27,17 +30,51 @@ const SECOND: Branch = Branch {
     marker: "another_call();",
 };
 
+pub(super) fn measure(
+    workspace: &mut Workspace<'_>,
+    report: &mut Report,
+) -> Result<(), BenchError> {
+    let early_count = workspace.amount.early_checkout_count;
+    let late_count = workspace.amount.checkout_count;
+
+    create_branches(workspace.project)?;
+    workspace.apex.wait_idle()?;
+    workspace.apex.wait_for(NO_CHANGES)?;
+    open_files(workspace)?;
+    workspace.focus_terminal()?;
+
+    let start_mib = anonymous_memory(workspace.daemon.pid())?;
+    let early_mib = mib_after(workspace, 0..early_count)?;
+    let early_name = format!("{early_count} checkouts");
+    report.add(&Comparison {
+        step: &early_name,
+        apex: early_mib,
+        peer_name: "the start",
+        peer: Some(start_mib),
+        target: None,
+    });
+
+    report.add(&Comparison {
+        step: &format!("{late_count} checkouts"),
+        apex: mib_after(workspace, early_count..late_count)?,
+        peer_name: &early_name,
+        peer: Some(early_mib),
+        target: Some(1.2),
+    });
+    Ok(())
+}
+
 /// Leaves the first branch checked out.
-pub(super) fn create_branches(project: &Project) -> Result<(), BenchError> {
+fn create_branches(project: &Project) -> Result<(), BenchError> {
     let home = &project.home;
     home.git(&["branch", FIRST.name]);
     home.git(&["checkout", "-b", SECOND.name]);
 
-    let open_text = TypedFile::USUAL.text().replace(FIRST.marker, SECOND.marker);
-    home.file(TypedFile::USUAL.name, open_text.as_bytes());
+    let shown_text = TypedFile::USUAL.text().replace(FIRST.marker, SECOND.marker);
+    home.file(TypedFile::USUAL.name, shown_text.as_bytes());
     for path in project.marked.iter().take(CHANGED_COUNT_MAX) {
         let path = home.files().join(path);
-        project::write(&path, &(project::read(&path)? + "// One more line.\n"))?;
+        project::write(&path, &with_added_lines(&project::read(&path)?))?;
     }
 
     home.git(&["commit", "-am", "Change some files"]);
@@ -45,31 +82,23 @@ pub(super) fn create_branches(project: &Project) -> Result<(), BenchError> {
     Ok(())
 }
 
-pub(super) fn measure(
-    workspace: &mut Workspace<'_>,
-    file_count: usize,
-) -> Result<Table, BenchError> {
-    let early_count = workspace.amount.early_checkout_count;
-    let late_count = workspace.amount.checkout_count;
+fn with_added_lines(text: &str) -> String {
+    let lines: Vec<_> = text.split_inclusive('\n').collect();
+    let stretches = lines.chunks(ADDED_LINE_STRIDE);
+    stretches
+        .map(|stretch| stretch.concat() + "// Only the second branch has this line.\n")
+        .collect()
+}
 
-    workspace.focus_terminal()?;
-    let start_mib = anonymous_memory(workspace.daemon.pid())?;
-    let early_mib = mib_after(workspace, 0..early_count)?;
-    let late_mib = mib_after(workspace, early_count..late_count)?;
-
-    let mut table = Table::new(
-        format!("session: the daemon's allocated memory, with {file_count} files"),
-        &["after", "MiB", "ratio", "target"],
-    );
-    table.row(["the start".into(), figure(start_mib)]);
-    table.row([format!("{early_count} checkouts"), figure(early_mib)]);
-    table.row([
-        format!("{late_count} checkouts"),
-        figure(late_mib),
-        ratio(late_mib, early_mib),
-        GROWTH_TARGET.into(),
-    ]);
-    Ok(table)
+/// Opens some of the files that differ, and returns to the shown one.
+fn open_files(workspace: &mut Workspace<'_>) -> Result<(), BenchError> {
+    let project = workspace.project;
+    for path in project.marked.iter().take(OPEN_COUNT_MAX) {
+        let path = project.home.files().join(path);
+        let keys = command(&format!("New {}", path.display()));
+        workspace.apex.press(&keys, OLD_NAME)?;
+    }
+    workspace.go_to(TypedFile::USUAL)
 }
 
 /// Runs the checkouts of these numbers in the terminal, each when the last one is on the screen.

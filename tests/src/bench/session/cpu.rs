@@ -3,10 +3,9 @@
 //! The system adds a process's time to its parent's account when the parent waits for it. So the
 //! sum over the living members, each with that account, misses only one that has detached itself.
 
-use std::fs;
 use std::mem::MaybeUninit;
 
-use crate::bench::processes::reaped_cpu_ms;
+use crate::bench::processes::{children, children_cpu_ms, reaped_cpu_ms};
 
 /// The kind of Linux's CPU clocks that counts time on a processor in nanoseconds.
 const SCHEDULER_CLOCK: u32 = 2;
@@ -16,24 +15,10 @@ pub(super) fn family(ancestors: &[u32]) -> Vec<u32> {
     let mut members = ancestors.to_vec();
     let mut index = 0;
     while let Some(&member) = members.get(index) {
-        members.extend(children_of_all_threads(member));
+        members.extend(children(member));
         index += 1;
     }
     members
-}
-
-/// Returns none for a process or a thread that has exited meanwhile.
-fn children_of_all_threads(pid: u32) -> Vec<u32> {
-    let Ok(threads) = fs::read_dir(format!("/proc/{pid}/task")) else {
-        return Vec::new();
-    };
-
-    let mut children = Vec::new();
-    for thread in threads.flatten() {
-        let list = fs::read_to_string(thread.path().join("children")).unwrap_or_default();
-        children.extend(list.split_whitespace().flat_map(str::parse::<u32>));
-    }
-    children
 }
 
 /// Returns the milliseconds of these processes and of the children that they have waited for.
@@ -63,20 +48,7 @@ fn own_ms(pid: u32) -> Option<f64> {
 
 /// Returns the milliseconds of the programs that `run` starts and waits for.
 pub(super) fn of_programs<E>(run: impl FnOnce() -> Result<(), E>) -> Result<f64, E> {
-    let before = own_children_ms();
+    let before = children_cpu_ms();
     run()?;
-    Ok(own_children_ms() - before)
-}
-
-#[expect(unsafe_code, reason = "rustix has no getrusage")]
-fn own_children_ms() -> f64 {
-    let mut usage = MaybeUninit::zeroed();
-    // SAFETY: The pointer is valid for writing, and zeroes are a valid `rusage` too.
-    let usage: libc::rusage = unsafe {
-        libc::getrusage(libc::RUSAGE_CHILDREN, usage.as_mut_ptr());
-        usage.assume_init()
-    };
-
-    let in_ms = |time: libc::timeval| time.tv_sec as f64 * 1e3 + time.tv_usec as f64 / 1e3;
-    in_ms(usage.ru_utime) + in_ms(usage.ru_stime)
+    Ok(children_cpu_ms() - before)
 }

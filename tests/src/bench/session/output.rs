@@ -11,7 +11,7 @@ use rustix::fs::{Mode, OFlags};
 use super::amount::Amount;
 use super::project;
 use super::report::{Comparison, Report};
-use super::watched::Watched;
+use super::watched::{Watched, side_by_side};
 use super::workspace::Workspace;
 use crate::bench::BenchError;
 use crate::bench::attach::Tmux;
@@ -60,18 +60,20 @@ pub(super) fn measure(
     workspace.focus_terminal()?;
     workspace.apex.press(&format!("{PROGRAM}\r"), READY)?;
     let device = Device::of_program(home)?;
-    let apex_ms = ms_per_line(&mut workspace.apex, &device, amount)?;
-    workspace.apex.terminal.press(END_OF_INPUT.as_bytes())?;
-    workspace.leave_terminal()?;
-
+    let (apex_ms, tmux_ms) = side_by_side(
+        || ms_per_line(&mut workspace.apex, &device, amount),
+        || ms_per_line_in_tmux(home, &device, amount),
+    )?;
     report.add(&Comparison {
         step: "a line, at 50 a second",
-        apex_ms,
-        peer: "tmux",
-        peer_ms: ms_per_line_in_tmux(home, &device, amount)?,
+        apex: apex_ms,
+        peer_name: "tmux",
+        peer: tmux_ms,
         target: Some(3.0),
     });
-    Ok(())
+
+    workspace.apex.terminal.press(END_OF_INPUT.as_bytes())?;
+    workspace.leave_terminal()
 }
 
 /// Gives tmux a pane as large as apex's terminal. Returns `None` if it is not installed.

@@ -2,6 +2,9 @@
 //!
 //! They are a real tree that every checkout has, so nothing is downloaded. They change from commit
 //! to commit, but the peers always get the same files.
+//!
+//! Writing and deleting the larger tree take minutes, so it is kept from one run to the next. Each
+//! run starts from its first commit, and apex has no state of an earlier run.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,6 +22,9 @@ const EXTENSIONS: [&str; 3] = ["md", "rs", "toml"];
 const GENERATED: [&str; 3] = ["build", "node_modules", "target"];
 /// The user's folder for the peers' files.
 const PEERS: &str = "peers";
+const BRANCH: &str = "main";
+/// The tag of the first commit.
+const START: &str = "start";
 
 /// The name that is replaced. It is in the first line of each of [`Project::marked`].
 pub(super) const OLD_NAME: &str = "name_before_the_bench";
@@ -76,47 +82,50 @@ pub(super) struct Project {
     pub(super) home: Home,
     /// The files that have [`OLD_NAME`], from the root. They are spread over the whole tree.
     pub(super) marked: Vec<PathBuf>,
-    pub(super) folder_count: usize,
+    file_count: usize,
+    folder_count: usize,
+    /// Where the files are between two runs.
+    kept: PathBuf,
 }
 
 impl Project {
-    pub(super) fn create(file_count: usize, amount: Amount) -> Result<Self, BenchError> {
+    /// Takes the tree of this size from `kept_trees`, or else writes one.
+    pub(super) fn open(
+        kept_trees: &Path,
+        file_count: usize,
+        amount: Amount,
+    ) -> Result<Self, BenchError> {
         let home = Home::new();
-        let sources = read_sources(file_count)?;
-        let marked_stride = (file_count / amount.replaced_count).max(1);
-
-        let mut marked = Vec::new();
-        let mut folders = BTreeSet::new();
-        for (index, source) in sources.iter().cycle().take(file_count).enumerate() {
-            let path = Path::new(&format!("copy{}", index / sources.len())).join(&source.path);
-            folders.extend(path.ancestors().skip(1).map(Path::to_owned));
-
-            let is_marked = index % marked_stride == 0 && marked.len() < amount.replaced_count;
-            if is_marked {
-                let text = format!("// {OLD_NAME}\n{}", source.text);
-                write(&home.files().join(&path), &text)?;
-                marked.push(path);
-            } else {
-                write(&home.files().join(&path), &source.text)?;
-            }
+        for folder in [kept_trees, &home.path().join(PEERS)] {
+            fs::create_dir_all(folder).map_err(|error| BenchError::Read(folder.into(), error))?;
         }
-        for file in [TypedFile::USUAL, TypedFile::LONG] {
-            home.file(file.name, file.text().as_bytes());
+
+        let kept = kept_trees.join(format!("{file_count}-{}", amount.replaced_count));
+        if fs::rename(&kept, home.files()).is_ok() {
+            return_to_start(&home);
+        } else {
+            write_files(&home, file_count, amount.replaced_count)?;
+            commit_all(&home);
         }
 
         // git and the history read a file again and again if it was new when they last looked.
         #[expect(clippy::disallowed_methods, reason = "the files have to age")]
         std::thread::sleep(amount.quiet);
-        commit_all(&home);
+        home.git(&["status"]);
 
-        let peers = home.path().join(PEERS);
-        fs::create_dir(&peers).map_err(|error| BenchError::Read(peers, error))?;
-
+        let marked = home.git_output(&["grep", "--files-with-matches", OLD_NAME]);
+        let folders = home.git_output(&["ls-tree", "-r", "-d", START]);
         Ok(Self {
             home,
-            marked,
-            folder_count: folders.len(),
+            marked: marked.lines().map(PathBuf::from).collect(),
+            file_count,
+            folder_count: folders.lines().count(),
+            kept,
         })
+    }
+
+    pub(super) fn size(&self) -> String {
+        format!("{} files in {} folders", self.file_count, self.folder_count)
     }
 
     /// Returns a path for a peer's own files, where apex does not see them change.
@@ -125,8 +134,37 @@ impl Project {
     }
 }
 
+impl Drop for Project {
+    fn drop(&mut self) {
+        // This fails across file systems. The tree is then deleted with the home.
+        fs::rename(self.home.files(), &self.kept).ok();
+    }
+}
+
+fn write_files(home: &Home, file_count: usize, marked_count: usize) -> Result<(), BenchError> {
+    let sources = read_sources(file_count)?;
+    let marked_stride = (file_count / marked_count).max(1);
+
+    for (index, source) in sources.iter().cycle().take(file_count).enumerate() {
+        let copy = home.files().join(format!("copy{}", index / sources.len()));
+        let path = copy.join(&source.path);
+
+        let is_marked = index % marked_stride == 0 && index / marked_stride < marked_count;
+        if is_marked {
+            write(&path, &format!("// {OLD_NAME}\n{}", source.text))?;
+        } else {
+            write(&path, &source.text)?;
+        }
+    }
+
+    for file in [TypedFile::USUAL, TypedFile::LONG] {
+        home.file(file.name, file.text().as_bytes());
+    }
+    Ok(())
+}
+
 fn commit_all(home: &Home) {
-    home.git(&["init"]);
+    home.git(&["init", "--initial-branch", BRANCH]);
     for (key, value) in [
         ("user.name", "Ada"),
         ("user.email", "ada@example.org"),
@@ -139,6 +177,19 @@ fn commit_all(home: &Home) {
 
     home.git(&["add", "."]);
     home.git(&["commit", "--quiet", "-m", "Add the files"]);
+    home.git(&["tag", START]);
+}
+
+/// Takes back what an earlier run has done, even one that failed halfway.
+fn return_to_start(home: &Home) {
+    fs::remove_file(home.files().join(".git/index.lock")).ok();
+    home.git(&["checkout", "--force", "-B", BRANCH, START]);
+    home.git(&["clean", "--force", "-d", "-x"]);
+
+    let branches = home.git_output(&["branch", "--format=%(refname:short)"]);
+    for branch in branches.lines().filter(|branch| *branch != BRANCH) {
+        home.git(&["branch", "--delete", "--force", branch]);
+    }
 }
 
 /// A file of the checkout.

@@ -35,9 +35,9 @@ pub(super) fn measure(
     })?;
     report.add(&Comparison {
         step: &format!("finding a name in {count} files"),
-        apex_ms: finding_ms,
-        peer: "git grep",
-        peer_ms: Some(grep_ms),
+        apex: finding_ms,
+        peer_name: "git grep",
+        peer: Some(grep_ms),
         target: None,
     });
 
@@ -53,9 +53,9 @@ pub(super) fn measure(
     check_same_files(project)?;
     report.add(&Comparison {
         step: "replacing it and saving",
-        apex_ms: replacing_ms,
-        peer: "sed",
-        peer_ms: Some(sed_ms),
+        apex: replacing_ms,
+        peer_name: "sed",
+        peer: Some(sed_ms),
         target: Some(3.0),
     });
     Ok(())

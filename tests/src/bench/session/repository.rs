@@ -52,12 +52,12 @@ pub(super) fn measure(
     }
     git.check_same_files()?;
 
-    let mut add = |step, apex_ms: f64, peer, peer_ms: f64, target| {
+    let mut add = |step, apex_ms: f64, peer_name, peer_ms: f64, target| {
         report.add(&Comparison {
             step,
-            apex_ms: apex_ms / rounds as f64,
-            peer,
-            peer_ms: Some(peer_ms / rounds as f64),
+            apex: apex_ms / rounds as f64,
+            peer_name,
+            peer: Some(peer_ms / rounds as f64),
             target: Some(target),
         });
     };

@@ -7,7 +7,7 @@ use portable_pty::CommandBuilder;
 use super::amount::Amount;
 use super::project::{self, MARKER, Project, TypedFile};
 use super::report::{Comparison, Report};
-use super::watched::Watched;
+use super::watched::{Watched, side_by_side};
 use super::workspace::{NO_CHANGES, SAVE, SIZE, Workspace};
 use crate::bench::BenchError;
 use crate::bench::keys::is_installed;
@@ -49,13 +49,16 @@ pub(super) fn measure(
     let amount = workspace.amount;
     let mut neovim = open_neovim(workspace.project, amount)?;
     let mut compare = |step, pace, target| {
-        let apex_ms = ms_per_key(&mut workspace.apex, pace, amount)?;
         let in_neovim = |neovim| ms_per_key(neovim, pace, amount);
+        let (apex_ms, neovim_ms) = side_by_side(
+            || ms_per_key(&mut workspace.apex, pace, amount),
+            || neovim.as_mut().map(in_neovim).transpose(),
+        )?;
         report.add(&Comparison {
             step,
-            apex_ms,
-            peer: "Neovim",
-            peer_ms: neovim.as_mut().map(in_neovim).transpose()?,
+            apex: apex_ms,
+            peer_name: "Neovim",
+            peer: neovim_ms,
             target,
         });
         Ok::<_, BenchError>(apex_ms)
@@ -67,9 +70,9 @@ pub(super) fn measure(
     workspace.go_to(TypedFile::LONG)?;
     report.add(&Comparison {
         step: "the same in 10x the lines",
-        apex_ms: ms_per_key(&mut workspace.apex, Pace::Steady, amount)?,
-        peer: "the row above",
-        peer_ms: Some(usual_ms),
+        apex: ms_per_key(&mut workspace.apex, Pace::Steady, amount)?,
+        peer_name: "the row above",
+        peer: Some(usual_ms),
         target: Some(1.5),
     });
     workspace.apex.press(SAVE, "Changed 2")?;

@@ -1,5 +1,7 @@
 //! A program in a terminal, whose work is counted until all its processes are idle.
 
+use std::panic::resume_unwind;
+use std::thread;
 use std::time::Duration;
 
 use super::cpu;
@@ -13,7 +15,7 @@ const IDLE_MS_MAX: f64 = 2.0;
 /// How often the processes are looked at during the quiet time.
 const LOOK_COUNT: u32 = 20;
 /// Covers the history's first snapshot of the larger tree.
-const BUSY_MAX: Duration = Duration::from_secs(600);
+const BUSY_MAX: Duration = Duration::from_secs(180);
 
 /// apex, Neovim or tmux.
 pub(super) struct Watched {
@@ -91,4 +93,18 @@ impl Watched {
     fn total_ms(&self) -> f64 {
         cpu::total_ms(&cpu::family(&self.ancestors))
     }
+}
+
+/// Measures apex and a peer at the same time. That suits steps that mostly wait for the next key
+/// or line: they leave a processor for each other, and both meet the same load from elsewhere.
+pub(super) fn side_by_side<Own, Peer: Send>(
+    apex: impl FnOnce() -> Result<Own, BenchError>,
+    peer: impl FnOnce() -> Result<Peer, BenchError> + Send,
+) -> Result<(Own, Peer), BenchError> {
+    thread::scope(|scope| {
+        let peer = scope.spawn(peer);
+        let own = apex();
+        let peer = peer.join().unwrap_or_else(|panic| resume_unwind(panic));
+        Ok((own?, peer?))
+    })
 }

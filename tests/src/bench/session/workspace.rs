@@ -69,7 +69,7 @@ impl<'a> Workspace<'a> {
         self.apex.wait_for("use std::io")?;
         self.apex.wait_idle()?;
 
-        self.apex.press(&command("Tree"), "copy0")?;
+        self.apex.press(&command("Tree"), TypedFile::LONG.name)?;
         self.apex.press(&command("Status"), NO_CHANGES)?;
         self.focus_terminal()?;
         // The first command makes the history take its first snapshot.
@@ -88,7 +88,9 @@ impl<'a> Workspace<'a> {
     }
 
     fn open_file(&mut self, command_line: &str, file: TypedFile) -> Result<(), BenchError> {
-        let keys = format!("{command_line}New {}\r", file.place());
+        // A relative path would start at the folder of the current file.
+        let place = self.project.home.files().join(file.place());
+        let keys = format!("{command_line}New {}\r", place.display());
         self.apex.press(&keys, &format!(" {}:5", file.line()))?;
         self.apex.wait_for(MARKER)?;
         self.apex.wait_idle()

@@ -1,10 +1,11 @@
-//! Counts the instructions of the daemon and a UI with valgrind, which needs no hardware counters.
+//! How the work of the daemon and a UI grows with the session. It is counted in instructions, by
+//! valgrind, which needs no hardware counters.
 //!
 //! Valgrind presents another processor, so tools are compiled again under it. That is quick enough
 //! only for a small one, so `tidy` stands for all.
 
 use std::ffi::OsString;
-use std::fs::File;
+use std::fs::{self, File};
 use std::path::Path;
 use std::time::Duration;
 
@@ -15,7 +16,6 @@ use crate::bench::keys::{LETTERS, SIGN, built, is_installed, long_file};
 use crate::bench::large::QUIET;
 use crate::bench::processes::{run, wait_idle};
 use crate::bench::terminal::Terminal;
-use crate::bench::untidy::{instruction_count, valgrind_library};
 use crate::harness::Home;
 use crate::harness::home::Daemon;
 
@@ -30,14 +30,28 @@ const PAUSE: Duration = Duration::from_millis(30);
 const PRELOAD: &str = "vdso.so";
 const F8: &str = "\x1b[19~";
 
-/// Returns each kind of work, with the thousands of instructions in the daemon and in the UI.
-pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], BenchError> {
+/// Each kind of work, with a figure for the daemon and one for the UI.
+type Figures = [(&'static str, [f64; 2]); 3];
+
+/// Returns the factors by which the instructions grow at ten times the size.
+pub(super) fn measure() -> Result<Figures, BenchError> {
+    let small = count_instructions(1)?;
+    let mut growth = count_instructions(10)?;
+
+    for ((_, [daemon, ui]), (_, [small_daemon, small_ui])) in growth.iter_mut().zip(small) {
+        *daemon /= small_daemon;
+        *ui /= small_ui;
+    }
+    Ok(growth)
+}
+
+fn count_instructions(scale: usize) -> Result<Figures, BenchError> {
     if !is_installed("valgrind") {
         let message = "valgrind is not installed; `cargo xtask costs` installs it";
         return Err(BenchError::Terminal(message.into()));
     }
     let home = Home::new();
-    valgrind_library(&home)?;
+    compile_library(&home)?;
     compile_tool(&home)?;
     let mut open = vec!["open".to_owned()];
     for number in 0..FILE_COUNT * scale {
@@ -67,6 +81,13 @@ pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], Ben
         counted.press(&format!("{F8}New new{number}.txt\r"), &text)
     })?;
     Ok([("a start", start), ("a key", key), ("an open", open)])
+}
+
+/// Makes [`PRELOAD`].
+fn compile_library(home: &Home) -> Result<(), BenchError> {
+    let source = home.file("vdso.c", include_bytes!("vdso.c"));
+    let mut compiler = home.program(Path::new("cc"), &["-shared", "-fPIC", "-o"]);
+    run(compiler.arg(home.path().join(PRELOAD)).arg(source)).map(drop)
 }
 
 /// Grants the tool, and puts its code for valgrind's processor in the cache.
@@ -147,8 +168,7 @@ impl<'a> Counted<'a> {
         let pids = [self.daemon.pid(), self.ui.pid()?];
         wait_idle(&pids, quiet)?;
         self.dump_count += 1;
-        let totals = [self.dump(pids[0])?, self.dump(pids[1])?];
-        Ok(totals.map(|total| total / 1000.0))
+        Ok([self.dump(pids[0])?, self.dump(pids[1])?])
     }
 
     fn dump(&self, pid: u32) -> Result<f64, BenchError> {
@@ -158,4 +178,12 @@ impl<'a> Counted<'a> {
         run(&mut self.home.program(Path::new("vgdb"), &arguments))?;
         instruction_count(&directory.join(format!("counts.{pid}.{}", self.dump_count)))
     }
+}
+
+/// Returns the total in one of callgrind's files.
+fn instruction_count(path: &Path) -> Result<f64, BenchError> {
+    let text = fs::read_to_string(path).map_err(|error| BenchError::Read(path.into(), error))?;
+    let total = text.lines().find_map(|line| line.strip_prefix("totals: "));
+    let total = total.and_then(|total| total.trim().parse().ok());
+    total.ok_or_else(|| BenchError::Wrong("valgrind has counted nothing".into()))
 }
