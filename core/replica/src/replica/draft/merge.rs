@@ -150,12 +150,7 @@ fn merge_hunks(
     strokes.retain(|it| !it.splices.is_empty());
 
     let mut hunks = stroke::hunks(&strokes);
-    let left_out = sides
-        .ours
-        .iter()
-        .zip(is_kept)
-        .filter(|(_, is_kept)| !is_kept);
-    let left_out: Vec<Splice> = left_out.map(|(hunk, _)| hunk.clone()).collect();
+    let left_out = sides.left_out(&is_kept);
     let withdrawn = hunks.clone().carry(&left_out).expect("hunks are disjoint");
     let kept = stroke::composed(&strokes);
     hunks.stick(|at| {
@@ -218,6 +213,21 @@ impl Sides<'_> {
             .iter()
             .flat_map(|region| self.judge(region))
             .collect()
+    }
+
+    /// Returns our hunks that are not kept, except those that cancel out, as when two equal lines
+    /// are swapped. Taking those back would change no text, and only move the cursor.
+    fn left_out(&self, is_kept: &[bool]) -> Vec<Splice> {
+        let mut hunks = Vec::new();
+        for region in self.regions(&[]) {
+            let dropped = region.ours.clone().filter(|index| !is_kept[*index]);
+            let is_whole = dropped.clone().count() == region.ours.len();
+            let cancels_out = is_whole && self.our_text(&region) == self.base.slice(region.at);
+            if !cancels_out {
+                hunks.extend(dropped.map(|index| self.ours[index].clone()));
+            }
+        }
+        hunks
     }
 
     fn rule_late(&self, edited: &Text, now: &Text) -> Ruling {

@@ -112,6 +112,18 @@ fn an_edit_that_both_have_made_is_made_once() {
 }
 
 #[test]
+fn a_swap_of_equal_lines_is_not_withdrawn() {
+    let patch = parse("a\n[b\n|]b[|\nb]\nc\n\nd\n");
+    for now in ["a\nb\nb\nc\n\nd\n", "a\nb\nb\nc\n\nD\n"] {
+        for timing in [Timing::Live, Timing::Late] {
+            let merged = merge(&patch, &now.into(), None, "/f", BufferKind::File, timing);
+            assert!(merged.withdrawn.is_empty(), "{now:?} {timing:?}");
+            assert!(merged.conflicts.is_empty(), "{now:?} {timing:?}");
+        }
+    }
+}
+
+#[test]
 fn among_repeated_lines_an_edit_stays_with_the_line_that_it_was_made_in() {
     let edit = "match x {\na,\n[b|B],\nc,\n}\nend\n";
     let copy = "match x {\na,\nb,\nc,\n}\n[|a,\nb,\nc,\n}\n]end\n";
