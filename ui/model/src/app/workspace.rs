@@ -35,7 +35,7 @@ use apex_replica::ids::{
 use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::console;
 use apex_replica::model::decoration::LayerId;
-use apex_replica::model::records::{Record, Setting};
+use apex_replica::model::records::{Codec, Record, Setting};
 use apex_replica::model::state::State;
 use apex_replica::model::term::Term;
 use apex_replica::plan::Plan;
@@ -589,9 +589,14 @@ impl Workspace {
     }
 
     /// Writes a record in the top row's buffer, if it differs and this UI leads that buffer.
-    pub(super) fn store_in_top_row(&mut self, record: &Record<str>, value: Option<&str>) {
-        if (self.text(ViewId::Top)).is_some_and(|(_, top, _)| record.get(top) != value) {
-            self.store(ViewId::Top, record.replace(value));
+    pub(super) fn store_in_top_row<V: Codec + ?Sized>(
+        &mut self,
+        record: &Record<V>,
+        value: Option<V::Value<'_>>,
+    ) {
+        let top = self.buffer(ViewId::Top);
+        if let Some(change) = top.and_then(|top| record.update(top, value)) {
+            self.store(ViewId::Top, change);
         }
     }
 

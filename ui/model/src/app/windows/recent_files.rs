@@ -157,10 +157,7 @@ fn rename(ws: &mut Workspace, paths: &mut Vec<String>, old: &str, new: &str) {
 
 fn store(ws: &mut Workspace, paths: &[String]) {
     let paths = paths.iter().map(String::as_str).collect();
-    let top = ws.buffer(ViewId::Top);
-    if let Some(change) = top.and_then(|top| RECENT_PATHS.update(top, Some(paths))) {
-        ws.store(ViewId::Top, change);
-    }
+    ws.store_in_top_row(&RECENT_PATHS, Some(paths));
 }
 
 /// Returns the recent files in a directory, relative to it: the open ones in the order of their
