@@ -767,7 +767,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with the timeline", read("with the timeline")),
         ("with access", read("with access")),
         ("with kept settings", read("with kept settings")),
-        ("with offers", Features::ALL),
+        ("with offers", read("with offers")),
+        ("with awaited tools", Features::ALL),
     ];
     check_lines(
         file,

@@ -129,10 +129,13 @@ pub enum Feature {
     /// Internal: a UI shows the next steps that a tool's command offers.
     #[doc(hidden)]
     Offers,
+    /// Internal: the daemon first compiles the tool for which a UI waits.
+    #[doc(hidden)]
+    AwaitTool,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 42] = [
+const NAMES: [(Feature, &str); 43] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -175,6 +178,7 @@ const NAMES: [(Feature, &str); 42] = [
     (Feature::UnclearChanges, "unclear-changes"),
     (Feature::KeepSetting, "keep-setting"),
     (Feature::Offers, "offers"),
+    (Feature::AwaitTool, "await-tool"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

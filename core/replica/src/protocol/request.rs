@@ -396,6 +396,9 @@ pub enum ToolRequest {
     /// its buffer's version.
     #[doc(hidden)]
     DiagnosticsOf(BTreeMap<BufferId, String>),
+    /// Internal: has this tool compiled before the others. There is no reply.
+    #[doc(hidden)]
+    Await(String),
 }
 
 impl ToolRequest {

@@ -57,7 +57,7 @@ pub(super) struct Context {
     pub(super) compared: BTreeSet<BufferId>,
     /// The tools that are being compiled for their first use.
     pub(super) compiling: Vec<String>,
-    /// Tells the tool host for which of them a command is waiting.
+    /// Tells the tool host for which of them a script or a user is waiting.
     pub(super) awaited_tools: watch::Sender<BTreeSet<String>>,
     proposals: BTreeMap<ProposalId, Then>,
 }
@@ -141,6 +141,14 @@ impl Context {
     /// Returns the connection of the leading UI.
     pub(super) fn leading_connection(&self) -> Option<ConnectionId> {
         self.authority.connection_of(self.authority.leading_ui()?)
+    }
+
+    /// Has a tool compiled next, if it is waiting for that.
+    pub(super) fn await_tool(&self, name: &str) {
+        if self.compiling.iter().any(|tool| tool == name) {
+            self.awaited_tools
+                .send_if_modified(|tools| tools.insert(name.into()));
+        }
     }
 
     /// Publishes the entries that the daemon has appended.

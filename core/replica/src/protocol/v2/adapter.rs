@@ -180,6 +180,7 @@ E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
         E::CommandFinished(id, report) => Request::Command(CommandRequest::Finished(id, report)),
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
+        E::AwaitTool(name) => Request::Tool(ToolRequest::Await(name)),
         E::Feed(request) => Request::Feed(request),
         E::Comparison(request) => Request::File(FileRequest::Comparison(request)),
         E::SetAccess(tool, access, action) => {

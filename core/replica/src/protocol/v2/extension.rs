@@ -192,6 +192,9 @@ pub enum Request {
         value: String,
         root: Option<String>,
     },
+    /// Internal: says that the user waits for this tool, so it is compiled next. There is no reply.
+    #[doc(hidden)]
+    AwaitTool(String),
 }
 
 answer_types! {
@@ -240,6 +243,7 @@ answer_types! {
     timeline: Timeline(directory: String, request: timeline::TimelineRequest) -> Nested;
     set_access: SetAccess(tool: String, access: Access, action: trust::Action) -> Lines;
     keep_setting: KeepSetting { key: String, value: String, root: Option<String> } -> ();
+    await_tool: AwaitTool(name: String) -> NoReply;
 }
 
 impl Request {
@@ -297,6 +301,7 @@ impl Request {
             Self::Catalogue(_) => Feature::Catalogue,
             Self::KeepTheme(_) => Feature::KeepTheme,
             Self::KeepSetting { .. } => Feature::KeepSetting,
+            Self::AwaitTool(_) => Feature::AwaitTool,
             Self::SetAccess(..) => Feature::Access,
             Self::Timeline(..) => Feature::Timeline,
             _ => Feature::Extensions,

@@ -151,6 +151,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::SettingsFile
         | R::KeepTheme(_)
         | R::KeepSetting { .. }
+        | R::AwaitTool(_)
         | R::Catalogue(_)
         | R::WatchTerminals
         | R::RestartShell(_)

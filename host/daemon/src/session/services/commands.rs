@@ -310,6 +310,7 @@ mod tests {
         };
         commands.request(&mut ctx, script, CommandRequest::Run(submission));
         commands.advance(&mut ctx);
+        ctx.await_tool("compiled");
         assert_eq!(*ctx.awaited_tools.borrow(), ["notes".to_owned()].into());
     }
 }

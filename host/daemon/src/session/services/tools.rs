@@ -177,6 +177,7 @@ impl Tools {
             ToolRequest::ReleaseLease(buffer) => {
                 self.leases.release(reply.attachment, Some(buffer));
             }
+            ToolRequest::Await(name) => ctx.await_tool(&name),
             ToolRequest::Reset => self.leases.release(reply.attachment, None),
             _ => ctx.answer(&reply, Err(extension::unsupported())),
         }

@@ -350,7 +350,7 @@ impl Dialogs {
             let origin = tools::badge(ws, &command.tool);
             let status = waiting::status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
-            let inquiry = (!is_offered).then(|| ws.session.query(Query::Tools));
+            let inquiry = (!is_offered).then(|| waiting::begin(ws, &command));
             let owner = Owner::Expected {
                 command,
                 unsent,

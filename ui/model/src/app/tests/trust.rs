@@ -349,6 +349,15 @@ fn without_a_formatter_format_asks_for_trust_and_then_gives_both_reasons() {
 }
 
 #[test]
+fn the_daemon_learns_for_which_tool_a_key_waits() {
+    let mut rig = Rig::new(&[]);
+    rig.act("key F12");
+    let awaited = extension::Request::AwaitTool("lsp".into());
+    let sent = &rig.world.uis[0].requests;
+    assert!(sent.iter().any(|(_, request)| *request == awaited));
+}
+
+#[test]
 fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
     for (state, expected) in [
         ("compiling", "lsp is being compiled"),

@@ -93,8 +93,7 @@ impl Command {
         if awaited == Awaited::Compiler
             && let Some(tool) = &self.tool
         {
-            ctx.awaited_tools
-                .send_if_modified(|tools| tools.insert(tool.clone()));
+            ctx.await_tool(tool);
         }
 
         if std::mem::replace(&mut self.awaited, awaited) != awaited || awaited == Awaited::Compiler

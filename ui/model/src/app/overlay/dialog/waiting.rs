@@ -1,12 +1,23 @@
 //! Explains why a tool has not answered a command, and decides when to stop waiting for its start.
 
 use apex_commands::exec::{self, Invocation, absence};
+use apex_replica::ids::RequestId;
 use apex_replica::model::tool::Standing;
-use apex_replica::protocol::v2::ToolInfo;
+use apex_replica::protocol::features::Feature;
+use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::wording::Availability;
+use apex_replica::protocol::v2::{Query, ToolInfo};
 
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
+
+/// Has the daemon hurry with a command's tool, and asks what has become of it, for [`explain`].
+pub(super) fn begin(ws: &mut Workspace, command: &ToolCommand) -> RequestId {
+    if ws.session.client.daemon_features().has(Feature::AwaitTool) {
+        ws.session.tell(Request::AwaitTool(command.tool.clone()));
+    }
+    ws.session.query(Query::Tools)
+}
 
 /// Says why keys have no effect yet.
 pub(super) fn status(ws: &Workspace, command: &ToolCommand) -> String {

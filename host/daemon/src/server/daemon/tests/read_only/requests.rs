@@ -149,6 +149,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },
         R::SetAccess("tree".into(), Access::parse("read /").unwrap(), action),
         R::KeepSetting { key: "wrap".into(), value: "off".into(), root: None },
+        R::AwaitTool("tree".into()),
         R::Share,
         R::Active(Some(buffer)),
         R::Restrict(label("other")),
