@@ -1,7 +1,7 @@
 //! The state of files in git.
 //!
 //! It comes from the service `git.status`, which follows changes by path. While that is missing or
-//! fails, the tree runs git itself after each change that it sees.
+//! fails, the tree runs git itself after each change to a file that is not ignored.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -111,7 +111,29 @@ pub struct Status {
     digest: String,
     /// The paths that are new in the tree. The service does not notice new ignored files itself.
     appeared: Vec<String>,
-    is_service_refused: bool,
+    service: Service,
+    /// Whether the last attempt has found a trusted repository.
+    can_run_git: bool,
+    watch: ProjectWatch,
+}
+
+/// Whether to call the service. A call makes it list the whole project, even if git then fails.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Service {
+    #[default]
+    Wanted,
+    /// Not until the repository or the user's trust changes.
+    Failed,
+    Unsupported,
+}
+
+/// Needed without the service, because a directory's watch also reports writes to ignored files.
+#[derive(Default)]
+enum ProjectWatch {
+    #[default]
+    None,
+    Request(u64),
+    Failed,
 }
 
 /// The source of the next marks.
@@ -134,6 +156,21 @@ impl Status {
         self.is_current = false;
     }
 
+    /// Notes a change in an expanded directory, which may be to an ignored file.
+    pub fn note_write(&mut self, root: &str) {
+        if matches!(self.source, Source::Service(_)) {
+            return;
+        }
+
+        // The first batch of a new watch causes a run of git.
+        if self.can_run_git && matches!(self.watch, ProjectWatch::None) {
+            self.watch = files::watch(root).map_or(ProjectWatch::Failed, ProjectWatch::Request);
+        }
+        if !matches!(self.watch, ProjectWatch::Request(_)) {
+            self.invalidate();
+        }
+    }
+
     pub fn note_appeared(&mut self, paths: Vec<String>) {
         self.appeared.extend(paths);
     }
@@ -141,7 +178,7 @@ impl Status {
     /// Returns whether [`Self::update`] has something to do.
     pub fn is_due(&self) -> bool {
         match self.source {
-            Source::Open => !self.is_current,
+            Source::Open => !self.is_current || !self.appeared.is_empty(),
             Source::Service(_) => !self.appeared.is_empty(),
             Source::Fallback => true,
             Source::Git(..) | Source::Pause => false,
@@ -151,7 +188,7 @@ impl Status {
     /// Calls the service or starts git. Without git or trust, there are no marks.
     pub fn update(&mut self, root: &str, panel: BufferId) {
         self.is_current = true;
-        let may_call = !self.is_service_refused && !matches!(self.source, Source::Fallback);
+        let may_call = self.service == Service::Wanted && !matches!(self.source, Source::Fallback);
         let is_repository = matches!(files::kind(&format!("{root}/.git")), Ok(1..));
         if is_repository
             && may_call
@@ -169,6 +206,7 @@ impl Status {
         let argv: Vec<&str> = COMMAND.split_whitespace().collect();
         let mut task = Task::default();
         let is_running = is_repository && task.start(Program::new(&argv, root).read()).is_none();
+        self.can_run_git = is_running;
         self.source = if is_running {
             Source::Git(task, Instant::now())
         } else {
@@ -180,6 +218,17 @@ impl Status {
     pub fn handle(&mut self, root: &str, event: &Event) -> Result<bool> {
         if let Event::Trust | Event::Repository(_) = event {
             self.invalidate();
+            if self.service == Service::Failed {
+                self.service = Service::Wanted;
+            }
+        }
+        if let Event::Request(id, event) = event
+            && matches!(self.watch, ProjectWatch::Request(own) if own == *id)
+        {
+            self.invalidate();
+            if let RequestEvent::Finished(_) = event {
+                self.watch = ProjectWatch::Failed;
+            }
         }
 
         match (&mut self.source, event) {
@@ -225,16 +274,28 @@ impl Status {
             Ok(response) => {
                 let (digest, records) = response.output.split_once('\0').unwrap_or_default();
                 self.digest = digest.into();
+                self.watch = ProjectWatch::None;
                 self.marks = Marks::parse(root, records.as_bytes());
             }
             // Nothing has changed until the deadline.
             Err(error) if error.kind() == ErrorKind::Limit => {}
             Err(error) => {
-                self.is_service_refused = error.kind() == ErrorKind::Unsupported;
+                self.service = match error.kind() {
+                    ErrorKind::Unsupported => Service::Unsupported,
+                    _ => Service::Failed,
+                };
                 self.source = Source::Fallback;
             }
         }
         result.is_ok()
+    }
+}
+
+impl Drop for ProjectWatch {
+    fn drop(&mut self) {
+        if let Self::Request(id) = *self {
+            files::cancel(id);
+        }
     }
 }
 

@@ -163,7 +163,7 @@ impl View {
         }
     }
 
-    /// Reads the expanded directories again.
+    /// Reads the expanded directories again, and git's status unless the service follows that.
     pub fn refresh(&mut self) {
         self.outline
             .expanded()
@@ -179,9 +179,10 @@ impl View {
             Event::Request(id, RequestEvent::Changed(changes)) if Some(id) == watch => {
                 if changes.is_empty() {
                     self.refresh();
+                } else {
+                    changes.iter().for_each(|change| self.reread(&change.path));
+                    self.status.note_write(self.outline.root());
                 }
-                changes.iter().for_each(|change| self.reread(&change.path));
-                self.status.invalidate();
             }
             // The watch has failed. The tree is still read again whenever it takes the keyboard.
             Event::Request(id, RequestEvent::Finished(result)) if Some(id) == watch => {

@@ -12,6 +12,7 @@ mod review;
 mod rows;
 mod signing;
 mod staging;
+mod tracking;
 mod twin;
 mod undo;
 mod workflow;

@@ -5,7 +5,7 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::PathBuf;
 
 use apex_tests::harness::home::{Patience, text};
-use apex_tests::harness::{Editor, Home, Peer, of_run, skip};
+use apex_tests::harness::{Editor, Home, Peer, Pty, of_run, skip};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
@@ -19,6 +19,7 @@ const LOG: &str = "runs";
 /// The end of the command line with which the tool `git` reads everything for the tree.
 const SHARED_STATUS: &str = "--untracked-files=all --ignored=matching --";
 const REPORTS_IN_VAIN: &str = "the portable layer takes a new file for a change to the repository";
+const COMMAND_LINE: &str = "\x1b[19~";
 const NAMES: [&str; 8] = ["a", "b", "a/a", "a/b", "a/b/a", "b/x.log", "sub/a", "é"];
 
 /// Has the tree, the panel and `a.txt` open.
@@ -223,6 +224,11 @@ fn the_tree_reads_the_status_itself_while_the_tool_has_none_for_it() {
     home.git(&["config", "status.showUntrackedFiles", "no"]);
     home.file("new.txt", b"");
     project.wait_panel("+tree", |rows| rows.contains("new.txt U"));
+
+    home.file("b.txt", b"changed\n");
+    project.wait_panel("+tree", |rows| rows.contains("b.txt M"));
+    home.file("sub/a", b"changed in a collapsed directory\n");
+    project.wait_panel("+tree", |rows| rows.contains("sub •"));
 }
 
 #[test]
@@ -231,15 +237,22 @@ fn the_panel_says_that_it_polls_if_the_files_cannot_be_watched() {
     let path = home.file("a.txt", b"alpha\n");
     home.commit_files();
     home.ok(&["trust"]);
-    for number in 0..20_000 {
-        fs::create_dir(home.files().join(number.to_string())).unwrap();
-    }
 
-    let mut editor = Editor::open(home, "git", &path);
-    editor.command("Status");
-    editor.ui.wait_for("Polling for changes");
+    home.install("git");
+    let manifest = home.plugins().join("git.toml");
+    let whole = fs::read_to_string(&manifest).unwrap();
+    let tables = whole.split("[[want]]");
+    let without_watch = Vec::from_iter(tables.filter(|table| !table.contains("\"dir.")));
+    fs::write(&manifest, without_watch.join("[[want]]")).unwrap();
+    home.ok(&["tool", "grant", "git"]);
 
-    editor.command(&format!("New {}", text(&path)));
-    editor.ui.keys(&format!("1{PUT}"));
-    editor.ui.wait_for("Changed 1");
+    let mut ui = Pty::apex(&home, &[text(&path)]);
+    home.wait_tool("git", |tool| tool["state"] == "running");
+    ui.wait_for("alpha");
+    ui.catch_up(&home);
+    ui.keys(&format!("{COMMAND_LINE}Status\r"));
+    ui.wait_for("Polling for changes");
+
+    ui.keys(&format!("{COMMAND_LINE}New a.txt\r1{PUT}"));
+    ui.wait_for("Changed 1");
 }
