@@ -249,6 +249,7 @@ impl Request<'_> {
     }
 
     async fn update_marks(&self) -> Result {
+        self.marks.borrow_mut().expect_baseline(self.buffer.id);
         let baseline = index::fetch_for_marks(self.buffer.id, None).await;
         self.marks.borrow_mut().adopt(self.buffer.id, baseline);
         Ok(())

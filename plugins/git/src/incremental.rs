@@ -24,7 +24,7 @@ const RULE_FILES: [&str; 3] = [".gitattributes", ".gitignore", ".gitmodules"];
 pub struct Scope(BTreeSet<String>);
 
 impl Scope {
-    /// `is_plain_directory` tells whether a path is now a directory without a repository of its own.
+    /// `is_plain_directory` tells whether a path is now a directory, and not a repository.
     pub fn of(
         changed: &BTreeSet<String>,
         known: &Status,

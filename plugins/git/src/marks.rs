@@ -113,8 +113,22 @@ impl Marks {
         painted.hunks(buffer.version, baseline).map(Vec::from)
     }
 
+    /// Lets the fetch that a command is about to make stand for the one that is due.
+    pub fn expect_baseline(&mut self, buffer: BufferId) {
+        let has_blame = self.has_blame(buffer);
+        if let Some(shown) = self.shown.get_mut(&buffer)
+            && shown.fetched.is_some()
+            && !has_blame
+            && repository::watch(buffer).is_ok()
+        {
+            shown.fetch = Schedule::OnChange;
+            shown.fetching = Task::default();
+        }
+    }
+
     /// Shows a baseline that a command has fetched, so that the user's next key finds it.
     pub fn adopt(&mut self, buffer: BufferId, baseline: Result<Baseline>) {
+        self.take_hidden(buffer);
         if let Some(shown) = self.shown.get_mut(&buffer) {
             shown.receive(baseline);
             // The running fetch may have read an older index.
@@ -298,6 +312,8 @@ impl Marks {
 
     /// Paints a buffer again, and fetches its baseline unless that is known to be the same.
     fn review(&mut self, id: BufferId) {
+        // Blame is about the file on disk.
+        let has_blame = self.has_blame(id);
         let Some(shown) = self.shown.get_mut(&id) else {
             return;
         };
@@ -307,11 +323,14 @@ impl Marks {
             let is_same_file = File::of(&buffer).is_ok_and(|file| shown.fetched == Some(file));
             is_same_file && shown.is_displaced == is_displaced(&buffer)
         });
-        // Blame is about the file on disk.
-        let extras = self.extras.get(&id);
-        if !is_same || extras.is_some_and(|extras| extras.blame.is_some()) {
+        if !is_same || has_blame {
             shown.fetch = Schedule::Now;
         }
+    }
+
+    fn has_blame(&self, buffer: BufferId) -> bool {
+        let extras = self.extras.get(&buffer);
+        extras.is_some_and(|extras| extras.blame.is_some())
     }
 
     fn repaint(&mut self, buffer: BufferId) {
