@@ -112,8 +112,18 @@ impl Program {
     /// Returns whether a right to these command lines in these directories, a glob, covers it.
     #[must_use]
     pub fn is_covered(&self, scope: &str, directories: &str) -> bool {
-        covers_directory(directories, &self.directory)
+        self.resembles(scope)
+            && covers_directory(directories, &self.directory)
             && Pattern::parse(scope).is_some_and(|pattern| pattern.covers(self))
+    }
+
+    /// Rules out most scopes at their second word. A tool can have a hundred, and each start of a
+    /// program goes through them several times.
+    fn resembles(&self, scope: &str) -> bool {
+        let words = command_line(scope).split_whitespace();
+        let patterns = words.skip_while(|word| word.contains('='));
+        let mut pairs = patterns.zip(&self.words);
+        pairs.all(|(pattern, word)| pattern == REST || wildcard::matches(pattern, word))
     }
 
     /// Returns the file that is run: the program itself when it names a path, else the first of
