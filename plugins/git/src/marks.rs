@@ -1,8 +1,9 @@
 //! Keeps the decorations of visible files up to date.
 //!
-//! A file's staged version is fetched when the file is first shown, and when apex reports a
-//! change to its repository. A clean filter is a program, so it does not run at every pause in
-//! typing, but after a delay. Otherwise a pause paints only the stretch around the edits.
+//! A file's staged version is fetched when the file is first shown or the user saves it, and when
+//! apex reports a change to its repository. A clean filter is a program, so it does not run at
+//! every pause in typing, but after a delay. Otherwise a pause paints only the stretch around the
+//! edits.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -11,8 +12,8 @@ use apex_sdk::drawing::Options;
 use apex_sdk::identity::is_role_taken;
 use apex_sdk::types::Edited;
 use apex_sdk::{
-    BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, decorations, log, repository,
-    session, timers, viewports,
+    BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, SaveCause, decorations, log,
+    repository, session, timers, viewports,
 };
 
 use crate::blame::Annotations;
@@ -200,7 +201,15 @@ impl Marks {
                 }
             }
             Event::Named(named) => self.refresh(named.buffer),
-            Event::Saved(saved) => self.refresh(saved.buffer),
+            Event::Saved(saved) => {
+                // On a network file system, no watch reports a change from another machine.
+                if saved.cause() == SaveCause::User
+                    && let Some(shown) = self.shown.get_mut(&saved.buffer)
+                {
+                    shown.fetched = None;
+                }
+                self.refresh(saved.buffer);
+            }
             Event::Edited(edit) => self.edit(edit)?,
             Event::Timer(PAINT_TIMER) => self.paused.append(&mut self.edited),
             Event::Timer(delay_ms) if self.delays.remove(delay_ms) => {

@@ -93,6 +93,12 @@ impl Project {
         }
     }
 
+    fn take_whole_statuses(&mut self) -> Vec<String> {
+        let mut runs = self.take_runs();
+        runs.retain(|run| run.contains(" status ") && !run.contains(":(literal)"));
+        runs
+    }
+
     #[track_caller]
     fn wait_panel(&self, name: &str, is_expected: impl Fn(&str) -> bool) {
         let mut peer = Peer::follow(&self.editor.home);
@@ -179,17 +185,14 @@ fn git_runs_only_for_what_has_changed() {
     project.editor.ui.keys(PUT);
     project.wait_panel("+tree", |rows| rows.contains("a.txt M"));
     project.wait_panel("+Status", |rows| rows.contains("M a.txt"));
-    let runs = project.take_runs();
-    let is_for_paths = |run: &String| run.contains(" status ") && run.contains(":(literal)");
-    assert!(runs.iter().all(is_for_paths), "{runs:#?}");
+    assert_eq!(project.take_whole_statuses(), [""; 0]);
 
     for (command, row) in [("Stage", "Staged"), ("Commit More", "No changes")] {
         project.editor.command(command);
         project.wait_panel("+Status", |rows| rows.contains(row));
 
         // How many there are depends on when git writes each of its files.
-        let mut whole = project.take_runs();
-        whole.retain(|run| run.contains(" status ") && !run.contains(":(literal)"));
+        let whole = project.take_whole_statuses();
         let is_shared = |run: &String| run.ends_with(SHARED_STATUS);
         assert!(whole.iter().all(is_shared), "{command}: {whole:#?}");
     }
