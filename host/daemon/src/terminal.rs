@@ -17,6 +17,7 @@ mod holders;
 mod jobs;
 mod keys;
 mod ledger;
+mod pace;
 mod palette;
 mod parent;
 mod polling;
@@ -52,6 +53,7 @@ pub(crate) use self::holders::{Held, Holders};
 pub(crate) use self::jobs::terminate;
 use self::keys::KeyKind;
 pub use self::keys::Keys;
+use self::pace::{FLOOD_INTERVAL, FRAME_INTERVAL, Pace};
 pub(crate) use self::palette::Palette;
 pub(crate) use self::parent::LOST_STATUS;
 use self::parent::Parent;
@@ -66,13 +68,6 @@ use self::spawn::Handles;
 pub(crate) use self::spawn::Launch;
 use crate::mailbox::Mailbox;
 
-/// How long after a frame the next one may come, in milliseconds; a key's echo comes at once.
-const FRAME_MS: u64 = 5;
-/// The same while the program prints on and on.
-const FLOOD_FRAME_MS: u64 = 16;
-/// How long output that is no echo waits for more, in milliseconds. Many programs write a line and
-/// its end separately, and each would cost a frame in every UI.
-const GATHER_MS: u64 = 1;
 /// How long lines may wait that scrolled off while the program prints on and on, in milliseconds.
 const SCROLLED_MS: u64 = 2_000;
 /// How long a program pauses that does not print on and on, in milliseconds.
@@ -159,16 +154,14 @@ pub struct Terminal {
     is_flooding: bool,
     /// The mode bits that come from the system instead of the emulator.
     system_modes: u64,
-    /// Whether the output since the last inspection was more than the echo of keys.
-    needs_inspection: bool,
+    /// Whether the output since the last frame was more than the echo of keys.
+    has_printed: bool,
     /// Bytes that came without a pause.
     burst_len: usize,
     /// When something was read last.
     read_at: Instant,
-    /// When the first output came that no frame has shown yet.
-    unshown_since: Option<Instant>,
-    /// When the last frame was told, and the last one with what scrolled off.
-    told_at: Instant,
+    pace: Pace,
+    /// When the last frame was told that had what scrolled off.
     scrolled_at: Instant,
 }
 
@@ -197,6 +190,13 @@ pub fn start(
 /// Returns whether this task may keep its thread for a while: others go on beside it.
 fn has_threads() -> bool {
     Handle::current().runtime_flavor() == RuntimeFlavor::MultiThread
+}
+
+/// A frame that the session may not have taken yet.
+struct Permit {
+    told: oneshot::Receiver<()>,
+    /// Whether the program is to be inspected as soon as it has.
+    needs_inspection: bool,
 }
 
 /// What woke a terminal's task.
@@ -266,11 +266,10 @@ impl Terminal {
             is_changed: false,
             is_flooding: false,
             system_modes: 0,
-            needs_inspection: false,
+            has_printed: false,
             burst_len: 0,
             read_at: long_ago,
-            unshown_since: None,
-            told_at: long_ago,
+            pace: Pace::new(long_ago),
             scrolled_at: long_ago,
         };
         if saved.is_none() {
@@ -342,7 +341,7 @@ impl Terminal {
 
     /// Attends to the program until it has ended, or nobody is told any more.
     pub async fn attend(mut self, mut controls: mpsc::UnboundedReceiver<Control>, report: Report) {
-        let mut permit: Option<oneshot::Receiver<()>> = None;
+        let mut permit: Option<Permit> = None;
         loop {
             match self.wake(&mut controls, &mut permit).await {
                 Wake::Control(Some(Control::Resize(size))) => {
@@ -354,8 +353,7 @@ impl Terminal {
                 Wake::Control(Some(Control::Kill)) => self.program.kill_job(),
                 Wake::Control(None) => return self.stop(&report).await,
                 Wake::Permitted => {
-                    permit = None;
-                    if self.needs_inspection {
+                    if permit.take().is_some_and(|permit| permit.needs_inspection) {
                         self.inspect();
                     }
                 }
@@ -387,34 +385,61 @@ impl Terminal {
                     return self.stop(&report).await;
                 }
             }
-            if self.is_changed && permit.is_none() && self.is_due() {
-                let (used, told) = oneshot::channel();
-                let frame = self.frame();
-                if !report(TerminalEvent::Frame(frame), used).await {
+            if !self.is_changed || permit.is_some() {
+                continue;
+            }
+
+            // Nobody types so fast that a frame for each echo would cost much.
+            let is_echo = self.program.keys.take_typed();
+            self.has_printed |= !is_echo;
+            if is_echo || Instant::now() >= self.pace.next_frame(self.is_flooding) {
+                permit = self.tell_frame(&report, is_echo).await;
+                if permit.is_none() {
                     return self.stop(&report).await;
                 }
-                permit = Some(told);
-                self.needs_inspection = self.needs_inspection && self.may_be_between_commands();
-                // The session tells it before anything else is looked at.
-                tokio::task::yield_now().await;
             }
         }
+    }
+
+    /// Returns `None` if nobody is told any more.
+    async fn tell_frame(&mut self, report: &Report, is_echo: bool) -> Option<Permit> {
+        let (used, told) = oneshot::channel();
+        if !report(TerminalEvent::Frame(self.frame()), used).await {
+            return None;
+        }
+
+        if is_echo {
+            self.pace.note_echo(Instant::now());
+        }
+        if is_echo || self.is_flooding {
+            // The session tells it before anything else is looked at.
+            tokio::task::yield_now().await;
+        }
+
+        let has_printed = std::mem::take(&mut self.has_printed);
+        Some(Permit {
+            told,
+            needs_inspection: has_printed && self.may_be_between_commands(),
+        })
     }
 
     async fn wake(
         &mut self,
         controls: &mut mpsc::UnboundedReceiver<Control>,
-        permit: &mut Option<oneshot::Receiver<()>>,
+        permit: &mut Option<Permit>,
     ) -> Wake {
         let is_waiting = self.is_changed && permit.is_none();
-        let due = is_waiting.then(|| self.next_frame());
+        let due = is_waiting.then(|| self.pace.next_frame(self.is_flooding));
         let due = [due, self.screen.update_end()].into_iter().flatten().min();
         // Being woken only to hear that would often wake a second thread as well.
-        let needs_permit = self.is_changed || self.needs_inspection;
+        let needs_permit = self.is_changed
+            || permit
+                .as_ref()
+                .is_some_and(|permit| permit.needs_inspection);
         let permitted = async {
             match permit {
                 // A session that drops it has ended; the next report says so.
-                Some(told) => drop(told.await),
+                Some(permit) => drop((&mut permit.told).await),
                 None => std::future::pending().await,
             }
         };
@@ -423,11 +448,11 @@ impl Terminal {
             biased;
             control = controls.recv() => Wake::Control(control),
             () = permitted, if needs_permit => Wake::Permitted,
-            () = sleep_until(due.unwrap_or(self.told_at)), if due.is_some() => Wake::Due,
+            () = sleep_until(due.unwrap_or(self.read_at)), if due.is_some() => Wake::Due,
             code = self.parent.wait(self.program.pid) => Wake::Exited(code),
             () = self.program.keys.flush() => Wake::Written,
             () = self.program.readable() => Wake::Readable,
-            () = sleep_until(poll.unwrap_or(self.told_at)), if poll.is_some() => Wake::EchoPoll,
+            () = sleep_until(poll.unwrap_or(self.read_at)), if poll.is_some() => Wake::EchoPoll,
         }
     }
 
@@ -468,16 +493,16 @@ impl Terminal {
                 None => self.screen.feed(bytes),
             }
             has_newline |= bytes.contains(&b'\n');
+            self.pace.note_output(Instant::now(), bytes);
             self.is_changed = true;
             if !is_last && self.program.is_short() {
                 break;
             }
         }
 
-        self.needs_inspection |= has_newline;
+        self.has_printed |= has_newline;
         let now = Instant::now();
         if len > 0 {
-            self.unshown_since.get_or_insert(now);
             self.note_keys(now);
             if has_newline {
                 self.polling.note_output(now);
@@ -499,7 +524,7 @@ impl Terminal {
     /// system has no thread to give, a fork bomb in this very terminal say, they take turns.
     fn read_flood(&mut self) {
         self.log.pause();
-        let end = Instant::now() + Duration::from_millis(FLOOD_FRAME_MS);
+        let end = Instant::now() + FLOOD_INTERVAL;
         let (program, screen) = (&mut self.program, &mut self.screen);
         let is_flooding = thread::scope(|scope| {
             let (pieces, read) = std::sync::mpsc::sync_channel::<Vec<u8>>(1);
@@ -552,32 +577,10 @@ impl Terminal {
         }
     }
 
-    fn next_frame(&self) -> Instant {
-        let ms = if self.is_flooding {
-            FLOOD_FRAME_MS
-        } else {
-            FRAME_MS
-        };
-        let paced = self.told_at + Duration::from_millis(ms);
-        match self.unshown_since {
-            Some(since) => paced.max(since + Duration::from_millis(GATHER_MS)),
-            None => paced,
-        }
-    }
-
-    /// Returns whether the next frame may come now. The echo of what was typed never waits: nobody
-    /// types so fast that it would cost much.
-    fn is_due(&mut self) -> bool {
-        let is_echo = self.program.keys.take_typed();
-        self.needs_inspection |= !is_echo;
-        is_echo || Instant::now() >= self.next_frame()
-    }
-
     /// Returns whether the latest output may be the sign of a command's start or end. Otherwise a
     /// program is only printing, and the next poll is soon enough.
     fn may_be_between_commands(&self) -> bool {
-        let awaits_job = self.polling.is_fast() && !self.foreground.has_job();
-        awaits_job || self.program.foreground_group() != self.inspected_group
+        self.polling.is_fast() || self.program.foreground_group() != self.inspected_group
     }
 
     fn set_system_mode(&mut self, bit: u64, is_set: bool) {
@@ -589,7 +592,6 @@ impl Terminal {
 
     /// Reads the program's state for the next frame. This is too slow for a frame to wait for.
     fn inspect(&mut self) {
-        self.needs_inspection = false;
         // This comes first, so that a change during the inspection counts as one after it.
         let group = self.program.foreground_group();
         self.inspected_group = group;
@@ -602,6 +604,9 @@ impl Terminal {
         self.note_steadiness(group, foreground.as_deref());
         if self.foreground.observe(foreground, Instant::now()) {
             self.announce(Activity::Running(self.foreground.name()));
+        }
+        if self.foreground.has_job() && !self.shared.is_predicted.load(Ordering::Relaxed) {
+            self.polling.note_job();
         }
         let directory = self.screen.directory();
         let directory = directory.or_else(|| self.program.directory());
@@ -642,15 +647,14 @@ impl Terminal {
 
     fn draw(&mut self) -> Box<Frame> {
         let now = Instant::now();
-        self.is_flooding &= now < self.read_at + Duration::from_millis(FRAME_MS);
+        self.is_flooding &= now < self.read_at + FRAME_INTERVAL;
         let is_late = now >= self.scrolled_at + Duration::from_millis(SCROLLED_MS);
         let has_scrolled = !self.is_flooding || is_late;
         let mut frame = self.screen.frame(has_scrolled);
         frame.cwd.clone_from(&self.directory);
         self.set_system_mode(mode::HIDDEN_INPUT, self.program.is_input_hidden());
         frame.modes |= self.system_modes | self.foreground.modes();
-        self.told_at = now;
-        self.unshown_since = None;
+        self.pace.note_frame(now, !frame.scrolled.is_empty());
         if has_scrolled {
             self.scrolled_at = now;
         }
@@ -659,7 +663,7 @@ impl Terminal {
     }
 
     /// Tells what the program printed last, and then its end.
-    async fn finish(mut self, code: i32, permit: Option<oneshot::Receiver<()>>, report: &Report) {
+    async fn finish(mut self, code: i32, permit: Option<Permit>, report: &Report) {
         self.read(LAST_LEN_MAX, true);
         // The end of the command is reported first, so that the exit can wait for its row.
         self.commands = None;
@@ -667,8 +671,8 @@ impl Terminal {
         self.pass_notification();
         self.is_flooding = false;
         self.screen.flush_update();
-        if let Some(told) = permit {
-            drop(told.await);
+        if let Some(permit) = permit {
+            drop(permit.told.await);
         }
         for event in [
             TerminalEvent::Frame(self.frame()),

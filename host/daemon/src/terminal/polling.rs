@@ -1,7 +1,8 @@
 //! Decides when to look at a terminal's echo mode, jobs and directory. The kernel reports no change
 //! of them, so they are polled for a while after anything that may cause one.
 //!
-//! 1. A key that may start or end a command is followed by fast polling.
+//! 1. A key that may start or end a command is followed by fast polling. That slows down once a job
+//!    is running, because the next prompt will show its end.
 //! 2. Output is followed by slow polling.
 //! 3. A key that only edits text, in a steady terminal, is followed by one look after the typing
 //!    pauses. If the terminal turns out not to be steady, the key counts as one of the first kind.
@@ -22,6 +23,8 @@ pub(super) struct Polling {
     polled_at: Instant,
     /// When the last key came that needs fast polling.
     entered_at: Instant,
+    /// Whether a job has been seen in the foreground since then.
+    has_seen_job: bool,
     /// When the last key came that only edits text.
     edited_at: Option<Instant>,
     /// When the last echo of such a key came, unless it has had its look.
@@ -37,6 +40,7 @@ impl Polling {
         Self {
             polled_at: now,
             entered_at: now,
+            has_seen_job: false,
             edited_at: None,
             echoed_at: None,
             printed_at: None,
@@ -55,17 +59,20 @@ impl Polling {
         {
             return Some(resumed_at + FAST_POLL);
         }
-        if let Some(printed_at) = self.printed_at
-            && last < printed_at + POLL_SPAN
-        {
+        let active_at = self.printed_at.unwrap_or(self.entered_at);
+        if last < active_at.max(self.entered_at) + POLL_SPAN {
             return Some(last + SLOW_POLL);
         }
         Some(self.echoed_at? + SLOW_POLL)
     }
 
-    /// Returns whether a key that may start or end a command is still being followed.
+    /// Returns whether a key that may start or end a command is still followed closely.
     pub(super) fn is_fast(&self) -> bool {
-        self.polled_at < self.entered_at + POLL_SPAN
+        !self.has_seen_job && self.polled_at < self.entered_at + POLL_SPAN
+    }
+
+    pub(super) const fn note_job(&mut self) {
+        self.has_seen_job = true;
     }
 
     pub(super) fn note_poll(&mut self, now: Instant) {
@@ -76,7 +83,10 @@ impl Polling {
     pub(super) const fn note_key(&mut self, kind: KeyKind, now: Instant) {
         match kind {
             KeyKind::Editing => self.edited_at = Some(now),
-            KeyKind::Control => self.entered_at = now,
+            KeyKind::Control => {
+                self.entered_at = now;
+                self.has_seen_job = false;
+            }
         }
     }
 
@@ -84,6 +94,7 @@ impl Polling {
     pub(super) fn note_unsteady(&mut self) {
         if let Some(edited_at) = self.edited_at.take() {
             self.entered_at = self.entered_at.max(edited_at);
+            self.has_seen_job = false;
         }
     }
 
@@ -150,6 +161,16 @@ mod tests {
             polling.note_unsteady();
         });
         assert_eq!((enter, unsteady), (121, 121));
+    }
+
+    #[test]
+    fn a_running_job_slows_the_polling_after_enter() {
+        let count = look_count(|polling, now| {
+            polling.note_key(KeyKind::Control, now);
+            polling.note_poll(now);
+            polling.note_job();
+        });
+        assert_eq!(count, 12);
     }
 
     #[test]
