@@ -255,11 +255,19 @@ impl Authority {
         let leases = transfers.filter_map(|(shard, _)| self.node.log().lease(shard));
         let mut awaited: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).gather();
         awaited.retain(|holder| self.shares(*holder));
+
+        // This runs for every message, and a proposal can have a thousand shards.
+        let has_several_uis = sharing::uis(self.node.state()).nth(1).is_some();
         for part in self.proposals.parts() {
+            let author = part.origin().author;
+            if !has_several_uis && !self.is_user(author) {
+                continue;
+            }
+
             let shards = part.shards(&self.node);
             let leases = shards.filter_map(|shard| self.node.log().lease(shard));
             let holders = leases.map(|lease| lease.holder);
-            awaited.extend(holders.filter(|id| self.is_impatient(part.origin().author, *id)));
+            awaited.extend(holders.filter(|id| self.is_impatient(author, *id)));
         }
         // More time only helps a UI that can still answer.
         let patience_ms = |ui| match self.attachments.connection_of(ui) {
@@ -272,11 +280,13 @@ impl Authority {
     /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose
     /// all the time, so they wait for the only UI, which may be slow or offline.
     fn is_impatient(&self, author: AttachmentId, holder: AttachmentId) -> bool {
-        let attached = self.node.state().meta().attachments.get(&author);
-        let is_user =
-            attached.is_some_and(|it| role::Role::of(it.kind, &it.name) != role::Role::Tool);
         let is_due = author != holder && !canary::is_input_on(InputCanary::NeverSuspended);
-        is_due && self.shares(holder) && (is_user || self.has_ui_besides(holder))
+        is_due && self.shares(holder) && (self.is_user(author) || self.has_ui_besides(holder))
+    }
+
+    fn is_user(&self, author: AttachmentId) -> bool {
+        let attached = self.node.state().meta().attachments.get(&author);
+        attached.is_some_and(|user| role::Role::of(user.kind, &user.name) != role::Role::Tool)
     }
 
     /// Takes the leases of the UIs that have not answered in time.
