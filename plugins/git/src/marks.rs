@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::time::Instant;
 
 use apex_sdk::drawing::Options;
 use apex_sdk::identity::is_role_taken;
@@ -24,6 +25,7 @@ use crate::tasks::Task;
 use crate::text::comparison::Comparison;
 use crate::text::hunks::Ranges;
 use crate::text::lines::Lines;
+use crate::watcher::poll_interval;
 
 use crate::{conflict, paint};
 
@@ -71,6 +73,8 @@ struct Shown {
     /// The file of the last fetch, if only a change to the repository can give it another result.
     fetched: Option<File>,
     is_watched: bool,
+    /// When the running fetch began, if no watch will tell when the next is needed.
+    polled_at: Option<Instant>,
     fetch: Schedule,
     fetching: Task<Result<Baseline>>,
     blaming: Task<Result<Annotations>>,
@@ -360,9 +364,8 @@ impl Shown {
         // The watch comes first, so that no change is missed. If it fails for any reason but a
         // limit, the fetch fails too.
         self.is_watched = true;
-        if repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit) {
-            self.fetch_within(RETRY_DELAY_MS);
-        }
+        let must_poll = repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit);
+        self.polled_at = must_poll.then(Instant::now);
 
         let was_displaced = std::mem::replace(&mut self.is_displaced, is_displaced(&buffer));
         self.is_painted &= was_displaced == self.is_displaced;
@@ -390,6 +393,12 @@ impl Shown {
     }
 
     fn receive(&mut self, result: Result<Baseline>) {
+        if let Some(polled_at) = self.polled_at.take() {
+            // Whole steps let files share their timers.
+            let interval_ms = poll_interval(polled_at.elapsed()).as_millis() as u64;
+            self.fetch_within(interval_ms.next_multiple_of(RETRY_DELAY_MS));
+        }
+
         match &result {
             Err(error) if error.kind() == ErrorKind::Limit => self.fetch_within(RETRY_DELAY_MS),
             Err(error) if error.kind() == ErrorKind::Failed => log(Level::Debug, &error.message),

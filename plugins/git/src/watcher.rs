@@ -200,8 +200,7 @@ impl Watcher {
         self.pause.start(tasks::sleep(cost.max(PAUSE_MIN)));
 
         if turn.is_whole && self.problem().is_some() {
-            let interval = POLL_MIN.max(cost * POLL_FACTOR);
-            self.poll.start(tasks::sleep(interval));
+            self.poll.start(tasks::sleep(poll_interval(cost)));
         }
     }
 
@@ -237,6 +236,11 @@ impl Drop for Watch {
             files::cancel(request);
         }
     }
+}
+
+/// Returns the time between two polls that each take `cost`.
+pub fn poll_interval(cost: Duration) -> Duration {
+    POLL_MIN.max(cost * POLL_FACTOR)
 }
 
 /// Returns a panel's buffer while a UI shows it.
