@@ -284,6 +284,9 @@ impl Files {
             return (was_reported && !is_directory).then_some(Status::Restored);
         }
         if own.is_some_and(|own| Some(own.digest) == digest) {
+            // Usually the log is about to catch up. But a reload reaches the log first, and if the
+            // file has just got its old contents back, no further event will come.
+            self.schedule(id, Instant::now() + POLL);
             return None;
         }
         let is_modified = buffer.is_modified();

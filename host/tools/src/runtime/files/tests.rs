@@ -69,6 +69,26 @@ async fn a_write_by_apex_is_not_reported_before_it_reaches_the_log() {
 }
 
 #[tokio::test]
+async fn a_file_that_changes_back_during_a_reload_is_reported_after_it() {
+    let mut open = Open::new(Watcher::default()).await;
+    let (name, known) = (files::name_of(&open.path), open.known.clone());
+    let record = |text| {
+        let digest = listing_digest(text);
+        let stamp = None;
+        known.insert(BUFFER, name.clone(), Known { digest, stamp });
+    };
+    record("old");
+
+    open.script
+        .save(BUFFER.raw(), SaveCause::Load, listing_digest("new"));
+    open.files.follow(&open.script.state);
+    assert_eq!(open.next_check().await, None);
+
+    record("new");
+    assert_eq!(open.next_check().await, Some(Status::Differs));
+}
+
+#[tokio::test]
 async fn a_report_is_repeated_until_the_file_is_reloaded_or_restored() {
     let mut open = Open::new(Watcher::default()).await;
     fs::write(&open.path, "new").unwrap();
