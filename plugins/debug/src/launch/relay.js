@@ -14,7 +14,7 @@ function connect() {
     link.on("close", () => process.stdin.destroy());
   });
 
-  link.on("error", (error) => {
+  link.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
     const isEarly = error.code === "ENOENT" || error.code === "ECONNREFUSED";
     if (isEarly && Date.now() < deadline) {
       setTimeout(connect, RETRY_MS);
