@@ -64,6 +64,8 @@ mod watcher;
 
 mod service;
 
+mod newcomers;
+
 mod tracker;
 
 mod marks;

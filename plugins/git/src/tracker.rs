@@ -10,6 +10,7 @@ use std::rc::Rc;
 use apex_sdk::{BufferId, Error, Event, Result, ServiceCall, files};
 
 use crate::incremental::Scope;
+use crate::newcomers::Newcomers;
 use crate::operation::Operation;
 use crate::repository::{Ignored, Repository};
 use crate::service::{self, Request};
@@ -39,6 +40,7 @@ struct Tracker {
     status: Option<Result<Status>>,
     /// Whether that has yet to be passed on in an [`Update`].
     is_new: bool,
+    newcomers: Newcomers,
     reader: Reader,
     command_count: u64,
     /// The buffers of other tools, each with its waiting call.
@@ -125,6 +127,7 @@ impl Tracker {
             watcher: Watcher::new(Kind::Status.name(&at.root), Some(&at.root)),
             status: None,
             is_new: false,
+            newcomers: Newcomers::default(),
             reader: Reader::Nobody,
             command_count: 0,
             clients: BTreeMap::new(),
@@ -157,6 +160,9 @@ impl Tracker {
             self.update_client();
         }
         self.watcher.handle(event);
+        for path in self.newcomers.handle(event) {
+            self.watcher.invalidate_path(&path);
+        }
 
         if let Reader::Background(task) = &mut self.reader
             && let Some(status) = task.handle(event)
@@ -207,6 +213,11 @@ impl Tracker {
     }
 
     fn receive(&mut self, status: Result<Status>) {
+        if let Ok(new) = &status {
+            let old = self.status.as_ref().and_then(|old| old.as_ref().ok());
+            self.newcomers.add(&self.at.root, old, new);
+        }
+
         self.reader = Reader::Nobody;
         self.status = Some(status);
         self.is_new = true;

@@ -235,6 +235,32 @@ fn the_tree_reads_the_status_itself_while_the_tool_has_none_for_it() {
 }
 
 #[test]
+fn a_file_that_exists_only_while_git_runs_leaves_the_panel() {
+    let project = Project::open();
+    let home = &project.editor.home;
+    let script = r#"#!/bin/sh
+export PATH=${PATH#*:}
+case "$*" in
+*"--ignored=matching --") rm ../haunted 2>/dev/null && : >ghost ;;
+esac
+git "$@"
+status=$?
+rm -f ghost
+exit $status
+"#;
+    home.add_program("git", script);
+    let flag = home.files().join("../haunted");
+    fs::write(&flag, "").unwrap();
+
+    home.file("b.txt", b"changed\n");
+    home.git(&["add", "b.txt"]);
+    project.wait_panel("+Status", |rows| {
+        rows.contains("Staged") && !rows.contains("ghost")
+    });
+    assert!(!flag.exists());
+}
+
+#[test]
 fn the_panel_says_that_it_polls_if_the_files_cannot_be_watched() {
     let home = Home::new();
     let path = home.file("a.txt", b"alpha\n");
