@@ -102,7 +102,7 @@ impl Clip {
         if is_block {
             return Self::of_block(cx);
         }
-        let pieces = cx.selections.spans().map(|span| cx.text.chunks_of(span));
+        let pieces = cx.selections.spans().map(|span| cx.copied(span));
         Self {
             source: Some(Source::at(cx, cx.selections[0].span().q0)),
             ..Self::of_pieces(cx, Shape::Characters, pieces)
@@ -135,7 +135,8 @@ impl Clip {
         let starts = motion::go(cx, Target::LineStart, false);
         let pieces = starts.iter().map(|start| {
             let line = lines::content(&cx.text, &cx.row(cx.text.line_of(start.head)));
-            (cx.text.chunks_of(line)).chain([cx.ending(line.q0).as_str()])
+            let ending = cx.ending(line.q0).as_str();
+            cx.copied(line).into_iter().chain([ending.into()])
         });
         Self {
             source: Some(Source::at(cx, starts[0].head)),

@@ -1,6 +1,9 @@
 //! The inputs of an edit: a text, its selections and the settings that apply to it.
 
+use alloc::borrow::Cow;
 use alloc::sync::Arc;
+use alloc::vec;
+use alloc::vec::Vec;
 use core::any::Any;
 use core::cell::OnceCell;
 use core::fmt::Debug;
@@ -11,6 +14,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
 use apex_replica::model::switch::truth;
+use apex_replica::model::term::Term;
 use apex_replica::model::{preset, records};
 use apex_replica::selection::Selections;
 use apex_replica::settings::BufferSettings;
@@ -44,6 +48,8 @@ pub struct Context<'a> {
     pub(super) selections: Selections,
     /// Whether the text is a terminal's, where characters without a width share a cell.
     pub(super) is_terminal: bool,
+    /// The terminal, which knows the tabs behind the blanks of its text.
+    term: Option<&'a Term>,
     pub(super) settings: BufferSettings<'a>,
     pub(super) markdown: Option<Parser>,
     pub(super) shelf: Option<&'a dyn Shelf>,
@@ -70,6 +76,7 @@ impl<'a> Context<'a> {
             text: buffer.text().clone(),
             selections: selections.aligned(buffer.text()),
             is_terminal: false,
+            term: None,
             markdown: None,
             shelf: None,
             folds: &[],
@@ -84,6 +91,21 @@ impl<'a> Context<'a> {
         Self {
             is_terminal,
             ..self
+        }
+    }
+
+    /// Internal: sets the terminal whose text the buffer is, if there is one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_term(self, term: Option<&'a Term>) -> Self {
+        Self { term, ..self }.in_terminal(term.is_some())
+    }
+
+    /// Returns the parts of a copy of a span.
+    pub(super) fn copied(&self, span: Span) -> Vec<Cow<'_, str>> {
+        match self.term {
+            Some(term) => vec![term.printed(span).into()],
+            None => self.text.chunks_of(span).map(Cow::Borrowed).collect(),
         }
     }
 

@@ -16,7 +16,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use triomphe::Arc;
 
 use crate::model::buffer::{Buffer, OpError};
-use crate::model::entry::{ApplyLimits, BufferKind, BufferOp, TermLine, TermOp};
+use crate::model::entry::{ApplyLimits, BufferKind, BufferOp, TermLine, TermOp, TermRun};
 use crate::text::edit::Splice;
 use crate::text::{Span, count};
 
@@ -316,6 +316,30 @@ impl Term {
         address.map(|run| run.text.as_str())
     }
 
+    /// Internal: returns a part of the text as the program printed it, with a tab for the blanks
+    /// that each tab has made. Costs the lines after its start.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn printed(&self, span: Span) -> String {
+        let text = self.text().text();
+        let mut printed = String::new();
+        let mut copied = span.q0;
+
+        let mut styles = self.styles_from(span.q0);
+        while let Some((run, _)) = styles.next()
+            && run.q1 <= span.q1
+        {
+            if run.q0 >= span.q0 && styles.is_after_tab() {
+                printed.extend(text.chunks_of(Span::new(copied, run.q0)));
+                printed.push('\t');
+                copied = run.q1;
+            }
+        }
+
+        printed.extend(text.chunks_of(Span::new(copied, span.q1)));
+        printed
+    }
+
     /// Returns where in the text a line of an absolute number begins, if it is there. Costs the
     /// lines behind it.
     #[must_use]
@@ -454,6 +478,14 @@ pub struct Styles<'a> {
     start: u64,
     /// The colour of lines under its text.
     under: Colour,
+}
+
+impl Styles<'_> {
+    /// Returns whether the last item was the blanks of a tab.
+    fn is_after_tab(&self) -> bool {
+        let passed = self.term.line(self.line).map(|line| &line.runs[..self.run]);
+        passed.and_then(<[_]>::last).is_some_and(TermRun::is_tab)
+    }
 }
 
 impl Iterator for Styles<'_> {

@@ -252,6 +252,9 @@ impl Workspace {
     }
 
     pub(super) fn selection_text(&self, view: ViewId) -> String {
+        if let Some((_, term)) = self.terminal(view) {
+            return term.printed(self.dot(view));
+        }
         let text = self.buffer(view).map(|it| it.text().slice(self.dot(view)));
         text.unwrap_or_default()
     }
@@ -424,7 +427,7 @@ impl Workspace {
         let cx = cx
             .with_markdown(crate::markdown::prose)
             .with_shelf(&self.scanned);
-        Some(cx.in_terminal(self.terminal(view).is_some()))
+        Some(cx.with_term(self.terminal(view).map(|(_, term)| term)))
     }
 
     pub(super) fn set_selections(&mut self, view: ViewId, selections: Selections) {

@@ -37,8 +37,14 @@ fn copy(cx: &mut Context<'_>, call: &Call, command: UiCommand) -> Result {
         return cx.in_ui(view, command);
     }
     let text = cx.env.buffer(view)?.1.text();
-    cx.runtime.snarf = text.slice(text.align_span(cx.env.dot(view)));
-    if command == UiCommand::Snarf || cx.env.terminal(view).is_some() {
+    let dot = text.align_span(cx.env.dot(view));
+    if let Some((_, term)) = cx.env.terminal(view) {
+        cx.runtime.snarf = term.printed(dot);
+        return Ok(());
+    }
+
+    cx.runtime.snarf = text.slice(dot);
+    if command == UiCommand::Snarf {
         return Ok(());
     }
     replace(cx, view, String::new())

@@ -24,11 +24,11 @@ pub fn copy(cx: &Context<'_>, regions: &Regions) -> Clip {
     let mut pieces: Vec<String> = Vec::new();
     for region in regions.iter() {
         match region.shape {
-            Shape::Characters => pieces.push(text.slice(region.span)),
+            Shape::Characters => pieces.push(cx.copied(region.span).concat()),
             Shape::Lines => {
                 let end = lines::content(text, region.last).q1;
                 let content = Span::new(lines::content(text, region.first).q0, end);
-                pieces.push(text.slice(content) + cx.ending(end).as_str());
+                pieces.push(cx.copied(content).concat() + cx.ending(end).as_str());
             }
             Shape::Block => pieces.extend(region.slices(cx).map(|it| copy_slice(cx, region, it))),
         }

@@ -78,6 +78,9 @@ pub struct Style {
 
 /// Bits of a colour: two for its kind, 24 for the colour.
 const COLOUR_BITS: u32 = 26;
+/// The whole style of the blanks that a tab has made. It is the fourth kind of ink, which unpacks
+/// to the default, so a client that does not know it shows plain blanks.
+const TAB: u64 = 3 << 24;
 
 impl Colour {
     /// Parses `#rrggbb` or `#rgb`.
@@ -134,6 +137,25 @@ impl Style {
     #[must_use]
     pub const fn is_address(bits: u64) -> bool {
         bits >> (2 * COLOUR_BITS) & attribute::ADDRESS as u64 != 0
+    }
+}
+
+impl TermRun {
+    /// Internal: returns the blanks that one tab has made.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn tab(width: usize) -> Self {
+        Self {
+            text: " ".repeat(width),
+            style: TAB,
+        }
+    }
+
+    /// Internal: returns whether it is the blanks that one tab has made.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_tab(&self) -> bool {
+        self.style == TAB
     }
 }
 

@@ -5,7 +5,6 @@ use alloc::vec;
 
 use super::*;
 use crate::dice::Dice;
-use crate::model::entry::TermRun;
 
 const LIMITS: ApplyLimits = ApplyLimits {
     undo_len: 1000,

@@ -354,6 +354,11 @@ fn current_part(node: &Node, input: PipeInput) -> Result<(Text, Span), ErrorMess
             return Err(ErrorMessage::new(ErrorCode::Retry, message));
         }
     };
+    if let Some(term) = node.state().term(id.term()) {
+        let printed = Text::from(term.printed(now).as_str());
+        let all = Span::new(0, printed.len());
+        return Ok((printed, all));
+    }
     Ok((buffer.text().clone(), now))
 }
 

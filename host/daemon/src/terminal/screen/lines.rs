@@ -12,6 +12,8 @@ use super::cells;
 
 /// Most characters of a link's address.
 const ADDRESS_COUNT_MAX: usize = 2048;
+/// The columns between tab stops. With stops of a program's own, its tabs count as blanks.
+const TAB_WIDTH: usize = 8;
 
 /// Returns a row of the emulator as a line: runs of one look, without what is blank at its end.
 pub(super) fn line_of(row: &Row<Cell>) -> TermLine {
@@ -34,17 +36,27 @@ pub(super) fn line_of(row: &Row<Cell>) -> TermLine {
     let mut under = Colour::Default;
     let mut rest = &cells[..shown];
     while let Some(first) = rest.first() {
+        if let Some(width) =
+            tab_width(&cells, shown - rest.len()).filter(|width| *width <= rest.len())
+        {
+            runs.push(TermRun::tab(width));
+            rest = &rest[width..];
+            continue;
+        }
+
         let is_alike = |cell: &&Cell| {
             let differs = (cell.flags ^ first.flags).intersects(LOOKS);
             let has_more = cell.extra.is_some() || first.extra.is_some();
-            cell.fg == first.fg
+            cell.c != '\t'
+                && cell.fg == first.fg
                 && cell.bg == first.bg
                 && !differs
                 && (!has_more
                     || (cell.hyperlink(), cell.underline_color())
                         == (first.hyperlink(), first.underline_color()))
         };
-        let (text, count) = text_of(&rest[..rest.iter().take_while(is_alike).count()]);
+        let alike_count = 1 + rest[1..].iter().take_while(is_alike).count();
+        let (text, count) = text_of(&rest[..alike_count]);
         rest = &rest[count..];
         let mut style = style_of(first);
         if style.line != under {
@@ -62,6 +74,20 @@ pub(super) fn line_of(row: &Row<Cell>) -> TermLine {
         }
     }
     TermLine { runs, is_wrapped }
+}
+
+/// Returns how many cells the tab at a column has skipped, unless something is written in them.
+/// The emulator puts a tab into the first of them.
+fn tab_width(row: &[Cell], column: usize) -> Option<usize> {
+    if row[column].c != '\t' {
+        return None;
+    }
+
+    // The last column is a stop too.
+    let stop = (column + 1).next_multiple_of(TAB_WIDTH).min(row.len() - 1);
+    let skipped = &row[column..stop];
+    let is_untouched = !skipped.is_empty() && skipped.iter().all(is_blank);
+    is_untouched.then_some(skipped.len())
 }
 
 /// Returns the run that has the address of a link.

@@ -169,6 +169,9 @@ impl Redraw {
             if is_whole {
                 self.out.push(cell.c);
                 self.out.extend(cell.zerowidth().unwrap_or_default());
+            } else if cell.c == '\t' && column + 1 < row.len() {
+                // A tab marks a blank cell without painting it, and moves on to the next stop.
+                self.out += &format!(" \x08\t\x1b[{}G", column + 2);
             } else {
                 self.out.push(' ');
             }

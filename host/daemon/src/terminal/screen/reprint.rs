@@ -26,8 +26,12 @@ pub(super) fn reprint(term: &Term) -> String {
     {
         for run in row.shown() {
             out += &select(Style::unpack(run.style));
-            // The cell in which a tab started holds the tab.
-            out += &run.text.replace(char::is_control, " ");
+            if run.is_tab() {
+                out.push('\t');
+            } else {
+                // In an older daemon's rows, the cell in which a tab started holds the tab.
+                out += &run.text.replace(char::is_control, " ");
+            }
         }
         if !row.is_wrapped || Some(index) == last {
             out += "\x1b[0m\r\n";

@@ -194,8 +194,6 @@ fn add_plain(bytes: &mut Vec<u8>, row: &[Cell]) -> bool {
             && cell.extra.is_none();
         match cell.c {
             ' '..='~' if is_plain => bytes.push(cell.c as u8),
-            // It is the blanks that it made.
-            '\t' if is_plain => bytes.push(b' '),
             _ => {
                 bytes.truncate(before);
                 return false;

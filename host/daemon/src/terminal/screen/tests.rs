@@ -61,6 +61,38 @@ fn what_a_program_prints_is_a_text() {
 }
 
 #[test]
+fn tabs_are_shown_as_blanks_and_copied_as_tabs() {
+    for (output, shown, printed) in [
+        ("a\tb", "a       b", "a\tb"),
+        ("\t\t\x1b[31mb", "                b", "\t\tb"),
+        ("漢\t  b", "漢        b", "漢\t  b"),
+        ("1234567\tb", "1234567 b", "1234567\tb"),
+        ("\t\t\tb", "                   b", "\t\t\tb"),
+        // These only move the cursor.
+        ("abc\r\tb", "abc     b", "abc     b"),
+        ("a\tb\x1b[4Gc", "a  c    b", "a  c    b"),
+    ] {
+        // The line is on the screen, and then in the scrollback.
+        for after in ["", "\r\n\r\n\r\n"] {
+            let mut pair = Pair::new((20, 2));
+            let text = pair.print(&format!("{output}{after}"));
+            assert_eq!(text.trim_end(), shown);
+
+            let line = pair.shown.text().text().line_content(0);
+            assert_eq!(pair.shown.printed(line), printed);
+        }
+    }
+}
+
+#[test]
+fn a_part_of_a_tab_is_copied_as_blanks() {
+    let mut pair = Pair::new((30, 2));
+    pair.print("a\tb\tc\td");
+    let printed = pair.shown.printed(apex_replica::text::Span::new(6, 19));
+    assert_eq!(printed, "  b\tc  ");
+}
+
+#[test]
 fn lines_are_wrapped_anew_when_the_width_changes_and_none_is_lost() {
     let mut pair = Pair::new((6, 2));
     let text = pair.print("abcdefgh\r\n1\r\n2\r\n3");

@@ -3,6 +3,7 @@
 use super::{Pair, Screen};
 
 const OUTPUT: &str = "one\r\n\x1b[1;4:3;31;48;2;1;2;3mtwo\x1b[m\r\na long line that wraps\r\n\
+    a\tb\r\n\
     12345678漢字e\u{301}\r\n\x1b]8;;file:///a\x1b\\link\x1b]8;;\x07\r\n\
     \x1b[3g\x1b[4G\x1bH\r\tx\r\n\x1b)0\x0eqq\x0fq\r\n123456789\x1b[32m0\r\n$ \
     \x1b[?1049h\x1b[?1h\x1b[?1002h\x1b[?2004h\x1b[>1u\x1b[5 q\x1b[2;2H\x1b7\x1b[44m\x1b[2J\
