@@ -172,6 +172,10 @@ fn failures(s: &mut Session) {
         ("Dump missing/d", "failed"),
         ("Kill make", "no command"),
         ("|no-such-program", "could not be run"),
+        ("Edit ,|false", "status 1; nothing was changed"),
+        ("Edit ,|head -1; exit 3", "status 3; nothing was changed"),
+        ("Edit ,x/.+/ |grep -v two", "status 1; nothing was changed"),
+        ("Edit ,<false", "status 1; nothing was changed"),
     ] {
         s.fails(command, message);
     }
@@ -229,6 +233,13 @@ fn pipes_and_status(s: &mut Session) {
     assert_eq!(s.run(&["exec", "--wait", "exit 7"]).code, Some(7));
     s.ok(&["exec", "--wait", "apex window exec Edit 1d"]);
     assert_eq!(s.body(), "three\none\n");
+
+    s.exec("Edit ,");
+    assert_eq!(s.run(&["exec", "--wait", "|head -1; exit 5"]).code, Some(5));
+    assert_eq!(s.body(), "three\none\n");
+    s.exec("Edit 1<echo differs; exit 1");
+    s.exec("Edit 2|grep none || true");
+    assert_eq!(s.body(), "differs\n");
 }
 
 fn settings(s: &mut Session) {

@@ -91,6 +91,15 @@ pub(crate) async fn run(
         complain(&format!("apex: {warning}\n"));
     }
     if let Some(error) = report.error {
+        // A pipe fails if its program does, and `--wait` gives that program's status.
+        if submission.mode == Mode::Wait
+            && error.code == ErrorCode::System
+            && let Some(&process) = report.processes.last()
+            && let code @ 1.. = exits.wait(following, process).await?
+        {
+            complain(&format!("apex: {}\n", error.message));
+            return Err(CliError::from_status(code));
+        }
         return Err(CliError::Answer(error));
     }
     if let Some(process) = report.required

@@ -4,6 +4,7 @@
 //! staged, and committed as one undo step at the end, or earlier if the host needs to see them.
 
 mod commit;
+mod exit_status;
 mod print;
 mod requests;
 mod script;
@@ -24,6 +25,7 @@ use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::text::name::{one_line, quote, unquote};
 
+use self::exit_status::OnFailure;
 use self::script::{Again, Script};
 use super::shell::{self, Variables};
 use super::{files, tools};
@@ -35,11 +37,6 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::sam::{Command, CommandError, Source};
-
-/// Exit codes of `sh` for a command that is not executable or not found.
-const NOT_RUN: [i32; 2] = [126, 127];
-/// Exit codes above this one report a signal.
-const SIGNALLED: i32 = 128;
 
 pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
     if call.argument.is_empty() {
@@ -349,10 +346,17 @@ fn await_tool(
 fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
     match source {
         Source::Shell { command, input } => {
+            let is_for_vim = cx.task().reading == Reading::WholeLines;
+            let on_failure = if input.is_some() && !is_for_vim {
+                OnFailure::Discard
+            } else {
+                OnFailure::Keep
+            };
+
             let input = input.map(|(file, at)| script.staged[file].input(at));
             let variables = script.variables.clone();
-            shell::capture(cx, &command, input, variables, |cx, reply| {
-                fetched(cx, script, reply)
+            shell::capture(cx, &command, input, variables, move |cx, reply| {
+                fetched(cx, script, on_failure, reply)
             })
         }
         Source::File { name } => {
@@ -370,12 +374,19 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                 directory,
                 path,
             };
-            cx.ask(Purpose::Capture, message, |cx, it| fetched(cx, script, it))
+            cx.ask(Purpose::Capture, message, |cx, reply| {
+                fetched(cx, script, OnFailure::Keep, reply)
+            })
         }
     }
 }
 
-fn fetched(cx: &mut Context<'_>, mut script: Script, mut reply: Reply) -> Result {
+fn fetched(
+    cx: &mut Context<'_>,
+    mut script: Script,
+    on_failure: OnFailure,
+    mut reply: Reply,
+) -> Result {
     // The edits before the script were overtaken, so it has read a text that the daemon lacks.
     let is_fenced = reply
         .answer
@@ -397,13 +408,9 @@ fn fetched(cx: &mut Context<'_>, mut script: Script, mut reply: Reply) -> Result
     }
     cx.task().monitor.reserve(reply.text.len() as u64);
     let result = match reply.answer {
-        Ok(Answer::Exited(code)) if NOT_RUN.contains(&code) && reply.text.is_empty() => Err(
-            Error::logged("the command could not be run; nothing was changed"),
-        ),
-        Ok(Answer::Exited(code)) if code > SIGNALLED => Err(Error::logged(format!(
-            "the command was killed by signal {}; nothing was changed",
-            code - SIGNALLED
-        ))),
+        Ok(Answer::Exited(code)) => {
+            exit_status::check(code, on_failure, &reply.text).and_then(|()| check_size(cx))
+        }
         Ok(_) => check_size(cx),
         Err(error) => Err(Error::logged(error.message)),
     };

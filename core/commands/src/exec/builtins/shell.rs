@@ -18,7 +18,7 @@ use apex_replica::text::Span;
 
 use super::open::{self, Target};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose, Reading, Reply, Task, ThenWith};
+use crate::exec::context::{Context, Purpose, Reply, Task, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
@@ -112,18 +112,7 @@ pub(super) fn capture(
         output: PipeOutput::Answer,
     };
     let message = |request| ClientMessage::Pipe { request, pipe };
-    cx.ask(Purpose::Capture, message, |cx, reply| {
-        // vim would put the program's complaint in place of the lines. Here they would just vanish.
-        if let Ok(Answer::Exited(code @ 1..)) = reply.answer
-            && reply.text.is_empty()
-            && cx.task().reading == Reading::WholeLines
-        {
-            return Err(Error::alert(format!(
-                "the command failed with status {code} and no output; nothing was changed"
-            )));
-        }
-        then(cx, reply)
-    })
+    cx.ask(Purpose::Capture, message, then)
 }
 
 /// Types a line into a view's terminal. Returns whether a program is running there.
