@@ -61,6 +61,22 @@ fn a_pipe_and_a_row_of_the_first_menu_wait_for_their_tool() {
 }
 
 #[test]
+fn a_command_that_is_typed_ahead_of_the_answer_to_its_grant_waits_for_the_tool() {
+    let user = User::new();
+    user.write("note", &[], &printer("Note", "noted"));
+    user.home.wait_tool("note", |it| state(it) == "waiting");
+
+    let mut ui = Pty::apex(&user.home, &["a.txt"]);
+    ui.wait_for("START");
+    ui.keys("\x1bxGrant note\r\x1bxNote\r");
+    ui.wait_for("noted");
+
+    // A grant that fails was not going to move the cursor, so typing goes on.
+    ui.keys("\x1bxGrant nothing\rtyped");
+    ui.wait_for("typedSTART");
+}
+
+#[test]
 fn a_tool_that_cannot_run_refuses_its_commands_with_the_next_step() {
     let user = User::new();
     let plan = user.home.file("plan.txt", b"PLAN");

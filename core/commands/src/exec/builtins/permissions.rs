@@ -13,6 +13,7 @@ use apex_replica::model::records::{
 };
 use apex_replica::model::released_tools::{FORMATTER, TIDIER};
 use apex_replica::model::reserved;
+use apex_replica::model::tool::Standing;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::trust::Action;
 use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
@@ -36,6 +37,9 @@ const NEEDED: &str = "needed";
 pub const ON_SAVE_TOOLS: [&str; 2] = [FORMATTER, TIDIER];
 /// The option that limits an answer to one tool's access to files.
 const FILES: &str = "--files";
+/// How long a grant may take to reach the session. It never does if another UI has denied the tool
+/// again meanwhile.
+const GRANT_WAIT_MS: u64 = 10_000;
 
 pub(crate) fn grant(cx: &mut Context<'_>, call: &Call) -> Result {
     answer_tool(cx, call, true)
@@ -57,7 +61,36 @@ fn answer_tool(cx: &mut Context<'_>, call: &Call, is_granted: bool) -> Result {
     let order = order_of(argument.trim(), is_granted, |name| known.contains_key(name));
     let order = order
         .ok_or_else(|| Error::alert("Grant and Deny need a tool name, as in `Grant words`"))?;
-    cx.request(|request| ClientMessage::Tool { request, order })
+    let (ToolOrder::Grant(tool) | ToolOrder::GrantNeeded(tool)) = order.clone() else {
+        return cx.request(|request| ClientMessage::Tool { request, order });
+    };
+
+    // The next keys may run a command of the tool.
+    cx.task().moves_focus = true;
+    let message = |request| ClientMessage::Tool { request, order };
+    cx.ask(Purpose::Other, message, |cx, reply| {
+        reply.answer?;
+        await_grant(cx, tool)
+    })
+}
+
+/// Waits until the session no longer refuses a tool's commands. The daemon answers a grant
+/// without the session, which may hear of it later.
+fn await_grant(cx: &mut Context<'_>, tool: String) -> Result {
+    let failure = format!("{tool} has not started; see `apex tools`");
+    let is_known = move |env: &Env<'_>| {
+        let standing = TOOL_STANDING.at(&tool).get(env.state().meta());
+        env.is_offline() || !matches!(standing, Some(Standing::NotGranted | Standing::Denied))
+    };
+
+    let deadline = cx.env.now.after(GRANT_WAIT_MS);
+    cx.until(Some(deadline), is_known.clone(), move |cx| {
+        if is_known(&cx.env) {
+            Ok(())
+        } else {
+            Err(Error::alert(failure))
+        }
+    })
 }
 
 /// Parses the argument of Grant or Deny. The name of a known tool may contain spaces.
