@@ -142,6 +142,7 @@ impl TerminalInput {
         ws.scrolled_back.remove(&view);
         self.last_used = Some(term);
         ws.copying.take_if(|copying| *copying == view);
+        forget_old_selection(ws, view);
         ws.session.type_into(term, bytes, ws.now);
         ws.session.delivery.warning(term).map_or(Ok(()), fail)
     }
@@ -222,6 +223,16 @@ impl TerminalInput {
             ws.report(failure);
         }
         true
+    }
+}
+
+/// Ends a selection that has left the screen, as after Ctrl-L. It is also the place of `NextError`,
+/// which would otherwise go through the old output before that of the next command.
+fn forget_old_selection(ws: &mut Workspace, view: ViewId) {
+    let dot = ws.dot(view);
+    let is_old = |(_, term): (_, &Term)| dot.q1 <= term.screen();
+    if !dot.is_empty() && ws.terminal(view).is_some_and(is_old) {
+        ws.set_dot(view, Span::at(dot.q1));
     }
 }
 

@@ -27,6 +27,7 @@ pub(crate) struct TerminalViews {
 struct Known {
     /// Characters dropped from the start of the scrollback.
     dropped: u64,
+    len: u64,
     bells: u64,
     requested_size: Option<(u16, u16)>,
 }
@@ -40,6 +41,7 @@ impl TerminalViews {
         for (id, term) in state.terms() {
             let known = self.known.get_or_insert_with(id, || Known {
                 dropped: term.gone(),
+                len: 0,
                 bells: term.bells,
                 requested_size: None,
             });
@@ -47,11 +49,19 @@ impl TerminalViews {
             let dropped = term.gone().saturating_sub(known.dropped);
             known.dropped = term.gone();
             known.bells = term.bells;
+            let len = term.text().text().len();
+            let has_shrunk = len + dropped < known.len;
+            known.len = len;
+
             let shift = |q: u64| q.saturating_sub(dropped);
             for view in state.windows_of(id.text()).map(ViewId::Body) {
                 let local = ws.pending.views.local().get(&view);
                 let old = local.copied().unwrap_or_default();
-                let dot = Span::new(shift(old.dot.q0), shift(old.dot.q1));
+                let mut dot = Span::new(shift(old.dot.q0), shift(old.dot.q1));
+                // The program has cleared the screen. Its next output must not appear selected.
+                if has_shrunk && dot.q1 >= len {
+                    dot = Span::at(dot.q0.min(len));
+                }
                 let origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {
                     shift(old.origin)
                 } else {

@@ -332,6 +332,68 @@ fn a_paste_over_selected_lines_in_copy_mode_gains_no_enter() {
     assert_eq!(rig.input(rig.term), "ls");
 }
 
+impl Rig {
+    /// Replaces the top rows of the screen.
+    fn print(&mut self, rows: Vec<Vec<TermRun>>) {
+        let line = |runs| TermLine {
+            runs,
+            is_wrapped: false,
+        };
+        let lines = rows.into_iter().map(line).collect();
+        self.apply(TermOp::Rows { first: 0, lines });
+    }
+}
+
+fn plain(text: &str) -> TermRun {
+    TermRun {
+        text: text.into(),
+        style: 0,
+    }
+}
+
+#[test]
+fn every_way_of_copying_keeps_the_tabs() {
+    for (preset, keys, copied) in [
+        ("default", "gv$y", "a\tb"),
+        ("default", "g<S-End><C-c>", "a\tb"),
+        ("vim", "ggyy", "a\tb\n"),
+        ("vim", "ggy$", "a\tb"),
+    ] {
+        let mut rig = Rig::new("/bin/bash");
+        if preset == "vim" {
+            rig.world.set("keys", "vim");
+        }
+        rig.print(vec![vec![plain("a"), TermRun::tab(7), plain("b")]]);
+        rig.world.input(0, Input::action("copy-mode"));
+        rig.world.vim(0, &keys.replace("gy", "g\"+y"));
+        assert_eq!(rig.world.uis[0].copied, copied, "{keys}");
+    }
+}
+
+#[test]
+fn the_place_of_next_error_ends_when_the_screen_is_cleared() {
+    // `clear` erases the lines, and Ctrl-L scrolls them off the screen.
+    let erase = TermOp::Rows {
+        first: 0,
+        lines: vec![TermLine::default()],
+    };
+    for clearing in [Some(erase), Some(TermOp::Rolled(1)), None] {
+        let mut rig = Rig::new("/bin/bash");
+        let view = ViewId::Body(rig.window);
+        let error = || vec![vec![plain(&"notes.txt:1: error ".repeat(4))]];
+        rig.print(error());
+        rig.world.uis[0].app.ws.set_dot(view, Span::new(0, 76));
+
+        if let Some(op) = clearing.clone() {
+            rig.apply(op);
+        }
+        rig.world.keys("m a k e");
+        rig.print(error());
+        let has_ended = rig.world.uis[0].app.ws.dot(view).is_empty();
+        assert_eq!(has_ended, clearing.is_some(), "{clearing:?}");
+    }
+}
+
 #[test]
 fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
     let mut rig = Rig::new("sh");
