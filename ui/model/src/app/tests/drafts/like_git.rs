@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use super::merging::returns;
+use super::merging::{Return, returns};
 use super::*;
 use crate::app::tests::random::Dice;
 
@@ -222,4 +222,63 @@ fn where_git_has_conflicts_no_text_is_invented_or_lost() {
         assert_eq!(written.into_iter().find(is_lost), None, "{case}");
     }
     assert!(conflict_count > SEED_COUNT / 3, "{conflict_count}");
+}
+
+#[test]
+fn edits_that_arrived_are_not_doubled_when_the_file_has_lost_its_undo_history() {
+    let mut checked_count = 0;
+    let late = returns().filter(|(_, way)| !matches!(way, Return::Soon));
+    for (seed, (away, way)) in (0..SEED_COUNT).zip(late.cycle()) {
+        let mut random = Dice(seed);
+        let base = SOURCES[random.below(SOURCES.len())].replace('|', "/");
+        let line = random.below(base.lines().count() - 2 * REACH);
+        let mut room = Room::new(&format!("|{base}"), &[0, 0]);
+
+        // The daemon gets the edits, but their author never hears of that.
+        let ours = room.work_near(away, line, "Ours", &mut random);
+        room.press_unacknowledged(away, "");
+        room.world.cut(away);
+        room.world.run();
+        room.world.pass(2 * GRACE_UI_MS);
+        // A follower sends one proposal at a time, so its later edits have not arrived.
+        if ours == base || room.text() != ours {
+            continue;
+        }
+
+        let other = 1 - away;
+        let theirs = room.work_near(other, line, "Theirs", &mut random);
+        room.world.run();
+        for command in ["Put", "Del", &format!("New {FILE}")] {
+            let app = &mut room.world.uis[other].app;
+            let view = app.ws.command_view();
+            app.run(view, command);
+            room.world.update(other, Event::Due);
+            room.world.run();
+        }
+        assert_ne!(room.ws(other).focus, Some(room.view));
+
+        room.return_after(away, "", way);
+
+        // An edit that the other UI has taken out again comes back, like one that never arrived.
+        // But no word is inserted twice, and no second one is deleted.
+        let merged = room.text();
+        let [in_ours, in_theirs, in_merged] = [&ours, &theirs, &merged].map(|text| counts(text));
+        for word in in_ours.keys().chain(in_merged.keys()) {
+            let [a, b, count] = [&in_ours, &in_theirs, &in_merged].map(|all| all.get(word));
+            assert!(
+                (a.min(b)..=a.max(b)).contains(&count),
+                "seed {seed}: {word}"
+            );
+        }
+        checked_count += 1;
+    }
+    assert!(checked_count > SEED_COUNT / 2);
+}
+
+fn counts(text: &str) -> BTreeMap<&str, usize> {
+    let mut counts = BTreeMap::new();
+    for word in words(text) {
+        *counts.entry(word).or_default() += 1;
+    }
+    counts
 }

@@ -69,7 +69,7 @@ impl Room {
     }
 
     /// Types keys that reach the daemon, although the UI never hears of that.
-    fn press_unacknowledged(&mut self, ui: usize, keys: &str) {
+    pub(super) fn press_unacknowledged(&mut self, ui: usize, keys: &str) {
         self.press(ui, keys);
         for message in self.world.sent(ui) {
             self.world.tell_daemon(ui, message);
