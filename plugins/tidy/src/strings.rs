@@ -10,6 +10,8 @@ use apex_sdk::Settings;
 
 /// The characters after which a slash starts a regular expression.
 const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;>~";
+/// The properties that describe a language's strings.
+const STRING_PROPERTIES: [&str; 3] = ["long-strings", "raw-strings", "string-prefixes"];
 const REGEX_LEN_MAX: usize = 1024;
 /// Bounds the recursion for templates within templates.
 const NESTING_DEPTH_MAX: usize = 32;
@@ -68,17 +70,22 @@ impl<'a> Syntax<'a> {
             add(Kind::Long, &[quote, quote]);
         }
 
+        // The scripts in a page have templates.
+        if is_on("tags") {
+            add(Kind::Long, &["`", "`"]);
+        }
+
         // In the languages with here-documents, such as Ruby and Perl, every string can span lines.
+        // So may a string in code whose properties do not describe any, as in Lisp or R.
         let has_heredocs = is_on("heredocs");
-        let plain = if has_heredocs {
-            Kind::Long
-        } else {
-            Kind::Short
-        };
+        let is_code = !words("comment").is_empty() && !is_on("prose");
+        let is_undescribed = is_code && STRING_PROPERTIES.iter().all(|key| words(key).is_empty());
+        let kind = |is_long| if is_long { Kind::Long } else { Kind::Short };
+        add(kind(has_heredocs || is_undescribed), &["\"", "\""]);
+
         let has_char_literals = is_on("char-literals");
-        add(plain, &["\"", "\""]);
         if !has_char_literals {
-            add(plain, &["'", "'"]);
+            add(kind(has_heredocs), &["'", "'"]);
         }
         forms.sort_by_key(|form| Reverse(form.open.len()));
 
@@ -269,6 +276,12 @@ impl<'a> Lexer<'a> {
         let (before, rest) = self.text.split_at(self.at);
         let syntax = self.syntax;
         self.at += match rest {
+            // In Zig, the rest of this line is a part of a string.
+            [b'\\', b'\\', ..] if is_at_margin(before) => {
+                let len = rest.iter().take_while(|byte| **byte != b'\n').count();
+                self.found.push(self.at..self.at + len);
+                len
+            }
             [b'\\', next, ..] if *next != b'\n' => 2,
             [b'\'', b'\\', _, b'\'', ..] if syntax.has_char_literals => 4,
             [b'\'', _, b'\'', ..] if syntax.has_char_literals => 3,
@@ -320,6 +333,12 @@ fn regex_len(before: &[u8], rest: &[u8]) -> Option<usize> {
             _ => {}
         }
     }
+}
+
+/// Returns whether the last line of a text is blank.
+fn is_at_margin(before: &[u8]) -> bool {
+    let last = before.iter().rfind(|byte| !b" \t".contains(byte));
+    last.is_none_or(|byte| *byte == b'\n')
 }
 
 fn split_word(text: &[u8]) -> (&[u8], &[u8]) {

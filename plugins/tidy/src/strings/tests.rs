@@ -71,6 +71,22 @@ fn after_a_misread_quote_no_string_is_taken_for_code() {
 }
 
 #[test]
+fn the_usual_strings_are_kept_in_a_language_that_describes_none() {
+    check("comment ;;", "(a 'b \"c·\nd\")×\n");
+    check("comment //", "const a =×\n    \\\\b \"·\n    \\\\·\n;×\n");
+    check(
+        "comment <!--; prose on; tags on",
+        "<p>\"a×\n<script>`b·\n`×\n",
+    );
+}
+
+#[test]
 fn a_language_without_such_strings_needs_no_search() {
-    assert!(Syntax::of(&settings("comment //; block-comment /* */")).is_none());
+    for properties in [
+        "comment //; string-prefixes L",
+        "comment <!--; prose on",
+        "",
+    ] {
+        assert!(Syntax::of(&settings(properties)).is_none(), "{properties}");
+    }
 }

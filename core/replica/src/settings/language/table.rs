@@ -170,7 +170,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Statements, "braces"), (Formatter, "zig"), (FormatOnSave, "off"), (Servers, "zls"),
     ]),
     Language::new("sql", "sql ddl psql", "--").with(&[
-        (Aliases, "mysql postgresql plsql"), (BlockComment, "/* */"),
+        (Aliases, "mysql postgresql plsql"), (BlockComment, "/* */"), (LongStrings, "'"),
     ]),
     Language::new("nix", "nix", "#").with(&[
         (BlockComment, "/* */"), (LongStrings, "\""), (RawStrings, "'' ''"), (CharLiterals, "on"),
