@@ -138,6 +138,13 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
             "{path} has a filter that may hide text from git; open it and use RevertHunk"
         )));
     }
+    // Git would give every line the same ending, because it stores them all as LF.
+    if has_mixed_endings(&files::read(&at.absolute(path)?)?) && !old.contains(&b'\r') {
+        return Err(Error::failed(format!(
+            "{path} mixes line endings, which git would change; open it and use RevertHunk"
+        )));
+    }
+
     let question = format!("Discard this change to {path}?");
     if let Some(recording) = confirm(call, at, std::slice::from_ref(item), &question).await? {
         let result = replace(at, path, old, new).await;
@@ -147,6 +154,11 @@ pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &
         return result;
     }
     Ok(())
+}
+
+fn has_mixed_endings(text: &str) -> bool {
+    let crlf_count = text.matches("\r\n").count();
+    crlf_count > 0 && crlf_count < text.matches('\n').count()
 }
 
 async fn replace(at: &Repository, path: &Path, old: &[u8], new: &[u8]) -> Result {

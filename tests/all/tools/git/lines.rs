@@ -192,6 +192,18 @@ fn discarding_a_change_keeps_the_line_endings_that_git_would_convert() {
 }
 
 #[test]
+fn discarding_a_change_is_refused_where_git_would_unify_mixed_line_endings() {
+    let mixed = "A\r\nb\nC\r\n";
+    let mut editor = open_trusted("a", "a\nb\nc\n", mixed);
+    editor.home.git(&["config", "core.autocrlf", "input"]);
+    menu(&mut editor, "g");
+    editor.ui.keys("dx");
+
+    editor.ui.wait_for("a mixes line endings");
+    assert_eq!(std::fs::read_to_string(&editor.path).unwrap(), mixed);
+}
+
+#[test]
 fn discarding_spares_what_the_history_has_not_taken() {
     let mut editor = start(&["echo 1 >b; git add b; git commit -m b; echo mine >a
         rm b; mkdir b; echo inner >b/c; git init -q nested"]);
