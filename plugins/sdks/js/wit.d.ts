@@ -629,9 +629,11 @@ declare module "apex:tool/project@1.5.0" {
    * nearest first. Also requires a `process.run` permission.
    *
    * `name` is one of Cargo.toml, rustfmt.toml, .rustfmt.toml, rust-toolchain, rust-toolchain.toml,
-   * .clang-format, _clang-format, .clang-format-ignore, .prettierignore and .gitignore. Other names
-   * fail with not granted (1). Fails with failed (11) if a file is unreadable or larger than 1 MiB,
-   * and with limit (6) if the files together are larger than that.
+   * .clang-format, _clang-format, .clang-format-ignore, .prettierignore, .styluaignore, taplo.toml,
+   * .taplo.toml and .gitignore. For .buildifier.json, .formatter.exs, mix.exs, stylua.toml,
+   * .stylua.toml, biome.json and biome.jsonc, the files are only located, and their text is empty.
+   * Other names fail with not granted (1). Fails with failed (11) if a file is unreadable or larger
+   * than 1 MiB, and with limit (6) if the files together are larger than that.
    */
   export function configFiles(buffer: BufferId, name: string): Array<ConfigFile>;
   /**
@@ -788,7 +790,9 @@ declare module "apex:tool/files@1.5.0" {
   export function searchIn(directory: string, query: Query, included: Array<string>, excluded: Array<string>): RequestId;
   /**
    * Reports changes to those files to `responses.changed` until it is cancelled. The first batch is
-   * empty and means that watching has begun. Finishes with an error beyond 20,000 directories.
+   * empty and means that watching has begun. A later empty batch means that something else may have
+   * changed, such as a link or an ignore rule, so read again whatever you depend on. A file that is
+   * gone again at once may not be reported. Finishes with an error beyond 20,000 directories.
    */
   export function watch(directory: string): RequestId;
   /** Stops a list, search or watch. The tool receives nothing more for it. */
@@ -2121,7 +2125,8 @@ declare module "apex:tool/machine@1.5.0" {
  * it outlives the tool and the daemon, and a new instance can go on appending to it.
  *
  * Each message reaches `console-events.message-sent` once and in order. Messages wait in the field
- * while the tool is not running. apex does not copy them to the transcript.
+ * while the tool is not running. apex does not copy them to the transcript. If the daemon is killed
+ * before it has stored a delivery, that message arrives again.
  *
  * A tool can have 16 consoles. One exported call may make 4,096 calls to this interface and pass
  * 4 MiB; more fail with limit (6). All functions but `show` fail with not found (3) unless the

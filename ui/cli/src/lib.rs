@@ -127,8 +127,8 @@ const SESSION_DEFAULT: &str = "main";
 /// `+LINE FILE` also goes to a line, and `-` reads standard input.
 ///
 /// The daemon is $APEXD, or the `apexd` in the same directory as apex. $APEX_PLUGINS is a
-/// colon-separated list of extra tool directories. The daemon's socket is in $APEX_RUNTIME_DIR, or
-/// else in $XDG_RUNTIME_DIR/apex, or else in /tmp/apex-UID.
+/// colon-separated list of tool directories that replace those of the bundled tools. The daemon's
+/// socket is in $APEX_RUNTIME_DIR, or else in $XDG_RUNTIME_DIR/apex, or else in /tmp/apex-UID.
 ///
 /// With --ssh, the daemon, files and commands are on another machine, where apex offers to install
 /// itself. Set $APEX_SSH to connect with a program other than `ssh`.

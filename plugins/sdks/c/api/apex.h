@@ -2802,9 +2802,11 @@ extern bool project_buffer_settings(project_buffer_id_t buffer, apex_list_tuple2
 // nearest first. Also requires a `process.run` permission.
 // 
 // `name` is one of Cargo.toml, rustfmt.toml, .rustfmt.toml, rust-toolchain, rust-toolchain.toml,
-// .clang-format, _clang-format, .clang-format-ignore, .prettierignore and .gitignore. Other names
-// fail with not granted (1). Fails with failed (11) if a file is unreadable or larger than 1 MiB,
-// and with limit (6) if the files together are larger than that.
+// .clang-format, _clang-format, .clang-format-ignore, .prettierignore, .styluaignore, taplo.toml,
+// .taplo.toml and .gitignore. For .buildifier.json, .formatter.exs, mix.exs, stylua.toml,
+// .stylua.toml, biome.json and biome.jsonc, the files are only located, and their text is empty.
+// Other names fail with not granted (1). Fails with failed (11) if a file is unreadable or larger
+// than 1 MiB, and with limit (6) if the files together are larger than that.
 extern bool project_config_files(project_buffer_id_t buffer, apex_string_t *name, project_list_config_file_t *ret, project_error_t *err);
 // Succeeds if the user trusts the buffer's project. Use it before starting a program that runs
 // project code only in some projects. Also requires a `process.run` permission. A program that
@@ -2854,7 +2856,9 @@ extern bool files_search(apex_string_t *directory, files_query_t *query, files_r
 // have 4,096 bytes together. An invalid one fails at once with out of range (4).
 extern bool files_search_in(apex_string_t *directory, files_query_t *query, apex_list_string_t *included, apex_list_string_t *excluded, files_request_id_t *ret, files_error_t *err);
 // Reports changes to those files to `responses.changed` until it is cancelled. The first batch is
-// empty and means that watching has begun. Finishes with an error beyond 20,000 directories.
+// empty and means that watching has begun. A later empty batch means that something else may have
+// changed, such as a link or an ignore rule, so read again whatever you depend on. A file that is
+// gone again at once may not be reported. Finishes with an error beyond 20,000 directories.
 extern bool files_watch(apex_string_t *directory, files_request_id_t *ret, files_error_t *err);
 // Stops a list, search or watch. The tool receives nothing more for it.
 extern void files_cancel(files_request_id_t request);
