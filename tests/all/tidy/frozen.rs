@@ -7,13 +7,15 @@ use std::path::Path;
 use super::sources;
 
 /// Each released version and its directory, oldest first.
-const RELEASED: [(&str, &str); 5] = [
+const RELEASED: [(&str, &str); 6] = [
     ("1.0.0", "wit"),
     ("1.1.0", "wit/1.1"),
     ("1.2.0", "wit/1.2"),
     ("1.3.0", "wit/1.3"),
     ("1.4.0", "wit/1.4"),
+    ("1.5.0", "wit/1.5"),
 ];
+/// The newest version, whether it is released or not.
 const CURRENT: (&str, &str) = ("1.5.0", "wit/1.5");
 
 /// An item of WIT: the interface or world that it stands in, and what it says, on one line.
