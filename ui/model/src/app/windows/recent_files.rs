@@ -7,6 +7,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::place::Place;
 use apex_replica::model::records::RECENT_PATHS;
+use apex_replica::model::state::Bookmark;
 use apex_replica::protocol::v2::extension::overlay::{Item, Location};
 use apex_replica::replica::private::is_private_name;
 use apex_replica::sort::Sort;
@@ -28,6 +29,8 @@ pub(crate) struct RecentFiles {
     window: Option<WindowId>,
     /// The open windows that the user has been in.
     visited: BTreeMap<WindowId, Visited>,
+    /// Spares every key a look at all of those.
+    bookmark: Bookmark,
 }
 
 #[derive(Debug)]
@@ -78,25 +81,21 @@ impl RecentFiles {
 
     /// Gives the files that were renamed their new names, and stores the places of closed ones.
     fn follow_windows(&mut self, ws: &mut Workspace) {
-        let paths = &mut self.paths;
         let is_leaving = ws.exit.is_some() && ws.session.is_live();
+        let known = self.visited.keys().copied();
+        let windows = if is_leaving {
+            known.collect()
+        } else {
+            ws.state().changed_windows(&mut self.bookmark, known)
+        };
 
-        self.visited.retain(|window, visited| {
-            let name = ws.buffer(ViewId::Body(*window)).map(Buffer::name);
-            let is_open = name.is_some();
-            if name.is_some_and(|name| name != visited.path) {
-                let Some(path) = public_path(ws, *window) else {
-                    return false;
-                };
-                let old = std::mem::replace(&mut visited.path, path);
-                rename(ws, paths, &old, &visited.path);
+        for window in windows {
+            if let Some(visited) = self.visited.get_mut(&window)
+                && !visited.follow(ws, window, &mut self.paths, is_leaving)
+            {
+                self.visited.remove(&window);
             }
-
-            if let Some(place) = visited.place.as_ref().filter(|_| !is_open || is_leaving) {
-                places::store(ws, &visited.path, place, paths);
-            }
-            is_open
-        });
+        }
     }
 
     /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
@@ -125,6 +124,34 @@ impl RecentFiles {
         }
         visited.place = Some(places::read(ws, window)?);
         Some(())
+    }
+}
+
+impl Visited {
+    /// Returns whether the window is still open on a file that may be listed.
+    fn follow(
+        &mut self,
+        ws: &mut Workspace,
+        window: WindowId,
+        paths: &mut Vec<String>,
+        is_leaving: bool,
+    ) -> bool {
+        let name = ws.buffer(ViewId::Body(window)).map(Buffer::name);
+        let is_open = name.is_some();
+        if name.is_some_and(|name| name != self.path) {
+            let Some(path) = public_path(ws, window) else {
+                return false;
+            };
+            let old = std::mem::replace(&mut self.path, path);
+            rename(ws, paths, &old, &self.path);
+        }
+
+        if (!is_open || is_leaving)
+            && let Some(place) = &self.place
+        {
+            places::store(ws, &self.path, place, paths);
+        }
+        is_open
     }
 }
 
