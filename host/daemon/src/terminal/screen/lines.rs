@@ -36,9 +36,8 @@ pub(super) fn line_of(row: &Row<Cell>) -> TermLine {
     let mut under = Colour::Default;
     let mut rest = &cells[..shown];
     while let Some(first) = rest.first() {
-        if let Some(width) =
-            tab_width(&cells, shown - rest.len()).filter(|width| *width <= rest.len())
-        {
+        let column = shown - rest.len();
+        if let Some(width) = tab_width(&cells, column) {
             runs.push(TermRun::tab(width));
             rest = &rest[width..];
             continue;
@@ -47,15 +46,17 @@ pub(super) fn line_of(row: &Row<Cell>) -> TermLine {
         let is_alike = |cell: &&Cell| {
             let differs = (cell.flags ^ first.flags).intersects(LOOKS);
             let has_more = cell.extra.is_some() || first.extra.is_some();
-            cell.c != '\t'
-                && cell.fg == first.fg
+            cell.fg == first.fg
                 && cell.bg == first.bg
                 && !differs
                 && (!has_more
                     || (cell.hyperlink(), cell.underline_color())
                         == (first.hyperlink(), first.underline_color()))
         };
-        let alike_count = 1 + rest[1..].iter().take_while(is_alike).count();
+        let columns = rest.iter().take_while(is_alike).zip(column..);
+        let alike_count = columns
+            .take_while(|(_, column)| tab_width(&cells, *column).is_none())
+            .count();
         let (text, count) = text_of(&rest[..alike_count]);
         rest = &rest[count..];
         let mut style = style_of(first);

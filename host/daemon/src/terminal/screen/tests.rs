@@ -85,6 +85,14 @@ fn tabs_are_shown_as_blanks_and_copied_as_tabs() {
 }
 
 #[test]
+fn a_tab_from_the_middle_of_a_wide_character_joins_no_clusters() {
+    let mut pair = Pair::new((3, 2));
+    pair.print("漢\x08\t\u{93f}");
+    let runs = pair.shown.rows[0].shown().map(|run| run.text.as_str());
+    assert_eq!(Vec::from_iter(runs), ["漢", "\u{93f}"]);
+}
+
+#[test]
 fn a_part_of_a_tab_is_copied_as_blanks() {
     let mut pair = Pair::new((30, 2));
     pair.print("a\tb\tc\td");
