@@ -59,7 +59,8 @@ impl TerminalViews {
                 let old = local.copied().unwrap_or_default();
                 let mut dot = Span::new(shift(old.dot.q0), shift(old.dot.q1));
                 // The program has cleared the screen. Its next output must not appear selected.
-                if has_shrunk && dot.q1 >= len {
+                let is_cleared = has_shrunk && dot.q1 > term.start_of_row(term.cursor.0);
+                if is_cleared && ws.copying != Some(view) {
                     dot = Span::at(dot.q0.min(len));
                 }
                 let origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {

@@ -380,9 +380,9 @@ fn the_place_of_next_error_ends_when_the_screen_is_cleared() {
     for clearing in [Some(erase), Some(TermOp::Rolled(1)), None] {
         let mut rig = Rig::new("/bin/bash");
         let view = ViewId::Body(rig.window);
-        let error = || vec![vec![plain(&"notes.txt:1: error ".repeat(4))]];
+        let error = || vec![vec![plain("notes.txt:1: error")]];
         rig.print(error());
-        rig.world.uis[0].app.ws.set_dot(view, Span::new(0, 76));
+        rig.world.uis[0].app.ws.set_dot(view, Span::new(0, 18));
 
         if let Some(op) = clearing.clone() {
             rig.apply(op);
