@@ -72,7 +72,7 @@ fn after_a_misread_quote_no_string_is_taken_for_code() {
 
 #[test]
 fn the_usual_strings_are_kept_in_a_language_that_describes_none() {
-    check("comment ;;", "(a 'b \"c·\nd\")×\n");
+    check("comment %", "(a 'b \"c·\nd\")×\n");
     check("comment //", "const a =×\n    \\\\b \"·\n    \\\\·\n;×\n");
     check(
         "comment <!--; prose on; tags on",
