@@ -20,7 +20,7 @@ use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
-use crate::input::{Edit, Input, Motion};
+use crate::input::{Action, Edit, Input, Motion};
 
 const INPUT_COUNT_MAX: usize = 1 << 16;
 /// How long a wait goes unannounced.
@@ -95,16 +95,19 @@ impl Gate {
         self.queue.typed().any(|input| !input.is_pointer_motion())
     }
 
-    /// Returns whether an input is an Esc that belongs to the held keys. With vim keys, one ends
-    /// every insertion, so only a second one asks to stop waiting.
-    pub(crate) fn is_escape_ahead(&self, ws: &Workspace, input: &Input) -> bool {
-        matches!(input, Input::Key(key) if key.code == Code::Esc)
-            && ws.has_vim_keys()
-            && self
-                .queue
-                .typed()
-                .next_back()
-                .is_some_and(|last| last != input)
+    /// Returns whether an input is an Esc that belongs to the held keys. One closes the search bar,
+    /// and with vim keys one ends every insertion, so only a second one asks to stop waiting.
+    pub(crate) fn is_escape_ahead(&self, ws: &Workspace, keymap: &Keymap, input: &Input) -> bool {
+        if !matches!(input, Input::Key(key) if key.code == Code::Esc) {
+            return false;
+        }
+
+        let opens_search = |held: &Input| {
+            let bound = keymap.resolve(held.clone());
+            matches!(bound, Some(Input::Action(Action("find" | "replace"))))
+        };
+        let mut since_escape = self.queue.typed().rev().take_while(|held| *held != input);
+        since_escape.any(|held| ws.has_vim_keys() || opens_search(held))
     }
 
     /// Decides on a new input, during a wait of some manner.
@@ -120,8 +123,9 @@ impl Gate {
         // Exit waits behind other input, unless it is repeated.
         let is_repeated = self.queue.typed().next_back().map(|last| *last == input);
         let is_urgent = is_repeated.unwrap_or(is_announced || !ws.session.is_attached());
-        let is_stoppable =
-            is_announced && manner == Manner::Computing && !self.is_escape_ahead(ws, &input);
+        let is_stoppable = is_announced
+            && manner == Manner::Computing
+            && !self.is_escape_ahead(ws, keymap, &input);
         if is_cancel_key(keymap, &input) {
             return Verdict::Cancel;
         }

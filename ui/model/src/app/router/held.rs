@@ -186,7 +186,8 @@ impl Router {
         }
         // A command such as `:e` is played like a macro, but Esc is typed ahead of its file.
         let is_busy = wait.is_none() || self.macros.is_recorded() || self.vim.is_in_macro();
-        if is_busy && self.macros.is_slow(ws.now) && !self.gate.is_escape_ahead(ws, &input) {
+        if is_busy && self.macros.is_slow(ws.now) && !self.gate.is_escape_ahead(ws, keymap, &input)
+        {
             match keymap.resolve(input.clone()) {
                 Some(bound) if bound.is_cancel() => return Verdict::Stop,
                 Some(bound) if bound.kind() == Kind::Exit => return Verdict::Exit,

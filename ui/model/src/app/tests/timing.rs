@@ -188,6 +188,11 @@ fn short_delays_do_not_change_what_keys_do() {
 }
 
 #[test]
+fn the_esc_that_closes_a_search_typed_ahead_does_not_stop_a_slow_macro() {
+    check_same(796, 200);
+}
+
+#[test]
 fn delays_of_three_seconds_do_not_change_what_keys_do() {
     check_seeds(24, |seed| check_same(seed, 3000));
 }
