@@ -104,7 +104,7 @@ impl Gate {
 
         let opens_search = |held: &Input| {
             let bound = keymap.resolve(held.clone());
-            matches!(bound, Some(Input::Action(Action("find" | "replace"))))
+            matches!(bound, Some(Input::Action(Action::FIND | Action::REPLACE)))
         };
         let mut since_escape = self.queue.typed().rev().take_while(|held| *held != input);
         since_escape.any(|held| ws.has_vim_keys() || opens_search(held))
