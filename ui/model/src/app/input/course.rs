@@ -1,5 +1,5 @@
 //! Follows keys that have not been interpreted through the menus, fields and vim modes that they
-//! would open, to tell whether the keys after them may be a password.
+//! would open, to tell whether the keys after them may be a password, and what Esc would close.
 
 use apex_commands::exec::Kind;
 
@@ -35,6 +35,8 @@ pub(crate) enum Letters {
 pub(super) struct Course {
     letters: Letters,
     is_visual: bool,
+    /// Whether the search bar was opened. Unlike a field, it stays after Enter.
+    has_search_bar: bool,
     receiver: Receiver,
 }
 
@@ -63,6 +65,7 @@ impl Course {
         Self {
             letters,
             is_visual: false,
+            has_search_bar: false,
             receiver: Receiver::Window,
         }
     }
@@ -75,6 +78,11 @@ impl Course {
     /// Returns whether the next key would be part of a shortcut, and so no text.
     pub(super) const fn is_in_shortcut(&self) -> bool {
         matches!(self.receiver, Receiver::Sequence(_) | Receiver::Menu(_))
+    }
+
+    /// Returns whether the keys have opened something that Esc would close.
+    pub(super) const fn has_overlay(&self) -> bool {
+        self.has_search_bar || !matches!(self.receiver, Receiver::Window)
     }
 
     /// Takes one input. Like the functions below, returns whether a password may follow it.
@@ -155,9 +163,11 @@ impl Course {
 
     fn perform(&mut self, ws: &Workspace, bindings: &Bindings, input: &Input) -> bool {
         if let Input::Edit(edit) = input {
+            self.has_search_bar &= *edit != Edit::Escape;
             return self.edit(ws, edit);
         }
 
+        self.has_search_bar |= matches!(input, Input::Action(Action::FIND | Action::REPLACE));
         if *input == Input::Action(Action::MENU) {
             self.receiver = Receiver::Menu(Vec::new());
         } else if let Some(path) = bindings.table(ws).submenu_for(input) {

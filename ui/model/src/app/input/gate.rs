@@ -8,6 +8,7 @@ use apex_commands::exec::Kind;
 use apex_replica::ids::{Millis, ViewId};
 use apex_replica::protocol::v2::wording;
 
+use super::course::Course;
 use super::queue::Queue;
 use super::transcript::{Letters, Transcript};
 use super::wait::Manner;
@@ -20,7 +21,7 @@ use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
-use crate::input::{Action, Edit, Input, Motion};
+use crate::input::{Edit, Input, Motion};
 
 const INPUT_COUNT_MAX: usize = 1 << 16;
 /// How long a wait goes unannounced.
@@ -95,29 +96,39 @@ impl Gate {
         self.queue.typed().any(|input| !input.is_pointer_motion())
     }
 
-    /// Returns whether an input is an Esc that belongs to the held keys. One closes the search bar,
+    /// Returns whether an input is an Esc that belongs to the held keys. One closes what they open,
     /// and with vim keys one ends every insertion, so only a second one asks to stop waiting.
-    pub(crate) fn is_escape_ahead(&self, ws: &Workspace, keymap: &Keymap, input: &Input) -> bool {
-        if !matches!(input, Input::Key(key) if key.code == Code::Esc) {
+    pub(crate) fn is_escape_ahead(
+        &self,
+        ws: &Workspace,
+        bindings: &Bindings,
+        input: &Input,
+    ) -> bool {
+        let is_escape = matches!(input, Input::Key(key) if key.code == Code::Esc);
+        let last = self.queue.typed().next_back();
+        if !is_escape || last.is_none_or(|last| last == input) {
             return false;
         }
+        if ws.has_vim_keys() {
+            return true;
+        }
 
-        let opens_search = |held: &Input| {
-            let bound = keymap.resolve(held.clone());
-            matches!(bound, Some(Input::Action(Action::FIND | Action::REPLACE)))
-        };
-        let mut since_escape = self.queue.typed().rev().take_while(|held| *held != input);
-        since_escape.any(|held| ws.has_vim_keys() || opens_search(held))
+        let mut course = Course::new(Letters::Text);
+        for held in self.queue.typed() {
+            course.follow(ws, bindings, held);
+        }
+        course.has_overlay()
     }
 
     /// Decides on a new input, during a wait of some manner.
     pub(crate) fn admit(
         &mut self,
         ws: &mut Workspace,
-        keymap: &Keymap,
+        bindings: &Bindings,
         manner: Manner,
         input: Input,
     ) -> Verdict {
+        let keymap = &bindings.keymap;
         let bound = keymap.resolve(input.clone());
         let is_announced = self.is_announced(ws.now);
         // Exit waits behind other input, unless it is repeated.
@@ -125,7 +136,7 @@ impl Gate {
         let is_urgent = is_repeated.unwrap_or(is_announced || !ws.session.is_attached());
         let is_stoppable = is_announced
             && manner == Manner::Computing
-            && !self.is_escape_ahead(ws, keymap, &input);
+            && !self.is_escape_ahead(ws, bindings, &input);
         if is_cancel_key(keymap, &input) {
             return Verdict::Cancel;
         }

@@ -176,9 +176,9 @@ impl Router {
             self.call_engine(ws, Engine::kill_foreground);
             return Verdict::Stop;
         }
-        let keymap = &self.bindings.keymap;
+        let bindings = &self.bindings;
         if self.gate.is_refusing() {
-            return self.gate.admit_refused(ws, &self.bindings, input);
+            return self.gate.admit_refused(ws, bindings, input);
         }
         let wait = self.wait(ws, Some(&input)).map(|wait| wait.manner);
         if wait.is_none() && !self.has_earlier_input() {
@@ -186,9 +186,9 @@ impl Router {
         }
         // A command such as `:e` is played like a macro, but Esc is typed ahead of its file.
         let is_busy = wait.is_none() || self.macros.is_recorded() || self.vim.is_in_macro();
-        if is_busy && self.macros.is_slow(ws.now) && !self.gate.is_escape_ahead(ws, keymap, &input)
-        {
-            match keymap.resolve(input.clone()) {
+        let is_stoppable = is_busy && self.macros.is_slow(ws.now);
+        if is_stoppable && !self.gate.is_escape_ahead(ws, bindings, &input) {
+            match bindings.keymap.resolve(input.clone()) {
                 Some(bound) if bound.is_cancel() => return Verdict::Stop,
                 Some(bound) if bound.kind() == Kind::Exit => return Verdict::Exit,
                 _ => {}
@@ -199,7 +199,7 @@ impl Router {
             self.pointer = Pointer::default();
         }
         self.gate
-            .admit(ws, keymap, wait.unwrap_or(Manner::Plain), input)
+            .admit(ws, bindings, wait.unwrap_or(Manner::Plain), input)
     }
 
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether

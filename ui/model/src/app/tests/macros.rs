@@ -142,6 +142,27 @@ fn a_long_macro_lets_frames_through_and_can_be_stopped() {
 }
 
 #[test]
+fn the_first_esc_is_for_what_the_keys_behind_a_slow_macro_open() {
+    let is_playing = |world: &World| world.status(0).contains("playing");
+    for opening in [
+        "Ctrl-F a Enter",
+        "Ctrl-K",
+        "Ctrl-K Shift-E f",
+        "F8 a",
+        "Alt-W",
+    ] {
+        let (mut world, _) = recorded("|", &"Left ".repeat(1500));
+        world.keys(PLAY);
+        world.keys(opening);
+        world.pass(500);
+        world.keys("Esc");
+        assert!(is_playing(&world), "{opening}");
+        world.keys("x Esc");
+        assert!(!is_playing(&world), "{opening}");
+    }
+}
+
+#[test]
 fn a_macro_waits_for_a_file_that_is_loading_and_later_keys_follow_it() {
     let (mut world, _) = recorded("|", "x Down Home y");
     world
