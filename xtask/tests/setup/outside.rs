@@ -12,14 +12,6 @@ use crate::user::User;
 use crate::{bundled_files, command, files_in, root, succeed};
 
 const SOURCE: &str = "// remark\nfn area() {}\n";
-const TOOL: &str = r#"// apex-tool
-// summary = "Signs a file."
-// want = [{ cap = "shard.follow", scope = "buffer:*" },
-//   { cap = "shard.propose", scope = "buffer:*" }]
-import apex from "apex";
-apex.command("Sign", "", (call) =>
-  call.buffer.edit(call.selections().map((range) => ({ ...range, text: `answer${6 * 7} ` }))));
-"#;
 
 #[test]
 fn the_archive_gives_an_editor_with_its_tools_and_its_page() {
@@ -31,7 +23,7 @@ fn the_archive_gives_an_editor_with_its_tools_and_its_page() {
     succeed(xtask("dist", "--out", &user.home.files()).env("APEX_WEB_ASSETS", &page));
     fs::remove_dir_all(user.home.files().join(NAME)).unwrap();
     user.shell("sha256sum -c apex-*.sha256; tar xf apex-*.tar.gz; apex-*/install.sh; rm -r apex-*");
-    edit_and_run_a_script(&user);
+    edit_and_run_the_readmes_tool(&user);
 
     let started = user.run(&["web", "start", "--no-open"]);
     let (_, link) = started.split_once("http://").unwrap();
@@ -79,26 +71,35 @@ fn cargo_install_from_git_gives_an_editor_that_builds_its_tools() {
     );
     let plugins = user.home.path().join(".cargo/lib/apex/plugins");
     assert_eq!(files_in(&plugins), bundled_files());
-    edit_and_run_a_script(&user);
+    edit_and_run_the_readmes_tool(&user);
 }
 
-fn edit_and_run_a_script(user: &User) {
+fn edit_and_run_the_readmes_tool(user: &User) {
     let file = user.home.file("a.rs", SOURCE.as_bytes());
-    user.home.file("sign.js", TOOL.as_bytes());
+    user.home.file("upper.js", readmes_tool().as_bytes());
     user.own_files();
-    user.run(&["tool", "install", "./sign.js"]);
+    user.run(&["tool", "install", "./upper.js"]);
     let mut ui = user.open(&file);
     ui.wait("a comment in another colour than a name", |screen| {
         (screen.colour_of("remark")? != screen.colour_of("area")?).then_some(())
     });
-    user.run(&["tool", "grant", "sign"]);
-    user.wait_attached("sign.js");
+
+    user.run(&["tool", "grant", "upper"]);
+    user.wait_attached("upper.js");
     user.run(&["notify", "ready now"]);
     ui.wait_for("ready now");
-    ui.keys("typed \x1b[19~Sign\r");
-    ui.wait_for("typed answer42 ");
+
+    let (shift_home, command_line) = ("\x1b[1;2H", "\x0b:");
+    ui.keys(&format!("hello{shift_home}{command_line}Upper\r"));
+    ui.wait_for("HELLO");
     ui.keys("\x13");
-    User::wait_saved(&ui, &file, &format!("typed answer42 {SOURCE}"));
+    User::wait_saved(&ui, &file, &format!("HELLO{SOURCE}"));
+}
+
+fn readmes_tool() -> String {
+    let readme = fs::read_to_string(root().join("README.md")).unwrap();
+    let (_, rest) = readme.split_once("/upper.js\n").unwrap();
+    rest.split_once("```").unwrap().0.into()
 }
 
 fn get(host: &str, file: &str) -> Vec<u8> {
