@@ -15,6 +15,10 @@ pub(crate) const COMMON: usize = 4;
 pub(crate) const RELOADED: usize = 5;
 const START: &str = "let a = 1;\n\nlet b = a;\n";
 
+/// The lines on each side of the common section. With fewer, a diff such as git's gains by pairing
+/// its blank lines with a neighbour's, and its conflicts then rightly cover that neighbour.
+const DIVIDER_COUNT: usize = 4;
+
 /// What each user has made of their section.
 #[derive(Debug)]
 pub(crate) struct Sections([String; COMMON]);
@@ -46,7 +50,12 @@ pub(crate) fn initial(filler_count: usize) -> String {
     let section = |index| {
         let filler = (0..filler_count).map(move |line| format!("filler {line} after {index}\n"));
         let [head, foot] = frame(index);
-        [head, spell(index, START), foot].into_iter().chain(filler)
+        let mut lines = vec![head, spell(index, START), foot];
+        if index == COMMON {
+            lines.insert(0, divider("above"));
+            lines.push(divider("below"));
+        }
+        lines.into_iter().chain(filler)
     };
     [RELOADED, 0, COMMON, 1, 2, 3]
         .into_iter()
@@ -81,6 +90,11 @@ pub(crate) fn find(index: usize, file: &str) -> Result<Range<usize>, Failure> {
         format!("no section {index} in\n{file:.999}")
     })?;
     Ok(found.unwrap_or_default())
+}
+
+fn divider(side: &str) -> String {
+    let lines = (0..DIVIDER_COUNT).map(|line| format!("divider {line} {side}\n"));
+    Vec::from_iter(lines).concat()
 }
 
 fn frame(index: usize) -> [String; 2] {
