@@ -111,7 +111,10 @@ impl Reconciler<'_> {
             // A restarted one has forgotten its saves, and would take them for another program's.
             let is_forgotten = self.continuity.has_restarted && records_save(&entry.op);
             let is_decided_again = entry.origin.is_some() && !is_in_transit && !is_forgotten;
-            if entry.attachment != old.attachment || is_decided_again {
+            if entry.attachment != old.attachment
+                || is_decided_again
+                || forgets_attached(fresh, &entry.op)
+            {
                 break;
             }
             // In the same epoch the bytes must be the same, so that the daemon can skip duplicates.
@@ -159,6 +162,12 @@ impl Reconciler<'_> {
 
 fn records_save(op: &Op) -> bool {
     matches!(op, Op::Buffer(BufferOp::Saved(saved)) if saved.cause != SaveCause::Load)
+}
+
+/// Returns whether an entry follows a departure that the daemon has lost. The attachment can then
+/// resume, and needs the buffer's record of its proposals to know which have been applied.
+fn forgets_attached(node: &Node, op: &Op) -> bool {
+    matches!(op, Op::Buffer(BufferOp::Forget(attachment)) if node.is_attached(*attachment))
 }
 
 /// Returns the name that the user gave to a buffer in the entries after `accepted`.

@@ -105,6 +105,28 @@ fn a_restarted_daemon_reports_applied_proposals_without_their_leader() {
 }
 
 #[test]
+fn an_author_whose_departure_the_daemon_has_lost_is_not_forgotten() {
+    let (mut world, buffer, view) = paused();
+    world.peer(TOOL).is_asleep = true;
+    let id = insert(&mut world, buffer, "1");
+    drain(&mut world);
+
+    // Its attachment expires and the leader forgets it, but neither reaches the disk.
+    let author = world.id(TOOL);
+    world.cut(TOOL);
+    world.pass(GRACE_TOOL_MS);
+    assert_eq!(world.buffer(buffer).accepted(author), None);
+    world.type_and_run(UI, view, "cd");
+    world.crash(Some(0));
+
+    assert_eq!(count_after(&mut world, &[WATCHER, UI], "cd"), 1);
+    assert_eq!(world.buffer(buffer).accepted(author), Some(id));
+    world.wake_and_rejoin(TOOL);
+    drain(&mut world);
+    world.check_text(buffer, "1abcd");
+}
+
+#[test]
 fn a_lost_epoch_of_the_daemons_buffer_is_not_reused() {
     let (mut world, ..) = paused();
     let buffer = world.new_file("/tmp/z");
