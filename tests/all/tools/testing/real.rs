@@ -172,7 +172,8 @@ fn ava_s_failures_are_found_in_their_files_and_run_again_alone() {
 
     project.editor.home.file("test/c.mjs", b"(");
     project.fail("Test project");
-    project.see(&["✗ test/c.mjs"]);
+    // The third error without a key has opened Output in front of the results.
+    project.wait_text("+Tests", |text| text.contains("✗ test/c.mjs"));
 }
 
 #[test]
