@@ -46,6 +46,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "docs::walkthrough::guide::using_an_agent",
             "mcp::the_official_client_",
             "tools::agent::",
+            "tools::equal::copies::",
             "tools::hostile::streams::a_tool_connects_only_",
             "tools::interleaving::",
             "tools::sharing::",
@@ -132,6 +133,7 @@ pub(crate) const NEEDS: &[Need] = &[
         what: "tools in other languages",
         tests: &[
             "tools::conform::a_component_in_c_",
+            "tools::conform::events::c_receives_",
             "tools::conform::frozen_components_in_go_",
             "tools::grants::a_build_that_crashes_",
             "tools::json::",
