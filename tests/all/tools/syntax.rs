@@ -146,6 +146,27 @@ fn a_file_that_is_too_long_for_its_grammar_has_colours_and_an_outline() {
 }
 
 #[test]
+fn a_script_gets_the_start_of_an_outline_that_is_too_long_and_where_it_ends() {
+    // Every line of the output repeats the path.
+    let long_name = "n".repeat(200);
+    let home = Home::new();
+    std::fs::create_dir(home.files().join(&long_name)).unwrap();
+    let source = "# Title\n".repeat(10_000);
+    let path = home.file(&format!("{long_name}/a.md"), source.as_bytes());
+    let editor = Editor::open(home, "syntax", &path);
+    Peer::follow(&editor.home).wait_buffer(&editor.path, |buffer| buffer.saved().is_some());
+
+    let listed = editor.window(&["exec", "Structure"]);
+    let printed = listed.text();
+    let count = printed.lines().count();
+    assert!(count > 5_000, "{count}: {}", listed.stderr);
+    assert!(printed.ends_with(&format!(":{count}:3: Title\n")));
+    let ending = format!("the outline ends at line {count},");
+    assert!(listed.stderr.contains(&ending), "{}", listed.stderr);
+    assert_eq!(listed.code, Some(1));
+}
+
+#[test]
 fn after_random_edits_the_styles_equal_those_of_a_fresh_parse() {
     let mut editor = open("a.rs", &SOURCE.repeat(8));
     wait_colours(&editor, ["struct", "remark"], false);

@@ -10,19 +10,20 @@ use apex_sdk::{BufferInfo, Call, Error, Result, Rope};
 use crate::definitions::{self, Definition, Listing};
 
 const DEFINITION_COUNT_MAX: usize = 50_000;
+/// The most that apex lets a command print.
+const OUTPUT_LEN_MAX: usize = 2 << 20;
 const BATCH_COUNT: usize = 1024;
 const EXCERPT_COUNT_MAX: usize = 80;
 /// Deeper rows are indented no further, so that their names stay in view.
 const DEPTH_MAX: usize = 8;
 
 pub fn show(call: &Call, buffer: &BufferInfo, mut listing: Listing) -> Result {
-    listing.definitions.truncate(DEFINITION_COUNT_MAX);
-    let shortfall = listing.stopped_after.map(|count| {
-        format!("the outline ends at line {count}, as the file is too long; search for the rest")
-    });
+    truncate(&mut listing, DEFINITION_COUNT_MAX);
     if !call.is_interactive() {
-        call.print(&lines(buffer, &listing))?;
-        return shortfall.map_or(Ok(()), |message| Err(Error::failed(message)));
+        let lines = lines(&buffer.name, &listing, OUTPUT_LEN_MAX);
+        truncate(&mut listing, lines.len());
+        call.print(&lines.concat())?;
+        return shortfall(&listing).map_or(Ok(()), |message| Err(Error::failed(message)));
     }
 
     let options = Picker {
@@ -42,19 +43,41 @@ pub fn show(call: &Call, buffer: &BufferInfo, mut listing: Listing) -> Result {
     let has_cursor = |definition: &Definition| definition.whole.contains(&cursor);
     let around = listing.definitions.iter().rposition(has_cursor);
     let place = around.map(|index| format!("the cursor is in {}", rows[index].label.trim_start()));
-    if let Some(status) = shortfall.or(place) {
+    if let Some(status) = shortfall(&listing).or(place) {
         overlays::set_status(picker, &status)?;
     }
     overlays::add_items(picker, 0, &[], true)
 }
 
-fn lines(buffer: &BufferInfo, listing: &Listing) -> String {
+/// Keeps the first `count` definitions, and notes where the outline then ends.
+fn truncate(listing: &mut Listing, count: usize) {
+    if let Some(first_lost) = listing.definitions.get(count) {
+        listing.stopped_after = Some(listing.text.char_to_line(first_lost.name.start));
+        listing.definitions.truncate(count);
+    }
+}
+
+fn shortfall(listing: &Listing) -> Option<String> {
+    listing.stopped_after.map(|count| {
+        format!("the outline ends at line {count}, as the file is too long; search for the rest")
+    })
+}
+
+/// Returns a line for each of the first definitions, as many as fit into `len_max` bytes.
+fn lines(path: &str, listing: &Listing, len_max: usize) -> Vec<String> {
     let line = |definition: &Definition| {
         let (line, column) = line_and_column(&listing.text, definition.name.start);
         let name = excerpt(&listing.text, definition.name.clone());
-        format!("{}:{line}:{column}: {name}\n", buffer.name)
+        format!("{path}:{line}:{column}: {name}\n")
     };
-    listing.definitions.iter().map(line).collect()
+
+    let mut len = 0;
+    let fits = |line: &String| {
+        len += line.len();
+        len <= len_max
+    };
+    let all = listing.definitions.iter().map(line);
+    all.take_while(fits).collect()
 }
 
 fn rows(buffer: &BufferInfo, listing: &Listing) -> Vec<Item> {
