@@ -195,7 +195,8 @@ apex.command('Suggest', '', (call) => {
     let mut ui = Pty::apex(&home, &["a.txt"]);
     ui.wait_for("text");
     home.wait_tool("guess", |tool| super::state(tool) == "running");
-    home.ok(&["window", "-w", &home.window_id("a.txt"), "exec", "Suggest"]);
+    let window = home.wait_window_id("a.txt");
+    home.ok(&["window", "-w", &window, "exec", "Suggest"]);
     ui.wait_for("idea0text");
     ui.keys("\x1b[27u\tx");
     ui.wait_for(" xtext");

@@ -238,7 +238,8 @@ fn a_formatter_in_a_virtual_environment_runs_only_in_a_trusted_project() {
     let _ui = screen(&home, &path);
     Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Fmt").map(drop));
     let format = || {
-        home.ok(&["window", "-w", &home.window_id("a.go"), "exec", "Fmt"]);
+        let window = home.wait_window_id("a.go");
+        home.ok(&["window", "-w", &window, "exec", "Fmt"]);
         home.ok(&["cat", text(&path)])
     };
     assert_eq!(format(), "a b\n");

@@ -63,7 +63,7 @@ fn the_usual_keys_the_menu_vim_and_agents_reach_each_role() {
     let mut ui = start(&home, "main.py:4:8");
     ui.wait_for("shapes.area(2)");
     home.ok(&["trust"]);
-    let window = home.window_id("main.py");
+    let window = home.wait_window_id("main.py");
     let exec = |line: &str| home.ok(&["window", "-w", &window, "exec", line]);
     for tool in &TOOLS {
         let extent = if tool.name == "fmt" { "needed" } else { "" };

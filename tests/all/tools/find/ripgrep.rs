@@ -165,7 +165,8 @@ fn ripgrep(home: &Home, texts: &Texts, pattern: &str, options: &str) -> Vec<Foun
 
 /// Reads the panel as a script would, and returns `PATH:LINE` for each match.
 fn listed(home: &Home) -> Vec<String> {
-    let panel = home.ok(&["window", "-w", &home.window_id("+Search"), "read"]);
+    let window = home.wait_window_id("+Search");
+    let panel = home.ok(&["window", "-w", &window, "read"]);
     let results = panel.lines().skip_while(|row| !row.contains("of files/"));
 
     let mut path = String::new();
