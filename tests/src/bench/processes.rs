@@ -106,6 +106,10 @@ pub(super) fn children_cpu_ms() -> f64 {
         usage.assume_init()
     };
 
+    #[cfg_attr(
+        target_os = "macos",
+        expect(clippy::cast_lossless, reason = "`tv_usec` has 64 bits on Linux")
+    )]
     let in_ms = |time: libc::timeval| time.tv_sec as f64 * 1e3 + time.tv_usec as f64 / 1e3;
     in_ms(usage.ru_utime) + in_ms(usage.ru_stime)
 }
