@@ -18,6 +18,7 @@ use apex_sdk::{
 
 use self::disk::DiskEdits;
 use crate::lines::{content, with_endings};
+use crate::outline::{Guard, Outline};
 use crate::results::{Edit, HEADER_MARK, label};
 use crate::windows::{Windows, mark_as_applied};
 
@@ -38,6 +39,8 @@ pub struct Request {
     pub source: Source,
     pub root: String,
     pub edits: Vec<Edit>,
+    /// The files in which some matches are left out, by path.
+    pub guards: BTreeMap<String, Guard>,
     /// Why the search may have missed matches.
     pub omission: Option<String>,
 }
@@ -50,6 +53,7 @@ impl Request {
             source: Source::Window(body.id),
             root: results.root.clone(),
             edits: results.edits(&body.text()?)?,
+            guards: BTreeMap::new(),
             omission: results.omission.clone(),
         })
     }
@@ -78,6 +82,7 @@ pub struct Apply {
     /// The edits of each file, by request.
     loading: BTreeMap<u64, Vec<Edit>>,
     loaded: BTreeMap<BufferId, Vec<Edit>>,
+    guards: BTreeMap<String, Guard>,
     on_disk: DiskEdits,
     proposed: Vec<Edit>,
     /// The start of the first changed line in each file.
@@ -104,7 +109,7 @@ impl Apply {
 
         let (mut stage, mut on_disk) = (Stage::Loading, DiskEdits::default());
         if by_file.len() > FILE_COUNT_MAX && matches!(request.source, Source::Review(_)) {
-            let closed = take_closed(&request.root, &mut by_file);
+            let closed = take_closed(&request.root, &mut by_file, &request.guards);
             if by_file.len() <= FILE_COUNT_MAX {
                 stage = Stage::Asking(ask_to_write(&call, &request.root, closed.len())?);
                 on_disk = DiskEdits::new(&request.root, closed);
@@ -125,6 +130,7 @@ impl Apply {
             begun: None,
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
+            guards: request.guards,
             proposed: Vec::new(),
             starts: Vec::new(),
             skipped: partial.iter().map(|edit| report(edit, &why)).collect(),
@@ -211,6 +217,10 @@ impl Apply {
         matches!(self.stage, Stage::Cancelled)
     }
 
+    pub const fn has_skipped(&self) -> bool {
+        !self.skipped.is_empty() || !self.on_disk.skipped.is_empty()
+    }
+
     /// Without the history, Undo can still take back the edits in windows, but none on disk.
     fn after_snapshot(&self, begun: Result<u64>) -> Stage {
         if self.on_disk.is_empty() {
@@ -261,6 +271,18 @@ impl Apply {
         let mut changes = Vec::new();
         for (buffer, edits) in &mut self.loaded {
             edits.sort_by_key(|edit| edit.line.found.line);
+
+            // An equal text is not enough here: the line may be one that the user has left out.
+            let guard = edits
+                .first()
+                .and_then(|edit| self.guards.get(&edit.line.found.path));
+            if let Some(guard) = guard {
+                let trace = guard.trace(&Outline::of_text(&session::buffer(*buffer)?.text()?));
+                let moved = edits.extract_if(.., |edit| !trace.is_in_place(edit.line.found.line));
+                self.skipped
+                    .extend(moved.map(|edit| report(&edit, &changed())));
+            }
+
             let mut splices = Vec::new();
             for edit in edits.drain(..) {
                 match splice(*buffer, &edit) {
@@ -371,10 +393,11 @@ impl Apply {
     }
 }
 
-/// Removes and returns the edits of the files that have no buffer.
+/// Removes and returns the edits of the files that have no buffer, and need none for a guard.
 fn take_closed(
     root: &str,
     by_file: &mut BTreeMap<String, Vec<Edit>>,
+    guards: &BTreeMap<String, Guard>,
 ) -> BTreeMap<String, Vec<Edit>> {
     // The root has its links resolved, and a buffer's name may not.
     let path = |buffer: BufferInfo| {
@@ -386,7 +409,9 @@ fn take_closed(
     };
     let open = BTreeSet::from_iter(session::buffers().into_iter().map(path));
 
-    let is_closed = |path: &String, _: &mut _| !open.contains(&format!("{root}/{path}"));
+    let is_closed = |path: &String, _: &mut _| {
+        !open.contains(&format!("{root}/{path}")) && !guards.contains_key(path)
+    };
     by_file.extract_if(.., is_closed).collect()
 }
 
@@ -406,7 +431,6 @@ fn ask_to_write(call: &Call, root: &str, file_count: usize) -> Result<u64> {
 /// Returns the splice for an edit, or none if the line already has the wanted text.
 fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
     let line = edit.line.found.line;
-    let changed = || Error::failed("the line has changed or moved since the search");
     let current = session::lines(buffer, line, 1)?.pop().ok_or_else(changed)?;
     let at = content(&current, line);
     let text = &current[at.clone()];
@@ -426,6 +450,10 @@ fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
     };
     let new = with_endings(&edit.text, &current, &previous);
     Ok(Some(difference(q0, text, &new)))
+}
+
+fn changed() -> Error {
+    Error::failed("the line has changed or moved since the search")
 }
 
 /// Returns the splice that turns a text at `start` into another. It spares their common ends, so

@@ -4,6 +4,7 @@ mod apply;
 mod filters;
 mod lines;
 mod listing;
+mod outline;
 mod pattern;
 mod results;
 mod review;
@@ -143,7 +144,7 @@ impl Tool for Find {
             if let apply::Source::Review(name) = &apply.source
                 && !apply.is_cancelled()
             {
-                result = result.and_then(|()| self.reviews.close(name));
+                result = result.and_then(|()| self.reviews.close(name, apply.has_skipped()));
             }
             apply.finish(result, &mut self.windows);
         }

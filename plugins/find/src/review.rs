@@ -1,5 +1,6 @@
 //! The commands that search and replace in a panel.
 
+mod choices;
 mod form;
 mod inquiry;
 mod panel;
@@ -11,6 +12,7 @@ use std::rc::Rc;
 
 use apex_sdk::{Call, Error, Progress, Result, ask};
 
+use self::choices::Choices;
 use self::form::{Field, Form};
 use self::inquiry::Findings;
 use self::panel::{Kind, Review};
@@ -23,6 +25,8 @@ use crate::windows::unused_name;
 #[derive(Default)]
 pub struct Reviews {
     all: RefCell<Vec<Review>>,
+    /// The last one whose `Apply` skipped something. Its user is likely to search again.
+    unfinished: RefCell<Option<Review>>,
     search_count: Cell<u32>,
 }
 
@@ -137,10 +141,9 @@ impl Reviews {
                 _ => {}
             }
 
-            let mut findings = inquiry::search(&root, form).await?;
+            let findings = inquiry::search(&root, form).await?;
             let mut review = self.review(call)?;
-            findings.plan.leave_out_as(&review.findings.plan);
-            (review.findings, review.serial) = (findings, self.next_serial());
+            review.revise(findings, self.next_serial());
             review.open(call, !matches!(part, Some(Subject::Switch(_))))
         })
     }
@@ -150,13 +153,23 @@ impl Reviews {
         self.review(call).ok().map(|review| review.request())
     }
 
-    pub fn close(&self, name: &str) -> Result {
-        self.close_each(|review| review.name == name)
+    /// Closes a panel after its `Apply`.
+    pub fn close(&self, name: &str, has_skipped: bool) -> Result {
+        let mut all = self.all.borrow_mut();
+        let Some(review) = all.extract_if(.., |review| review.name == name).next() else {
+            return Ok(());
+        };
+
+        let result = review.close();
+        self.unfinished.replace(has_skipped.then_some(review));
+        result
     }
 
     /// Forgets the results of the panels that the user has closed.
     pub fn forget_closed(&self) -> Result {
-        self.close_each(Review::is_closed)
+        let mut all = self.all.borrow_mut();
+        let mut closed = all.extract_if(.., Review::is_closed);
+        closed.try_for_each(|review| review.close())
     }
 
     /// Carries out a command, or returns the search that it has to run again.
@@ -190,7 +203,7 @@ impl Reviews {
     }
 
     /// Shows findings in place of their UI's last ones of that kind. Other UIs keep theirs.
-    fn open(&self, call: &Call, kind: Kind, root: String, findings: Findings) -> Result {
+    fn open(&self, call: &Call, kind: Kind, root: String, mut findings: Findings) -> Result {
         let mut all = self.all.borrow_mut();
         let is_over = |old: &mut Review| (old.kind, old.owner) == (kind, call.asked_by);
         let over = Vec::from_iter(all.extract_if(.., is_over));
@@ -200,12 +213,33 @@ impl Reviews {
         let mut elsewhere = over.iter().filter(|old| old.name != name);
         elsewhere.try_for_each(Review::close)?;
 
+        // A search for the same text continues the old one, with its ticks.
+        let is_same = |old: &Review| {
+            (old.owner, &old.root) == (call.asked_by, &root)
+                && old.findings.form.text == findings.form.text
+        };
+        let unfinished = self.unfinished.borrow_mut().take_if(|old| is_same(old));
+        let has_lost_ticks = over.is_empty() && panel::had_ticks(&name, &findings.form);
+        let (choices, findings) = match over.into_iter().find(is_same).or(unfinished) {
+            Some(mut old) => {
+                old.revise(findings, old.serial);
+                (old.choices, old.findings)
+            }
+            None => {
+                if has_lost_ticks {
+                    findings.plan.doubt_all();
+                }
+                (Choices::default(), findings)
+            }
+        };
+
         let review = Review {
             name,
             kind,
             root,
             owner: call.asked_by,
             findings,
+            choices,
             serial: self.next_serial(),
             folds: Folds::new(kind == Kind::Search),
             has_opened: false,
@@ -213,12 +247,6 @@ impl Reviews {
         let result = review.open(call, true);
         all.push(review);
         result
-    }
-
-    fn close_each(&self, is_chosen: impl FnMut(&mut Review) -> bool) -> Result {
-        let mut all = self.all.borrow_mut();
-        let mut chosen = all.extract_if(.., is_chosen);
-        chosen.try_for_each(|review| review.close())
     }
 
     fn next_serial(&self) -> u32 {

@@ -3,17 +3,21 @@
 use std::ops::Range;
 
 use apex_sdk::comparisons::{self, Comparison, Content, Place, Side};
+use apex_sdk::identity::own_key;
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Table};
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Call, Error, Result};
+use apex_sdk::{BufferId, Call, Error, Result, editor, session};
 
+use super::choices::Choices;
 use super::form::Form;
 use super::inquiry::Findings;
 use super::rows::{Folds, Sheet, Subject};
 use crate::apply::{Request, Source};
 use crate::lines::{self, current_text};
 
+/// The setting of a panel's buffer that names the search in which the user has changed ticks.
+const TICKED_KEY: &str = "ticked";
 const KEYS: [(&str, &str); 6] = [
     ("f", "GrepRow find"),
     ("r", "GrepRow replace"),
@@ -56,6 +60,8 @@ pub struct Review {
     /// The UI that started it.
     pub owner: u64,
     pub findings: Findings,
+    /// The ticks of the panel's earlier findings.
+    pub choices: Choices,
     /// Tells these findings from all others.
     pub serial: u32,
     pub folds: Folds,
@@ -64,6 +70,16 @@ pub struct Review {
 }
 
 impl Review {
+    /// Replaces the findings. The matches that the user has left out stay so.
+    pub fn revise(&mut self, findings: Findings, serial: u32) {
+        let old = std::mem::replace(&mut self.findings, findings);
+        self.serial = serial;
+
+        self.choices.remember(old.plan);
+        self.choices
+            .carry_to(&mut self.findings.plan, &reader(&self.root));
+    }
+
     /// Shows new findings, from their first result or else from the current row.
     pub fn open(&self, call: &Call, goes_to_results: bool) -> Result {
         let (side, size) = match self.kind {
@@ -160,7 +176,12 @@ impl Review {
             return Err(Error::failed("there is no change here; move to one"));
         };
 
-        self.findings.plan.toggle(&groups);
+        if let Some(body) = body_of(&self.name) {
+            let search = setting_for(&self.findings.form);
+            editor::set_buffer_setting(body, &own_key("find", TICKED_KEY), Some(&search))?;
+        }
+
+        self.findings.plan.toggle(&groups, &reader(&self.root));
         panels::update_table(&self.name, &self.sheet().rows(), None)?;
         self.compare(call, first.start)
     }
@@ -180,6 +201,7 @@ impl Review {
                 source: Source::Review(self.name.clone()),
                 root: self.root.clone(),
                 edits,
+                guards: plan.guards(),
                 omission: omission.clone(),
             });
         };
@@ -291,4 +313,25 @@ impl Review {
     fn path_of(&self, change: usize) -> String {
         format!("{}/{}", self.root, self.findings.plan.line_of(change).path)
     }
+}
+
+/// Returns whether the user has changed ticks of a search in a panel. The panel outlives the tool,
+/// so this is known even after a restart, which loses the ticks themselves.
+pub fn had_ticks(panel: &str, form: &Form) -> bool {
+    let settings = body_of(panel).and_then(|body| session::buffer(body).ok()?.settings().ok());
+    let search = settings.and_then(|mut all| all.remove(&own_key("find", TICKED_KEY)));
+    search == Some(setting_for(form))
+}
+
+fn body_of(panel: &str) -> Option<BufferId> {
+    Some(session::window(panels::window_of(panel)?)?.body)
+}
+
+/// A setting has at most 256 bytes.
+fn setting_for(form: &Form) -> String {
+    form.text.escape_default().take(256).collect()
+}
+
+fn reader(root: &str) -> impl Fn(&str) -> Option<String> {
+    move |path| current_text(&format!("{root}/{path}")).ok()
 }

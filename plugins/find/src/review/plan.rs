@@ -1,16 +1,21 @@
 //! The matches of a search, their replacements, and which of them the user has left out.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
+use std::rc::Rc;
 
 use apex_sdk::LineMatch;
 
 use crate::lines::{content, with_endings};
+use crate::outline::{Guard, Outline};
 use crate::pattern::{Pattern, Template};
 use crate::results::{Edit, Line};
 
 /// The most matches in a plan.
 pub const CHANGE_COUNT_MAX: u32 = 200_000;
+
+/// Returns the text of a file, by its path from the root.
+pub type Reader<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 #[derive(Default)]
 pub struct Plan {
@@ -20,6 +25,10 @@ pub struct Plan {
     pub changes: Vec<Change>,
     /// Whether there were more matches than a plan can have.
     pub is_cut_short: bool,
+    /// Whether the user has changed a tick since this search.
+    pub has_own_ticks: bool,
+    /// By path.
+    outlines: BTreeMap<String, Rc<Outline>>,
 }
 
 /// One match, and the text that would replace it.
@@ -30,16 +39,8 @@ pub struct Change {
     pub at: Range<usize>,
     pub text: String,
     pub is_chosen: bool,
-}
-
-/// Recognizes a match in a later search, even if its line has moved.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Identity<'a> {
-    path: &'a str,
-    line_text: &'a str,
-    start: usize,
-    /// The number of earlier matches in the file that agree in all the rest.
-    repetition: usize,
+    /// Whether it is left out only because it may be a match that the user has left out.
+    pub is_doubtful: bool,
 }
 
 /// A file as it would be.
@@ -57,6 +58,7 @@ impl Plan {
             at,
             text,
             is_chosen: true,
+            is_doubtful: false,
         };
         let all = lines.iter().enumerate().flat_map(|(line, found)| {
             let changes = changes_in(found, pattern, template).into_iter();
@@ -70,6 +72,7 @@ impl Plan {
             lines,
             changes,
             is_cut_short,
+            ..Self::default()
         }
     }
 
@@ -77,16 +80,40 @@ impl Plan {
         &self.lines[self.changes[change].line]
     }
 
+    pub fn lines(&self) -> &[LineMatch] {
+        &self.lines
+    }
+
+    /// Returns the matching lines of a file.
+    pub fn lines_at(&self, path: &str) -> &[LineMatch] {
+        let start = self.lines.partition_point(|found| *found.path < *path);
+        let end = self.lines.partition_point(|found| *found.path <= *path);
+        &self.lines[start..end]
+    }
+
     /// Returns the changes in the same file as one of them.
     pub fn file_of(&self, change: usize) -> Range<usize> {
-        let path = &self.line_of(change).path;
+        self.file_at(&self.line_of(change).path)
+    }
+
+    /// Returns the changes in a file, which may be none.
+    pub fn file_at(&self, path: &str) -> Range<usize> {
+        let path_of = |change: &Change| self.lines[change.line].path.as_str();
         let start = self
             .changes
-            .partition_point(|it| self.lines[it.line].path < *path);
+            .partition_point(|change| path_of(change) < path);
         let end = self
             .changes
-            .partition_point(|it| self.lines[it.line].path <= *path);
+            .partition_point(|change| path_of(change) <= path);
         start..end
+    }
+
+    /// Returns those of a file's changes that are on one line.
+    pub fn changes_on(&self, file: Range<usize>, line: u64) -> &[Change] {
+        let changes = &self.changes[file];
+        let start = changes.partition_point(|change| self.lines[change.line].line < line);
+        let end = changes.partition_point(|change| self.lines[change.line].line <= line);
+        &changes[start..end]
     }
 
     /// Returns the changes of each file.
@@ -103,47 +130,52 @@ impl Plan {
     }
 
     /// Leaves changes out, or includes them again if all are left out.
-    pub fn toggle(&mut self, groups: &[Range<usize>]) {
+    pub fn toggle(&mut self, groups: &[Range<usize>], read: Reader<'_>) {
         let is_chosen = groups.iter().all(|it| self.chosen_count(it.clone()) == 0);
         for change in groups.iter().cloned().flatten() {
             self.changes[change].is_chosen = is_chosen;
+            self.changes[change].is_doubtful = false;
         }
+
+        self.has_own_ticks = true;
+        self.keep_outlines(read);
     }
 
-    /// Leaves out the matches and the whole files that the user has left out of an earlier plan.
-    pub fn leave_out_as(&mut self, earlier: &Self) {
-        let all = earlier.identities().zip(&earlier.changes);
-        let left_out = all.filter(|(_, change)| !change.is_chosen);
-        let matches = BTreeSet::from_iter(left_out.map(|(identity, _)| identity));
-        if matches.is_empty() {
-            return;
+    /// Leaves everything out, as if the user had.
+    pub fn doubt_all(&mut self) {
+        for change in &mut self.changes {
+            change.is_chosen = false;
+            change.is_doubtful = true;
         }
-
-        let is_left_out = |file: &Range<usize>| earlier.chosen_count(file.clone()) == 0;
-        let files = earlier.files().filter(is_left_out);
-        let paths = BTreeSet::from_iter(files.map(|file| &*earlier.line_of(file.start).path));
-
-        let is_chosen = |own: Identity<'_>| !paths.contains(own.path) && !matches.contains(&own);
-        let choices = Vec::from_iter(self.identities().map(is_chosen));
-        for (change, is_chosen) in self.changes.iter_mut().zip(choices) {
-            change.is_chosen = is_chosen;
-        }
+        self.has_own_ticks = true;
     }
 
-    fn identities(&self) -> impl Iterator<Item = Identity<'_>> {
-        let mut counts = BTreeMap::new();
-        self.changes.iter().map(move |change| {
-            let LineMatch { path, text, .. } = &self.lines[change.line];
-            let count = counts.entry((path, text, change.at.start)).or_insert(0);
-            *count += 1;
-
-            Identity {
-                path,
-                line_text: text,
-                start: change.at.start,
-                repetition: *count - 1,
+    /// Records each file that has both chosen and other changes, to tell their lines apart later.
+    pub fn keep_outlines(&mut self, read: Reader<'_>) {
+        for file in Vec::from_iter(self.files()) {
+            let path = &self.line_of(file.start).path;
+            let is_mixed = (1..file.len()).contains(&self.chosen_count(file));
+            if is_mixed && !self.outlines.contains_key(path) {
+                let outline = Outline::of_matches(self.lines_at(path), read(path).as_deref());
+                self.outlines.insert(path.clone(), Rc::new(outline));
             }
+        }
+    }
+
+    /// Returns `None` for a file that has never had both chosen and other changes.
+    pub fn guard(&self, file: Range<usize>) -> Option<Guard> {
+        let outline = self.outlines.get(&self.line_of(file.start).path)?;
+        let left_out = file.filter(|&index| !self.changes[index].is_chosen);
+        Some(Guard {
+            outline: Rc::clone(outline),
+            left_out: left_out.map(|index| self.line_of(index).line).collect(),
         })
+    }
+
+    /// Returns every guard, by the path of its file.
+    pub fn guards(&self) -> BTreeMap<String, Guard> {
+        let guard = |path: &String| Some((path.clone(), self.guard(self.file_at(path))?));
+        self.outlines.keys().filter_map(guard).collect()
     }
 
     /// Returns an edit for each line that has a chosen change.
@@ -175,6 +207,9 @@ impl Plan {
             text: String::new(),
             places: Vec::new(),
         };
+        let guard = self.guard(file.clone());
+        let trace = guard.map(|guard| guard.trace(&Outline::of_text(old)));
+
         let mut next = file.start;
         let mut new_number = 0;
         let mut previous = "";
@@ -186,7 +221,8 @@ impl Plan {
             let at = content(line, number);
             let mut new = String::from(line);
             let mut height = 1;
-            if count > 0 && self.line_of(next).text == line[at.clone()] {
+            let is_in_place = trace.as_ref().is_none_or(|trace| trace.is_in_place(number));
+            if count > 0 && is_in_place && self.line_of(next).text == line[at.clone()] {
                 let text = self.rewrite(&self.changes[changes.clone()]);
                 height += text.matches('\n').count() as u64;
                 new.replace_range(at, &with_endings(&text, line, previous));

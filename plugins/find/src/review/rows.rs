@@ -104,6 +104,13 @@ impl Sheet<'_> {
             ));
         }
 
+        let changes = self.findings.plan.changes.iter();
+        let doubtful_count = changes.filter(|change| change.is_doubtful).count();
+        if doubtful_count > 0 && self.findings.form.is_replacing() {
+            let text = format!("{doubtful_count} unticked: may be what you left out");
+            rows.push(warning("doubtful", &text));
+        }
+
         self.add_files(&mut rows);
         rows
     }

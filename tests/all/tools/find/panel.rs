@@ -233,3 +233,47 @@ fn a_change_stays_left_out_when_the_replacement_changes() {
     editor.ui.keys("\x1aZ");
     editor.ui.wait_for("3 x Z");
 }
+
+/// Proposes to replace the two equal lines of `twins`, and leaves the first one out.
+fn twins_with_the_first_left_out() -> Editor {
+    let mut editor = project();
+    editor.home.file("twins", b"head\npin\npin\ntail\n");
+    editor.command("GrepReplace pin");
+    editor.ui.keys("nail\r ");
+    editor.ui.wait_for("1 of 2 changes");
+    editor
+}
+
+#[test]
+fn a_line_that_was_left_out_is_not_replaced_in_the_place_of_its_twin() {
+    let mut editor = twins_with_the_first_left_out();
+    editor.home.file("twins", b"\nhead\npin\npin\ntail\n");
+    editor.ui.keys("a");
+    editor.ui.wait_for("twins:3: skipped");
+
+    editor.command("GrepReplace pin");
+    editor.ui.keys("nail\ra");
+    editor.ui.wait_for("Changed 1 line");
+    let text = editor.home.ok(&["cat", "twins"]);
+    assert_eq!(text, "\nhead\npin\nnail\ntail\n");
+}
+
+#[test]
+fn a_change_stays_left_out_when_its_file_is_renamed() {
+    let mut editor = twins_with_the_first_left_out();
+    let files = editor.home.files();
+    fs::rename(files.join("twins"), files.join("pair")).unwrap();
+    editor.ui.keys("s");
+    editor.ui.wait_for("2 unticked: may be what you left out");
+    editor.ui.keys("a");
+    editor.ui.wait_for("every change is left out");
+}
+
+#[test]
+fn a_restart_of_the_tool_does_not_tick_a_change_again() {
+    let mut editor = twins_with_the_first_left_out();
+    editor.restart_tool();
+    editor.command("GrepReplace pin");
+    editor.ui.keys("nail\r");
+    editor.ui.wait_for("2 unticked: may be what you left out");
+}
