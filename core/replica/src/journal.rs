@@ -8,7 +8,7 @@
 //! 3. Numbers that must never be reused are reserved before their use, so a journal that lost its
 //!    last items still knows which are free.
 //! 4. Items go into segment files, with checkpoint files beside them, in a [`Folder`] that the
-//!    driver provides. [`recover`] reads them after a crash, and [`salvage()`] also after damage.
+//!    driver provides. [`salvage()`] reads them after a stop, a crash or damage.
 
 mod checkpoints;
 mod export;
@@ -16,19 +16,19 @@ mod folder;
 mod frame;
 mod item;
 mod memory;
-mod recovery;
 mod salvage;
 mod segment;
 mod stop_marker;
+mod stretch;
 
 pub use self::checkpoints::{JournalError, write_checkpoint};
 pub use self::export::{Export, ExportError, Exported};
 pub use self::folder::{Folder, Source};
 pub use self::item::{Checkpoint, Item, Kept, KeptParty, Marks, Reserved};
 pub use self::memory::{Fault, MemoryError, MemoryFolder};
-pub use self::recovery::{Found, Stretch, read_from, recover};
 pub use self::salvage::{Damage, Salvage, salvage};
 pub use self::segment::Writer;
+pub use self::stretch::{Stretch, read_from};
 
 #[cfg(test)]
 mod tests;

@@ -13,6 +13,8 @@ use crate::ids::{Place, SessionId};
 
 /// A header holds the body's length, the place, the synced place, and two checksums.
 const HEAD_LEN: usize = 4 + 8 + 8 + 4 + 4;
+/// The smallest part of a disk that is written whole, in bytes.
+pub(super) const SECTOR_LEN: usize = 512;
 
 /// The initial value of all checksums in one segment.
 #[derive(Clone, Copy, Debug)]
@@ -109,8 +111,21 @@ pub(super) fn is_cut_short(seed: Seed, bytes: &[u8], offset: usize) -> bool {
 /// crash leaves a file that is too short, or blocks of zeros.
 pub(super) fn is_overwritten(seed: Seed, bytes: &[u8], offset: usize) -> bool {
     let is_complete = |at| head_at(seed, bytes, at).is_some() && !is_cut_short(seed, bytes, at);
+    !has_lost_block(bytes, offset) && (offset..bytes.len()).any(is_complete)
+}
+
+/// Returns whether the bytes from `offset` on include zeros that a power loss can explain.
+fn has_lost_block(bytes: &[u8], offset: usize) -> bool {
     let mut runs = bytes[offset..].windows(HEAD_LEN);
-    !runs.any(|run| run == [0; HEAD_LEN]) && (offset..bytes.len()).any(is_complete)
+
+    // The tail's share of its first and last sectors can be shorter than such a run.
+    let boundary = offset.next_multiple_of(SECTOR_LEN).min(bytes.len());
+    let mut shares = bytes[boundary..]
+        .chunks(SECTOR_LEN)
+        .chain([&bytes[offset..boundary]]);
+    let is_zeroed = |part: &[u8]| !part.is_empty() && part.iter().all(|byte| *byte == 0);
+
+    runs.any(is_zeroed) || shares.any(is_zeroed)
 }
 
 fn head_at(seed: Seed, bytes: &[u8], offset: usize) -> Option<Head> {

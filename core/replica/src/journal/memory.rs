@@ -7,9 +7,7 @@ use alloc::vec::Vec;
 use core::cell::{RefCell, RefMut};
 
 use super::folder::{Folder, Source};
-
-/// The smallest part of a disk that is written whole, in bytes.
-const SECTOR_LEN: usize = 512;
+use super::frame::SECTOR_LEN;
 
 /// A file: its bytes, and how many of them survive a loss of power for sure.
 #[derive(Clone, Debug, Default)]
@@ -111,11 +109,14 @@ impl MemoryFolder {
             let unsynced_len = file.bytes.len() - file.synced_len;
             file.bytes
                 .truncate(file.synced_len + luck(unsynced_len + 1));
-            let first = file.synced_len;
-            for sector in file.bytes[first..].chunks_mut(SECTOR_LEN) {
+            let mut start = file.synced_len;
+            while start < file.bytes.len() {
+                let end = (start + 1).next_multiple_of(SECTOR_LEN);
+                let end = end.min(file.bytes.len());
                 if luck(2) == 0 {
-                    sector.fill(0);
+                    file.bytes[start..end].fill(0);
                 }
+                start = end;
             }
             file.synced_len = file.bytes.len();
         }

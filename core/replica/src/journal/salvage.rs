@@ -1,9 +1,10 @@
 //! Reads as much as possible of a journal that may be damaged, and lists the damage.
 //!
 //! The result is the newest valid checkpoint and the items that follow it without a gap. What a
-//! crash leaves behind is not damage: an unfinished checkpoint, or a torn tail of the last segment.
-//! A tail is damage if a later frame, a later segment or a stop marker proves that it was synced.
-//! Files older than the checkpoint are not read, and no file is changed.
+//! crash leaves behind is not damage: an unfinished checkpoint, empty segments that wait for
+//! theirs, or a torn tail of the last segment. A tail is damage if a later frame, a later segment
+//! or a stop marker proves that it was synced. Files older than the checkpoint are not read, and no
+//! file is changed.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,9 +13,9 @@ use super::checkpoints::{JournalError, UNFINISHED, numbers, read_checkpoint};
 use super::folder::Source;
 use super::frame::{self, Seed};
 use super::item::{Checkpoint, Item, Kept};
-use super::recovery::{decode, read_whole};
 use super::segment::{CHECKPOINT, SEGMENT, SegmentHead, checkpoint_name, segment_name};
 use super::stop_marker::StopMarker;
+use super::stretch::{decode, read_whole};
 use crate::ids::{Place, SessionId};
 
 /// The readable contents of a journal.
@@ -168,9 +169,13 @@ impl Reader {
             }
             return;
         }
+
+        // Journals of 0.6.0 and earlier can have items before their checkpoint is finished.
         let is_unfinished = head.number.saturating_add(1) == self.result.next_number
             && self.names.iter().any(|name| name == UNFINISHED);
-        let is_needed = has_frames || self.base.is_none();
+        // A session's first segment is the only one that no checkpoint precedes.
+        let lacks_history = self.base.is_none() && head.number > 1;
+        let is_needed = has_frames || lacks_history;
         if self.was_in_use(head.number) || (is_needed && !is_unfinished) {
             self.report_loss(checkpoint_name(head.number), Problem::Missing);
         }

@@ -3,7 +3,10 @@
 //! 1. Each checkpoint starts a segment. Its header says whether it *follows*: whether every earlier
 //!    item was synced in the earlier segments. After a restart or a disk failure it does not. It is
 //!    then valid only with its own checkpoint, and nothing in it is promised until that exists.
-//! 2. Nothing is appended after damage, because recovery always starts a new segment.
+//! 2. Such a segment gets no item before its checkpoint is finished. Items without their checkpoint
+//!    therefore prove that a file was lost, and a crash cannot leave them behind.
+//! 3. A header is synced before anything else depends on it, for the same reason.
+//! 4. Nothing is appended after damage, because recovery always starts a new segment.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -123,7 +126,8 @@ pub struct Writer<F> {
 
 impl<F: Folder> Writer<F> {
     /// Starts segment `number`, which is valid only with the checkpoint of that number. `after` is
-    /// the checkpoint's last item. The marks stay at `promised` until the checkpoint is finished.
+    /// the checkpoint's last item. Until [`Self::note_checkpoint`], items stay in memory and the
+    /// marks stay at `promised`.
     ///
     /// # Errors
     /// The disk fails, or is full.
@@ -156,7 +160,9 @@ impl<F: Folder> Writer<F> {
     /// Gives up after an error, and returns the final marks. A segment that never became valid is
     /// removed, because a full disk is retried again and again.
     pub fn fail(mut self) -> Marks {
-        if self.promised.is_some() {
+        // A checkpoint can fail after it has got its name, and then it needs its segment.
+        let has_checkpoint = self.folder.len(&checkpoint_name(self.number)).is_ok();
+        if self.promised.is_some() && !has_checkpoint {
             // If it stays, recovery ignores it.
             drop(self.folder.remove(&segment_name(self.number)));
         }
@@ -173,6 +179,7 @@ impl<F: Folder> Writer<F> {
         let name = segment_name(self.number);
         self.folder.create(&name)?;
         self.folder.append(&name, &head.encode())?;
+        self.folder.sync(&name)?;
         self.len = SegmentHead::LEN;
         self.is_name_synced = false;
         Ok(())
@@ -191,11 +198,15 @@ impl<F: Folder> Writer<F> {
         self.last = place;
     }
 
-    /// Writes the buffered items.
+    /// Writes the buffered items, unless the segment still waits for its checkpoint.
     ///
     /// # Errors
     /// The disk fails, or is full.
     pub fn write(&mut self) -> Result<(), F::Error> {
+        if self.promised.is_some() {
+            return Ok(());
+        }
+
         if !self.unwritten.is_empty() {
             let name = segment_name(self.number);
             self.folder.append(&name, &self.unwritten)?;
@@ -226,7 +237,11 @@ impl<F: Folder> Writer<F> {
     ///
     /// # Errors
     /// The disk fails, or is full.
+    ///
+    /// # Panics
+    /// This segment still waits for its checkpoint.
     pub fn rotate(&mut self) -> Result<u64, F::Error> {
+        assert!(self.promised.is_none(), "only a valid segment is followed");
         self.write()?;
         self.sync()?;
         self.number += 1;

@@ -1,7 +1,8 @@
-//! Recovery after a crash: each row of the table in `recovery.rs`, and random power losses.
+//! Recovery after a crash, a disk failure and random power losses.
 
 mod exporting;
 mod salvaging;
+mod stopping;
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -114,16 +115,28 @@ impl Scene {
         }
     }
 
-    /// Returns the last item that is recovered, or the error.
     fn found(&self) -> Result<u64, String> {
-        let found = recover(&self.folder).map_err(|error| error.to_string())?;
-        let upto = found.kept.checkpoint.upto;
-        for (index, (place, item)) in found.kept.items.iter().enumerate() {
-            assert_eq!(place.raw(), upto.raw() + index as u64 + 1);
-            assert!(matches!(item, Item::Reserved(of) if of.counter == place.raw()));
-        }
-        Ok(found.kept.last().raw())
+        found(&self.folder)
     }
+}
+
+/// Returns the last item that is recovered, or the damage if that may have cost items.
+fn found(folder: &MemoryFolder) -> Result<u64, String> {
+    let salvage = salvage(folder).unwrap();
+    if salvage.is_incomplete {
+        return Err(describe(&salvage.damage));
+    }
+
+    let kept = salvage.prefix.unwrap();
+    for (index, (place, item)) in kept.items.iter().enumerate() {
+        assert_eq!(place.raw(), kept.checkpoint.upto.raw() + index as u64 + 1);
+        assert!(matches!(item, Item::Reserved(of) if of.counter == place.raw()));
+    }
+    Ok(kept.last().raw())
+}
+
+fn describe(damage: &[Damage]) -> String {
+    Vec::from_iter(damage.iter().map(Damage::to_string)).join(", ")
 }
 
 #[test]
@@ -152,8 +165,8 @@ fn a_write_may_be_interrupted_at_every_byte() {
     let len = scene.folder.file_len(FIRST);
     for cut in synced_len..=len {
         let copy = changed(&scene.folder, FIRST, |bytes| bytes.truncate(cut));
-        let (found, expected) = (recover(&copy).unwrap().kept, if cut == len { 3 } else { 2 });
-        assert_eq!(found.items.len(), expected, "{cut} of {len} bytes");
+        let expected = if cut == len { 3 } else { 2 };
+        assert_eq!(found(&copy), Ok(expected), "{cut} of {len} bytes");
     }
 }
 
@@ -163,9 +176,9 @@ fn damage_to_synced_items_is_an_error() {
     let offset = scene.folder.file_len(FIRST);
     scene.keep(1);
     scene.folder.flip(FIRST, offset + 30);
-    assert_eq!(scene.found(), Ok(1), "no frame says it was synced");
-    scene.keep(1);
     let error = format!("{FIRST} is damaged at byte {offset}");
+    assert_eq!(scene.found(), Err(error.clone()), "it was written in full");
+    scene.keep(1);
     assert_eq!(scene.found(), Err(error.clone()), "the third says so");
     let mut scene = Scene::new(1);
     scene.keep(1);
@@ -182,17 +195,17 @@ fn a_damaged_checkpoint_costs_nothing_where_the_one_before_it_will_do() {
     scene.keep(2);
     scene.folder.flip(name, 60);
     assert_eq!(scene.found(), Ok(4));
-    let Found {
-        damaged, number, ..
-    } = recover(&scene.folder).unwrap();
-    assert_eq!(damaged.as_deref(), Some(name));
+    let salvaged = salvage(&scene.folder).unwrap();
+    assert_eq!(describe(&salvaged.damage), format!("{name} is damaged"));
+    let number = salvaged.next_number;
     scene.writer = scene.restart(number, Place::new(5)).unwrap();
     assert_eq!(scene.found(), Ok(4), "it counts with its checkpoint only");
     write_checkpoint(&mut scene.folder, number, &checkpoint(5)).unwrap();
     assert_eq!(scene.found(), Ok(5));
-    let name = format!("{number:012}.checkpoint");
-    scene.folder.flip(&name, 60);
-    assert_eq!(scene.found(), Err(format!("{name} is damaged at byte 0")));
+    let newest = format!("{number:012}.checkpoint");
+    scene.folder.flip(&newest, 60);
+    let error = format!("{newest} is damaged, {name} is damaged");
+    assert_eq!(scene.found(), Err(error));
 }
 
 #[test]
@@ -204,7 +217,7 @@ fn a_damaged_checkpoint_whose_file_is_lost_is_refused() {
     scene.folder.flip(checkpoint, 60);
     assert_eq!(scene.found(), Ok(2));
     scene.folder.flip(file, 0);
-    let error = format!("{checkpoint} is damaged at byte 0");
+    let error = format!("{checkpoint} is damaged, {file} is damaged at byte 0");
     assert_eq!(scene.found(), Err(error), "nobody knows what it had");
 }
 
@@ -224,6 +237,9 @@ fn nothing_is_promised_of_a_file_whose_checkpoint_is_not_whole() {
     writer.note_checkpoint(1);
     assert_eq!(writer.marks(), marks, "that was the one before");
     writer.note_checkpoint(2);
+    assert_eq!(writer.marks().written, Place::new(6), "the item has waited");
+    writer.write().unwrap();
+    writer.sync().unwrap();
     assert_eq!(writer.marks().synced, Place::new(7));
 }
 
@@ -270,6 +286,15 @@ fn failed_attempts_on_a_full_disk_leave_no_files() {
 }
 
 #[test]
+fn a_checkpoint_that_fails_after_its_rename_keeps_its_segment() {
+    let mut scene = Scene::new(2);
+    let writer = scene.restart(2, scene.last).unwrap();
+    write_checkpoint(&mut scene.folder, 2, &checkpoint(2)).unwrap();
+    writer.fail();
+    assert_eq!(scene.found(), Ok(2));
+}
+
+#[test]
 fn synced_items_survive_any_power_loss() {
     let mut dice = Dice(1);
     let mut luck = |end: usize| usize::try_from(dice.below(end as u64)).unwrap();
@@ -290,7 +315,7 @@ fn synced_items_survive_any_power_loss() {
         let found = scene.found().unwrap();
         let possible = synced..=scene.last.raw();
         assert!(possible.contains(&found), "{synced}, {found}");
-        assert_eq!(scene.found(), Ok(found));
+        assert_eq!(salvage(&scene.folder).unwrap().damage, []);
     }
 }
 

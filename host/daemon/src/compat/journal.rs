@@ -4,7 +4,6 @@ use std::path::Path;
 
 use apex_history::service::History;
 use apex_replica::journal::Checkpoint;
-pub use apex_replica::journal::Found;
 use tokio::sync::oneshot;
 
 use self::directory::{Directory, DirectoryError, Held};
@@ -17,14 +16,6 @@ pub use crate::storage::journal::{DiskJournalError as KeepError, GONE, list, loc
 /// A journal's directory on disk.
 pub mod directory {
     pub use crate::storage::journal::directory::{Directory, DirectoryError, OpenFiles as Held};
-}
-
-/// Reads a journal.
-///
-/// # Errors
-/// It cannot be read, or is damaged.
-pub fn read(dir: &Path) -> Result<Found, KeepError> {
-    apex_replica::journal::recover(&Directory::at(dir))
 }
 
 #[doc(hidden)]
@@ -92,6 +83,7 @@ mod tests {
             (upto, keeper.file_len())
         );
         assert!(keeper.end().await);
-        assert_eq!(read(dir.path()).unwrap().kept.checkpoint.session.0, id);
+        let found = apex_replica::journal::salvage(&Directory::at(dir.path())).unwrap();
+        assert_eq!(found.prefix.unwrap().checkpoint.session.0, id);
     }
 }

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use apex_replica::ids::{Incarnation, SessionId};
-use apex_replica::replica::authority::{Authority, RecoverError};
+use apex_replica::ids::SessionId;
+use apex_replica::replica::authority::Authority;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
@@ -68,21 +68,6 @@ pub fn start(config: SessionConfig) -> Started {
         Origin::New,
         config,
     )
-}
-
-/// Restores a session from its journal, and also returns its label.
-///
-/// # Errors
-/// The journal does not hold a session.
-pub fn start_kept(
-    config: SessionConfig,
-    found: apex_replica::journal::Found,
-) -> Result<(String, Started), RecoverError> {
-    let incarnation = Incarnation(uuid::Uuid::new_v4());
-    let authority = Authority::recover(found.kept.clone(), incarnation, config.clock.now())?;
-    let label = authority.node().state().meta().label.clone();
-    let origin = Origin::Restored(found.number, Box::new(found.kept));
-    Ok((label, spawn(authority, origin, config)))
 }
 
 /// Starts a copy of a session, under the label in `config`.

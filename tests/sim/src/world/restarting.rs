@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::ids::{ConnectionId, Incarnation, Place, Seq, Shard};
-use apex_core::journal::{JournalError, Kept};
+use apex_core::journal::Kept;
 use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::protocol::wire;
 use apex_core::replica::authority::Authority;
@@ -122,11 +122,8 @@ impl World {
         if !random.percent(DAMAGE_PERCENT) {
             return;
         }
-        let wrong = match self.storage.kept_damaged(&mut random) {
-            Err(JournalError::Damaged(..) | JournalError::Version(..)) => None,
-            Err(error) => Some(format!("damage is told as: {error}")),
-            Ok((found, last)) => self.other_than(kept, found, (last, upto)),
-        };
+        let damaged = self.storage.kept_damaged(&mut random);
+        let wrong = damaged.and_then(|(found, last)| self.other_than(kept, found, (last, upto)));
         let is_right = wrong.is_none();
         let found = hold(is_right, WHOLE, || wrong.unwrap_or_default());
         self.oracles.take(found);
@@ -154,7 +151,7 @@ impl World {
     fn recover(&mut self, is_power: bool, was_serving: bool) {
         let (kept, upto) = match self.storage.kept() {
             Ok(found) => found,
-            Err(error) => return self.oracles.take(hold(false, WHOLE, || error.to_string())),
+            Err(damage) => return self.oracles.take(hold(false, WHOLE, || damage)),
         };
         self.damage(&kept, upto);
         let found = self.oracles.kept.end(upto, is_power);

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use apex_core::ids::{Place, SessionId};
 use apex_core::journal::{
-    Checkpoint, Item, JournalError, Kept, Marks, MemoryError, MemoryFolder, Source as _, Writer,
-    recover, write_checkpoint,
+    Checkpoint, Item, JournalError, Kept, Marks, MemoryError, MemoryFolder, Salvage, Source as _,
+    Writer, salvage, write_checkpoint,
 };
 
 use crate::plan::Plan;
@@ -87,7 +87,8 @@ impl Storage {
 
     /// Returns whether anything outlives the daemon: before that there is no session yet.
     pub(super) fn is_begun(&self) -> bool {
-        !matches!(self.kept(), Err(JournalError::Nothing))
+        let found = self.salvage();
+        found.prefix.is_some() || !found.damage.is_empty()
     }
 
     /// The daemon ends, with the power or without: in the middle of a write, or of a checkpoint.
@@ -121,26 +122,34 @@ impl Storage {
         self.run_count
     }
 
-    /// Returns what the next run of the daemon finds, and the last item of it.
-    pub(super) fn kept(&self) -> Result<(Kept, Place), JournalError<MemoryError>> {
-        let kept = recover(&self.folder)?.kept;
-        let last = kept.items.last();
-        let upto = last.map_or(kept.checkpoint.upto, |(place, _)| *place);
-        Ok((kept, upto))
+    fn salvage(&self) -> Salvage {
+        salvage(&self.folder).expect("a folder in memory can be read")
     }
 
-    /// Returns what a run of the daemon would find if one bit of what is kept had changed.
-    pub(super) fn kept_damaged(
-        &self,
-        random: &mut Random,
-    ) -> Result<(Kept, Place), JournalError<MemoryError>> {
-        let names = self.folder.names().map_err(JournalError::Disk)?;
+    /// Returns what the next run of the daemon finds and its last item, or else the damage.
+    pub(super) fn kept(&self) -> Result<(Kept, Place), String> {
+        let found = self.salvage();
+        if let Some(damage) = found.damage.first() {
+            return Err(damage.to_string());
+        }
+        let kept = found.prefix.ok_or("there is no checkpoint")?;
+        Ok(with_last_item(kept))
+    }
+
+    /// Returns what a run of the daemon would find if one bit of what is kept had changed, unless
+    /// it would report a loss.
+    pub(super) fn kept_damaged(&self, random: &mut Random) -> Option<(Kept, Place)> {
+        let names = self.folder.names().expect("a folder in memory can be read");
         let name = &names[random.index(names.len())];
         let offset = random.index(self.folder.file_len(name).max(1));
         self.folder.flip(name, offset);
-        let found = self.kept();
+        let found = self.salvage();
         self.folder.flip(name, offset);
-        found
+
+        if found.is_incomplete {
+            return None;
+        }
+        found.prefix.map(with_last_item)
     }
 
     /// Returns whether there is anything to do.
@@ -201,6 +210,7 @@ impl Storage {
             write_checkpoint(&mut self.folder, number, &checkpoint)?;
             if let Some(writer) = &mut self.writer {
                 writer.note_checkpoint(number);
+                writer.write()?;
             }
             return Ok(());
         }
@@ -218,7 +228,7 @@ impl Storage {
     ) -> Result<(), MemoryError> {
         let number = match self.number {
             Some(last) => last + 1,
-            None => recover(&self.folder).map_or(1, |found| found.number),
+            None => self.salvage().next_number,
         };
         self.number = Some(number);
         let at = (number, checkpoint.upto);
@@ -236,4 +246,10 @@ impl Storage {
         self.unmade = None;
         self.lines.clear();
     }
+}
+
+fn with_last_item(kept: Kept) -> (Kept, Place) {
+    let last = kept.items.last();
+    let upto = last.map_or(kept.checkpoint.upto, |(place, _)| *place);
+    (kept, upto)
 }

@@ -56,7 +56,7 @@ fn what_is_kept_is_found_in_the_file_too_and_nothing_else() {
         };
         assert_eq!(bytes(&exported), bytes(&scene.folder), "{name}");
     }
-    let found = recover(&exported).unwrap().kept;
+    let found = salvage(&exported).unwrap().prefix.unwrap();
     assert_eq!(found.checkpoint.upto, Place::new(3));
     assert_eq!(found.items.len(), 2);
     let oldest = read_from(&exported, 0).unwrap().unwrap();

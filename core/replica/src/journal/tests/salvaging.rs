@@ -6,8 +6,7 @@ use super::*;
 fn read(folder: &MemoryFolder) -> (Option<u64>, String) {
     let salvage = salvage(folder).unwrap();
     let last = |kept: Kept| kept.checkpoint.upto.raw() + kept.items.len() as u64;
-    let damage: Vec<String> = salvage.damage.iter().map(Damage::to_string).collect();
-    (salvage.prefix.map(last), damage.join(", "))
+    (salvage.prefix.map(last), describe(&salvage.damage))
 }
 
 #[test]

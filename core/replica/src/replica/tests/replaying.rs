@@ -2,7 +2,7 @@
 
 use super::recovering::{TOOL, UI, paused};
 use super::*;
-use crate::journal::{JournalError, Kept, Marks, MemoryFolder, Writer, recover, write_checkpoint};
+use crate::journal::{JournalError, Kept, Marks, MemoryFolder, Writer, salvage, write_checkpoint};
 use crate::replica::replay::{ReplayError, replay};
 
 /// Writes one run of the daemon as the next files of a journal.
@@ -11,6 +11,7 @@ fn write(folder: &mut MemoryFolder, number: u64, kept: &Kept) {
     let at = (number, kept.checkpoint.upto);
     let mut writer = Writer::begin(folder.clone(), session, at, Marks::default()).unwrap();
     write_checkpoint(folder, number, &kept.checkpoint).unwrap();
+    writer.note_checkpoint(number);
     for (place, item) in &kept.items {
         writer.put(*place, item);
     }
@@ -80,7 +81,7 @@ fn a_copy_has_the_same_text_and_undo_history_but_no_attachments() {
         let (session, run) = (Uuid::from_u128(id), Uuid::from_u128(id + 1));
         (SessionId(session), Incarnation(run))
     };
-    let kept = || recover(&folder).unwrap().kept;
+    let kept = || salvage(&folder).unwrap().prefix.unwrap();
     let mut copy = Authority::recover_copy(kept(), ids(70), world.now).unwrap();
     let other = Authority::recover_copy(kept(), ids(80), world.now).unwrap();
     assert_ne!(copy.session(), other.session());

@@ -1,16 +1,8 @@
-//! Reads a journal after a crash, and refuses one that is damaged. No file is changed.
+//! Reads a journal from its oldest checkpoint on, for a replay. No file is changed.
 //!
-//! | On disk | Result |
-//! |---|---|
-//! | a valid checkpoint, its segment and the segments that follow | all of it is read |
-//! | a checkpoint that was never renamed | ignored: no promise depended on it |
-//! | a damaged checkpoint, with valid files from the previous one on | those are read |
-//! | a damaged checkpoint that its segment needs, or whose segment is damaged too | refused |
-//! | a segment that does not follow, without its checkpoint | the end: nothing in it was promised |
-//! | a segment whose last bytes are not a frame | the end: the rest was not synced |
-//! | the same, but a later frame or segment says that they were synced | refused |
+//! A restart or a disk failure ends a stretch, because the next checkpoint holds changes that are
+//! in no item. A daemon needs only the newest state, and reads it with [`super::salvage()`].
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::checkpoints::{JournalError, numbers, read_checkpoint};
@@ -25,17 +17,6 @@ use crate::log::{Record, SharedRecord};
 use crate::model::entry::ChainHash;
 use crate::protocol::wire;
 
-/// The result of [`recover`].
-#[derive(Clone, Debug)]
-pub struct Found {
-    /// The newest valid checkpoint and the items after it.
-    pub kept: Kept,
-    /// The number for the next checkpoint and its segment.
-    pub number: u64,
-    /// The name of a checkpoint that was damaged but not needed.
-    pub damaged: Option<String>,
-}
-
 /// A checkpoint and the unbroken run of items after it.
 #[derive(Clone, Debug)]
 pub struct Stretch {
@@ -43,28 +24,6 @@ pub struct Stretch {
     pub kept: Kept,
     /// The first segment that does not follow, because of a restart or a disk failure.
     pub next: Option<u64>,
-}
-
-/// Reads the latest state of a journal.
-///
-/// # Errors
-/// A file cannot be read, or is damaged.
-pub fn recover<F: Source>(folder: &F) -> Result<Found, JournalError<F::Error>> {
-    let names = folder.names()?;
-    let (checkpoints, segments) = (numbers(&names, CHECKPOINT), numbers(&names, SEGMENT));
-    let reader = Reader::at_first_valid(folder, checkpoints.iter().copied().rev())?;
-    let mut reader = reader.ok_or(JournalError::Nothing)?;
-    reader.read_segments(folder, &segments, &checkpoints)?;
-    if let Some((number, offset)) = reader.skipped.filter(|(number, _)| *number > reader.linked) {
-        // That checkpoint may have held something that no earlier file has.
-        return Err(JournalError::Damaged(checkpoint_name(number), offset));
-    }
-    let last = segments.last().max(checkpoints.last());
-    Ok(Found {
-        kept: reader.kept,
-        number: last.unwrap_or(&reader.first) + 1,
-        damaged: reader.skipped.map(|(number, _)| checkpoint_name(number)),
-    })
 }
 
 /// Reads from the oldest valid checkpoint whose number is at least `first`, if there is one.
@@ -81,7 +40,7 @@ pub fn read_from<F: Source>(
     let Some(mut reader) = Reader::at_first_valid(folder, candidates)? else {
         return Ok(None);
     };
-    let next = reader.read_segments(folder, &numbers(&names, SEGMENT), &[])?;
+    let next = reader.read_segments(folder, &numbers(&names, SEGMENT))?;
     let kept = reader.kept;
     Ok(Some(Stretch { kept, next }))
 }
@@ -90,11 +49,7 @@ pub fn read_from<F: Source>(
 struct Reader {
     /// The checkpoint's number.
     first: u64,
-    /// The number of the first damaged checkpoint that was tried before, and the damage's offset.
-    skipped: Option<(u64, u64)>,
     kept: Kept,
-    /// The number of the last segment that is known to follow.
-    linked: u64,
 }
 
 impl Reader {
@@ -108,12 +63,8 @@ impl Reader {
             match read_checkpoint(folder, first) {
                 Ok(checkpoint) => {
                     let items = Vec::new();
-                    return Ok(Some(Self {
-                        first,
-                        skipped,
-                        kept: Kept { checkpoint, items },
-                        linked: 0,
-                    }));
+                    let kept = Kept { checkpoint, items };
+                    return Ok(Some(Self { first, kept }));
                 }
                 Err(JournalError::Damaged(_, offset)) => _ = skipped.get_or_insert((first, offset)),
                 Err(error) => return Err(error),
@@ -124,13 +75,11 @@ impl Reader {
         })
     }
 
-    /// Reads segments up to the first that does not follow, and returns its number. That is an
-    /// error if `checkpoints` has the number: its checkpoint was finished, and is damaged.
+    /// Reads segments up to the first that does not follow, and returns its number.
     fn read_segments<F: Source>(
         &mut self,
         folder: &F,
         segments: &[u64],
-        checkpoints: &[u64],
     ) -> Result<Option<u64>, JournalError<F::Error>> {
         let (first, session) = (self.first, self.kept.checkpoint.session);
         // Where the items ended before the end of a file. No segment may follow that.
@@ -145,9 +94,6 @@ impl Reader {
                 continue;
             };
             if number != first && !head.is_following {
-                if checkpoints.contains(&number) {
-                    return Err(JournalError::Damaged(checkpoint_name(number), 0));
-                }
                 return Ok(Some(number));
             }
             if let Some((name, offset)) = torn {
@@ -156,7 +102,6 @@ impl Reader {
             if head.after != self.kept.last() {
                 return Err(JournalError::Damaged(name, 0));
             }
-            self.linked = number;
             match self.read_frames(Seed::new(session, number), &bytes) {
                 Ok(end) => torn = (end < bytes.len()).then_some((name, end as u64)),
                 Err(offset) => return Err(JournalError::Damaged(name, offset as u64)),
