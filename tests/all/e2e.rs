@@ -20,6 +20,8 @@ mod handover;
 mod hashes;
 mod install;
 mod keys;
+#[cfg(target_os = "linux")]
+mod kills;
 mod layout;
 mod menu;
 mod offline;

@@ -78,6 +78,7 @@ pub(super) const AREAS: &[Area] = &[
             "e2e::export::",
             "e2e::handover::",
             "e2e::hashes::",
+            "e2e::kills::",
             "e2e::released::",
             "e2e::streams::",
             "e2e::term_cli::",

@@ -103,7 +103,12 @@ fn run(mut folder: Doomed, promised: &mut Marks) -> Result<(), JournalError<Memo
 }
 
 /// Kills a run after `count` operations, and checks what is left. Returns whether it had finished.
-fn kill(folder: &MemoryFolder, count: usize, promised: &mut Marks, dice: Option<&mut Dice>) -> bool {
+fn kill(
+    folder: &MemoryFolder,
+    count: usize,
+    promised: &mut Marks,
+    dice: Option<&mut Dice>,
+) -> bool {
     let doomed = Doomed {
         folder: folder.clone(),
         left_count: Rc::new(Cell::new(count)),
@@ -134,14 +139,23 @@ fn two_kills_in_a_row_at_any_operations_leave_every_acknowledged_item_and_no_dam
             for second in 0..=run_count {
                 let mut promised = Marks::default();
                 let folder = MemoryFolder::new();
-                kill(&folder, first, &mut promised, loses_power.then_some(&mut dice));
+                kill(
+                    &folder,
+                    first,
+                    &mut promised,
+                    loses_power.then_some(&mut dice),
+                );
 
                 // The daemon removes the files of a session that never had a checkpoint.
                 if salvage(&folder).unwrap().prefix.is_none() {
                     break;
                 }
-                let has_finished =
-                    kill(&folder, second, &mut promised, loses_power.then_some(&mut dice));
+                let has_finished = kill(
+                    &folder,
+                    second,
+                    &mut promised,
+                    loses_power.then_some(&mut dice),
+                );
                 assert!(has_finished || second < run_count);
             }
         }
