@@ -327,7 +327,13 @@ fn unsaved_text_is_kept_and_marked_when_its_file_changes() {
 
     fs::remove_file(&path).unwrap();
     assert_eq!(agent.read("a")["disk"], "deleted");
-    agent.call("save", &a);
+    let refusal = agent.call("save", &a)["message"].to_string();
+    assert!(
+        refusal.contains("`recreate`") && !refusal.contains("Put"),
+        "{refusal}"
+    );
+    assert!(!path.exists());
+    agent.call("save", &json!({ "path": "a", "recreate": true }));
     assert_eq!(fs::read(&path).unwrap(), b"mine too");
     assert!(agent.read("a")["disk"].is_null());
 }

@@ -196,7 +196,7 @@ impl Transaction {
             if session::buffer(buffer)?.is_modified() || self.edits.contains_key(&path) {
                 return Err(self.error(&path, "cannot delete a file with unsaved changes"));
             }
-            // Undo cannot restore a deleted file, but Put in this window can.
+            // Undo cannot restore a deleted file, but Put! in this window can.
             changes.push(Change::Show((buffer, "0".into())));
         }
         let mut results = BTreeMap::new();

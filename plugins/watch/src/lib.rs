@@ -107,7 +107,7 @@ impl Watch {
     fn update_tags(&mut self, buffer: BufferId) -> Result {
         let text = match self.flags.get(&buffer) {
             Some(Flag::Newer) => "newer-on-disk Get Merge",
-            Some(Flag::Gone) => "gone-from-disk Put",
+            Some(Flag::Gone) => "gone-from-disk Put!",
             None => "",
         };
         // One proposal for all would fail if one has closed, as a comparison does for `Merge`.

@@ -1,5 +1,6 @@
 //! Put, and the tool that acts on it.
 
+mod moved;
 mod preserving;
 
 use std::fs;

@@ -38,7 +38,7 @@ fn a_changed_file_is_read_again_unless_that_would_lose_text() {
     pty.wait_gone("newer-on-disk");
 
     fs::remove_file(&path).unwrap();
-    let (x, y) = pty.wait_for("gone-from-disk Put");
+    let (x, y) = pty.wait_for("gone-from-disk Put!");
     pty.click(Button::B2, (x + 15, y));
     pty.wait_gone("gone-from-disk");
     assert_eq!(fs::read_to_string(&path).unwrap(), "theirs\n");

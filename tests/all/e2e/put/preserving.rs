@@ -106,6 +106,6 @@ fn encoding_and_eol_apply_to_put_and_to_cat_through_a_link() {
     );
     assert_eq!(home.run(&["cat", "link"]).stdout, b"\xE9caf\xE9\r\n");
     fs::remove_file(&path).unwrap();
-    home.ok(&["put", "link"]);
+    home.ok(&["put", "--force", "link"]);
     assert_eq!(fs::read(&path).unwrap(), b"\xE9caf\xE9\r\n");
 }

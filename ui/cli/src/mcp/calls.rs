@@ -119,6 +119,9 @@ pub(super) struct Save {
     pub(super) path: String,
     /// Saves only if the buffer still has this version.
     pub(super) version: Option<String>,
+    /// Creates the file again if it was renamed or deleted on disk.
+    #[serde(default)]
+    pub(super) recreate: bool,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -205,6 +208,10 @@ impl Failure {
                 return Self::Failed(format!(
                     "{path} was in use and not saved; call `save` again"
                 ));
+            }
+            ErrorCode::NotFound => {
+                "your edits stay in the editor, so ask the user, or `save` with `recreate` if the \
+                 file belongs at this path"
             }
             ErrorCode::Denied => "`edit` out what its encoding lacks, or ask the user to save it",
             _ => "your edits stay in the editor, so call `save` again once that is fixed",

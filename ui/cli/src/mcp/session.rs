@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use apex_replica::ids::{BufferId, ViewId};
+use apex_replica::ids::{BufferId, Version, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_replica::model::role::Role;
@@ -36,6 +36,9 @@ pub(super) struct Session {
     pub(super) last_file: Option<ViewId>,
     /// Whether the daemon has turned out to be unable to compare buffers with their files.
     pub(super) is_daemon_old: bool,
+    /// The buffers of deleted files that the agent has created anew, each with the version of its
+    /// last save before that.
+    pub(super) recreated: BTreeMap<BufferId, Version>,
     /// The buffers that were loaded only for the current call.
     borrowed: BTreeSet<BufferId>,
     client: String,
@@ -71,6 +74,7 @@ impl Session {
             root,
             versions: Versions::default(),
             is_daemon_old: false,
+            recreated: BTreeMap::new(),
             borrowed: BTreeSet::new(),
             typed_at: Instant::now(),
         })

@@ -271,6 +271,9 @@ async fn plan_creation(session: &mut Session, file: &File, edit: &FileEdit) -> R
         base: old.version(),
         splices: vec![Splice::new(Span::new(0, old.text().len()), text)],
     };
+    if let Some(version) = old.saved().map(|saved| saved.version) {
+        session.recreated.insert(buffer, version);
+    }
     Ok(Planned {
         buffer,
         snapshot,
@@ -323,6 +326,13 @@ async fn save(session: &mut Session, call: &Save) -> Result {
     let buffer = session.buffer(id)?;
     if buffer.is_modified() {
         let (name, version) = (buffer.name().to_owned(), buffer.version());
+        let is_created_anew = buffer
+            .saved()
+            .is_some_and(|saved| session.recreated.get(&id) == Some(&saved.version));
+        if call.recreate || is_created_anew {
+            session.request(AgentRequest::Recreate(id, version)).await?;
+        }
+
         let saved = session.following.put(id, version, &name).await;
         saved.map_err(|error| match session.following.file_error() {
             Some(error) => Failure::unsaved(&file.path, error),

@@ -12,7 +12,7 @@ const USERS_TEXTS: [&str; 2] = ["+Recovered", "+Stdin"];
 /// The commands with which every tag starts, and those that can follow them, in their order.
 const COMMANDS: [&str; 6] = [" Del", " Snarf", " Undo", " Redo", " Put", " Get"];
 /// The remedies that follow a note such as `gone-from-disk`.
-const REMEDIES: [&str; 3] = [" Merge", " Get", " Put"];
+const REMEDIES: [&str; 4] = [" Merge", " Get", " Put", " Put!"];
 /// The words with which the user's part starts in a new window.
 const FIRST_WORDS: [&str; 2] = [" Look", " Send"];
 
@@ -101,7 +101,7 @@ mod tests {
                 "/a make |sort",
             ),
             (
-                "/a Del Snarf Put [CRLF] gone-from-disk Put | Look ",
+                "/a Del Snarf Put [CRLF] gone-from-disk Put! | Look ",
                 "/a [CRLF] gone-from-disk ",
             ),
             (

@@ -247,6 +247,10 @@ impl Files {
                 opens.windowless.release(reply.attachment, Some(buffer));
                 ctx.answer(&reply, Ok(Answer::Done));
             }
+            FileRequest::Agent(_, AgentRequest::Recreate(buffer, version)) => {
+                self.saves.recreation = Some((buffer, version));
+                ctx.answer(&reply, Ok(Answer::Done));
+            }
             FileRequest::Agent(root, request) => {
                 let job = agent::job(ctx.state(), tracker, ctx.umasks_of(&reply), root, request);
                 self.answer_later(reply, job);

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec;
 
 use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::LATEST_MERGE;
 use apex_replica::protocol::v2::ErrorCode;
@@ -18,8 +19,13 @@ use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
 use crate::exec::save::Save;
 
+const NOT_SAVED: &str = "Nothing was saved.";
+
 /// Ends the save with its error, or with a question if forcing it is the remedy.
 pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Result {
+    if error.code == ErrorCode::NotFound && had_target(cx, &save) {
+        return Err(report_gone(cx, &save, error));
+    }
     if save.cause == SaveCause::Tool || !obstacle::can_ask(cx) {
         return Err(error);
     }
@@ -51,11 +57,35 @@ pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Resu
     match error.code {
         ErrorCode::ChangedOnDisk => {
             let title = format!("{} already exists", save.target());
-            Err(offer_to_force(cx, &save, title, "Overwrite it").unwrap_or(error))
+            Err(offer_to_force(cx, &save, title, NOT_SAVED, "Overwrite it").unwrap_or(error))
         }
         ErrorCode::System => offer_missing_folder(cx, save, error),
         _ => Err(error),
     }
+}
+
+/// Returns whether a buffer was last read from, or written to, the file that the save is for.
+fn had_target(cx: &Context<'_>, save: &Save) -> bool {
+    let saved = cx.env.state().buffer(save.buffer).and_then(Buffer::saved);
+    saved.is_some_and(|saved| saved.path == save.target())
+}
+
+/// Asks whether to bring back the name of a file that another program has renamed or deleted.
+fn report_gone(cx: &mut Context<'_>, save: &Save, mut error: Error) -> Error {
+    // To a script it is a refusal like that of any other change on disk.
+    error.code = ErrorCode::ChangedOnDisk;
+    if save.cause == SaveCause::Tool || !obstacle::can_ask(cx) || !cx.is_awaited() {
+        return error;
+    }
+
+    let title = format!("{} was renamed or deleted on disk", save.target());
+    let detail = "It was not saved. If it has a new name, cancel and use Save as with that name.";
+    let question = offer_to_force(cx, save, title, detail, "Create it again");
+    if save.cause == SaveCause::PutAll {
+        // The question about another file may replace this one, so the error stays on record.
+        return error;
+    }
+    question.unwrap_or(error)
 }
 
 /// Returns whether a buffer was read from the file that it conflicts with, and not merged since.
@@ -79,12 +109,19 @@ fn offer_missing_folder(cx: &mut Context<'_>, save: Save, error: Error) -> Resul
         if !found.is_empty() || !cx.is_awaited() {
             return Err(error);
         }
-        Err(offer_to_force(cx, &save, title, "Create the folder and save").unwrap_or(error))
+        let label = "Create the folder and save";
+        Err(offer_to_force(cx, &save, title, NOT_SAVED, label).unwrap_or(error))
     })
 }
 
 /// Returns none if the buffer has no window to repeat the save in.
-fn offer_to_force(cx: &mut Context<'_>, save: &Save, title: String, label: &str) -> Option<Error> {
+fn offer_to_force(
+    cx: &mut Context<'_>,
+    save: &Save,
+    title: String,
+    detail: &str,
+    label: &str,
+) -> Option<Error> {
     let view = ViewId::Body(windows::window_of_buffer(cx.env.node(), save.buffer)?);
     let step = match (&save.former_name, &save.path) {
         (Some(_), _) => {
@@ -101,10 +138,5 @@ fn offer_to_force(cx: &mut Context<'_>, save: &Save, title: String, label: &str)
         (None, Some(path)) => Step::command(label, view, format!("Put! {}", quote(path))),
         (None, None) => Step::command(label, view, "Put!"),
     };
-    Some(obstacle::ask(
-        cx,
-        title,
-        "Nothing was saved.".into(),
-        vec![step],
-    ))
+    Some(obstacle::ask(cx, title, detail.into(), vec![step]))
 }

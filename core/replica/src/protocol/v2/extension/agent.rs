@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::typed::{Payload, answer_types};
-use crate::ids::BufferId;
+use crate::ids::{BufferId, Version};
 
 /// The directory that an agent may access.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,6 +50,9 @@ pub enum AgentRequest {
     CreateDirectory(String),
     /// Releases a buffer that the client loaded without a window. The answer has no payload.
     Unload(BufferId),
+    /// Lets the next save of this version of a buffer create its file, although that was renamed or
+    /// deleted. Unlike a forced save, it overwrites nothing. The answer has no payload.
+    Recreate(BufferId, Version),
 }
 
 answer_types! {
@@ -63,6 +66,7 @@ answer_types! {
     list: List { path: String, is_recursive: bool, limit: usize } -> Vec<String>;
     create_directory: CreateDirectory(path: String) -> String;
     unload: Unload(buffer: BufferId) -> ();
+    recreate: Recreate(buffer: BufferId, version: Version) -> ();
 }
 
 /// Internal: the default encoding.

@@ -101,9 +101,9 @@ fn answer(
             codec.encode(&scope.create_directory(&name, umasks)?)
         }
         // These change the session, so the file service does not hand them to a job.
-        TypedAgentRequest::Reload(..) | TypedAgentRequest::Unload(..) => {
-            Err(extension::unsupported())
-        }
+        TypedAgentRequest::Reload(..)
+        | TypedAgentRequest::Unload(..)
+        | TypedAgentRequest::Recreate(..) => Err(extension::unsupported()),
     }
 }
 

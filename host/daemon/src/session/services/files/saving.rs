@@ -11,7 +11,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::path::PathBuf;
 
 use apex_history::service::History;
-use apex_replica::ids::{BufferId, Millis, Shard};
+use apex_replica::ids::{BufferId, Millis, Shard, Version};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause, Saved};
@@ -51,6 +51,8 @@ pub(super) struct Saves {
     /// Saves that arrived before their version, each with its deadline.
     early: Vec<(Reply, Save, Millis)>,
     pub(super) hooks: Hooks,
+    /// The version whose next save may create a file that is gone, because an agent has asked.
+    pub(super) recreation: Option<(BufferId, Version)>,
     queue: VecDeque<Prepared>,
     writing: BTreeSet<BufferId>,
     history: History,
@@ -73,6 +75,7 @@ impl Saves {
             backups,
             early: Vec::new(),
             hooks: Hooks::default(),
+            recreation: None,
             queue: VecDeque::new(),
             writing: BTreeSet::new(),
             history,
@@ -115,8 +118,13 @@ impl Saves {
             return self.early.push((client, save, deadline));
         }
         let id = save.buffer;
+        let is_allowed = |allowed: &mut _| *allowed == (id, save.version);
+        let may_recreate = self.recreation.take_if(is_allowed).is_some();
         match Prepared::new(ctx, loader, client.clone(), save) {
-            Ok(save) => self.hooks.admit(ctx, save, &mut self.queue),
+            Ok(mut save) => {
+                save.may_recreate = may_recreate;
+                self.hooks.admit(ctx, save, &mut self.queue);
+            }
             Err(error) => fail(ctx, &client, id, &error),
         }
     }
@@ -179,6 +187,7 @@ impl Saves {
             name: save.name.clone(),
             known: reloaded.or_else(|| tracker.known.get(id, save.buffer.name())),
             is_forced: save.request.is_forced,
+            may_recreate: save.may_recreate,
             is_incomplete: save.is_incomplete && reloaded.is_none(),
             backups: self.backups.clone(),
             umasks: ctx.umasks_of(&save.client),

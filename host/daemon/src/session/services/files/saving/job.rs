@@ -44,6 +44,7 @@ pub(super) struct Job {
     /// What the daemon last read or wrote under the buffer's name.
     pub(super) known: Option<Known>,
     pub(super) is_forced: bool,
+    pub(super) may_recreate: bool,
     /// Whether loading the buffer stopped before the end of its file.
     pub(super) is_incomplete: bool,
     pub(super) backups: PathBuf,
@@ -91,6 +92,8 @@ enum JobError {
     AlreadyOpen(String),
     #[error("its Merge was undone; Redo or Merge keeps the changes on disk, Put! overwrites them")]
     Unmerged,
+    #[error("it was renamed or deleted on disk; `Put!` creates it again")]
+    Gone,
 }
 
 impl JobError {
@@ -130,6 +133,7 @@ impl Job {
                 | JobError::Incomplete
                 | JobError::Sudo(SudoError::Refused(_)) => ErrorCode::Denied,
                 JobError::Part => ErrorCode::BadOp,
+                JobError::Gone => ErrorCode::NotFound,
             };
             if matches!(
                 error,
@@ -160,6 +164,9 @@ impl Job {
         if !self.is_forced {
             if is_own && let Some(other) = lookup::rival(&self.state, self.id) {
                 return Err(JobError::AlreadyOpen(other.into()));
+            }
+            if is_own && !self.may_recreate && self.is_gone(&canonical) {
+                return Err(JobError::Gone);
             }
             if is_own {
                 self.guard_own_file(&path, &canonical, digest)?;
@@ -213,16 +220,36 @@ impl Job {
         })
     }
 
+    /// Returns whether the buffer has had a file at this path, and nothing is there any more.
+    ///
+    /// Writing would then undo a rename, and keep the edits from the file under its new name. A
+    /// deletion counts too, because a move to another disk or by a checkout looks just the same.
+    fn is_gone(&self, canonical: &Path) -> bool {
+        let had_file = match self.buffer.saved() {
+            Some(saved) => paths::canonical(&saved.path) == canonical,
+            // The first save may not have reached the log yet.
+            None => self.known.is_some(),
+        };
+        had_file && is_missing(canonical)
+    }
+
+    /// Returns whether the buffer's file has left its old name, and is at `path` unchanged.
+    fn has_moved_to(&self, path: &Path) -> bool {
+        self.buffer.saved().is_some_and(|saved| {
+            is_missing(&files::path_of(&saved.path)) && disk::has_digest(path, saved.digest)
+        })
+    }
+
     /// Checks that writing the contents with the digest `new` loses no change on disk.
     fn guard_own_file(&self, path: &Path, canonical: &Path, new: Digest) -> Result<(), GuardError> {
         let verdict = files::guard(path, self.known_at(canonical).as_ref());
 
-        // A save that is repeated without a receipt finds its own text.
         let is_unknown = matches!(
             verdict,
             Err(GuardError::Changed { .. } | GuardError::Exists(_))
         );
-        if is_unknown && disk::has_digest(path, new) {
+        // A save that is repeated without a receipt finds its own text.
+        if is_unknown && (disk::has_digest(path, new) || self.has_moved_to(path)) {
             return Ok(());
         }
         verdict
@@ -310,11 +337,8 @@ impl Job {
     }
 
     fn ensure_directory(&self, file: &Path, umask: Umask) -> Result<(), JobError> {
-        let is_missing = |path: &&Path| {
-            path.metadata()
-                .is_err_and(|error| error.kind() == ErrorKind::NotFound)
-        };
-        let missing: Vec<&Path> = file.ancestors().skip(1).take_while(is_missing).collect();
+        let parents = file.ancestors().skip(1);
+        let missing: Vec<&Path> = parents.take_while(|path| is_missing(path)).collect();
         let Some(directory) = missing.first() else {
             return Ok(());
         };
@@ -326,6 +350,11 @@ impl Job {
         missing.into_iter().for_each(disk::sync_dir);
         Ok(())
     }
+}
+
+fn is_missing(path: &Path) -> bool {
+    path.metadata()
+        .is_err_and(|error| error.kind() == ErrorKind::NotFound)
 }
 
 /// Returns the digest of the file that a text becomes. `encoded` has its bytes unless it is UTF-8.

@@ -21,6 +21,8 @@ pub(in crate::session) struct Prepared {
     pub(super) name: String,
     /// Whether the buffer's file was only partly loaded at that version.
     pub(super) is_incomplete: bool,
+    /// Whether it may create the file although that was renamed or deleted.
+    pub(super) may_recreate: bool,
     /// Whether it passed the fence and then waited for hooks, which must not make it fail.
     pub(super) was_held: bool,
     /// Why the user may not write the file, as found after the write.
@@ -68,6 +70,7 @@ impl Prepared {
             buffer: buffer.clone(),
             name: path,
             is_incomplete: loader.is_incomplete(id),
+            may_recreate: false,
             was_held: false,
             obstacle: None,
             merged: Vec::new(),
