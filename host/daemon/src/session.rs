@@ -654,8 +654,11 @@ impl Session {
             Inspection::Summary => Ok(ctx.authority.summary()),
             Inspection::Entries(shard, from) => ctx.authority.entries(shard, from),
             Inspection::UnsavedPrivate => {
-                let names = rescue::unsaved_private(ctx.state());
-                TypedRequest::unsaved_private().encode(&Lines(names))
+                let state = ctx.state().clone();
+                return tasks::spawn_blocking(move || {
+                    let names = rescue::private_without_copy(&state);
+                    reply.send(TypedRequest::unsaved_private().encode(&Lines(names)));
+                });
             }
             Inspection::Excerpt(rows) => {
                 let excerpt = ctx.state().to_excerpt(rows).map(Into::into);

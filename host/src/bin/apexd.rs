@@ -34,6 +34,7 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 #[derive(Debug, Parser)]
 // Without colour, clap also strips escape sequences from the arguments that it quotes.
 #[command(name = "apexd", version, color = clap::ColorChoice::Never)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 struct Arguments {
     /// Load tools from DIR instead of the bundled ones. May be repeated; if two directories have
     /// the same tool, the earlier one wins.
@@ -48,6 +49,9 @@ struct Arguments {
     /// Stop the running daemon and take over its sessions and terminals.
     #[arg(long)]
     replace: bool,
+    /// With --replace, go ahead without asking, even if unsaved private text is lost.
+    #[arg(long, requires = "replace")]
+    force: bool,
     /// Exit after this many seconds without a client, a running command or tool activity. Sessions
     /// are restored at the next start.
     #[arg(long, value_name = "SECONDS")]
@@ -249,7 +253,7 @@ fn serve(
         let mut handover = signal(SignalKind::user_defined1())?;
         // Exceeding the file size limit must fail the write instead of killing the daemon.
         let _too_long = signal(SignalKind::from_raw(Signal::XFSZ.as_raw()))?;
-        let listener = listen(&paths, inherited, arguments.replace).await?;
+        let listener = listen(&paths, inherited, arguments).await?;
         // Held until the end.
         let _journals = match journal::lock(&paths.sessions()).await {
             Ok(journals) => journals,
@@ -282,12 +286,14 @@ fn serve(
 async fn listen(
     paths: &Paths,
     inherited: io::Result<Option<UnixListener>>,
-    is_replacing: bool,
+    arguments: &Arguments,
 ) -> Result<Listener, SocketError> {
     let inherited =
         inherited.map_err(|error| SocketError::HandedOver(paths.socket(), error.to_string()))?;
     match inherited {
-        inherited if is_replacing => Listener::replace(paths, inherited).await,
+        inherited if arguments.replace => {
+            Listener::replace(paths, inherited, arguments.force).await
+        }
         Some(socket) => Listener::adopt(paths, socket),
         None => Listener::bind(paths),
     }

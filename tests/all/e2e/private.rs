@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::SaveCause;
 use apex_core::text::Span;
-use apex_tests::harness::home::Patience;
+use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Ended, Home, Peer, Pty};
 
 use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_fixed, wait_saved};
 
@@ -194,7 +194,7 @@ fn without_a_ui_a_restart_closes_the_buffer_and_leaves_the_file() {
     stop.wait_for("stop anyway?");
     stop.keys("n\r");
     assert_ne!(stop.end().0, 0);
-    assert!(home.run(&["daemon", "stop"]).stderr.contains("is lost"));
+    home.ok(&["daemon", "stop", "--force"]);
     assert!(daemon.wait());
     let _daemon = home.daemon();
     let peer = Peer::follow(&home);
@@ -207,6 +207,50 @@ fn without_a_ui_a_restart_closes_the_buffer_and_leaves_the_file() {
     home.ok(&["open", text(&path)]);
     assert_eq!(home.ok(&["cat", text(&path)]), SECRET);
     assert_not_stored(&home);
+}
+
+/// Checks that no way to end the daemon succeeds without a terminal, and that each says why.
+fn assert_daemon_stays(home: &Home, path: &Path) {
+    let mut replace = home.program(&program("apexd"), &["--replace", "--no-tools"]);
+    for (ended, code) in [
+        (home.run(&["daemon", "stop"]), 4),
+        (home.run(&["daemon", "restart"]), 4),
+        (Ended::new(replace.output().unwrap()), 1),
+    ] {
+        let stderr = ended.stderr;
+        assert_eq!(ended.code, Some(code), "{stderr}");
+        assert!(stderr.contains(text(path)), "{stderr}");
+        assert!(stderr.contains("--force"), "{stderr}");
+    }
+}
+
+#[test]
+fn a_daemon_with_the_only_copy_of_private_text_stays_unless_it_is_forced() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    let (path, mut pty) = private_screen(&home);
+    pty.keys("+");
+    wait_end(&mut Peer::follow(&home), &path, "+");
+    pty.kill();
+
+    assert_daemon_stays(&home, &path);
+    assert_eq!(home.ok(&["cat", text(&path)]), format!("{SECRET}+"));
+
+    let _next = home.daemon_of(|command| _ = command.args(["--replace", "--force"]));
+    assert!(daemon.wait());
+}
+
+#[test]
+fn a_private_buffer_is_the_only_copy_once_its_file_is_deleted() {
+    let home = Home::new();
+    let path = secret_file(&home);
+    home.ok(&["open", text(&path)]);
+    fs::remove_file(&path).unwrap();
+    assert_daemon_stays(&home, &path);
+
+    home.ok(&["put", "--force", text(&path)]);
+    home.ok(&["daemon", "restart"]);
+    assert_eq!(fs::read_to_string(&path).unwrap(), SECRET);
 }
 
 #[test]
@@ -297,7 +341,7 @@ fn stop_asks_first_when_the_ui_has_just_been_killed() {
     stop.keys("\r");
     assert_ne!(stop.end().0, 0);
     assert!(home.ok(&["cat", text(&path)]).ends_with('+'));
-    assert_eq!(home.run(&["daemon", "stop"]).code, Some(0));
+    assert_eq!(home.run(&["daemon", "stop", "--force"]).code, Some(0));
     assert!(daemon.wait());
 }
 

@@ -29,12 +29,19 @@ enum Order {
     /// Starts the daemon if it is not running.
     Start,
     /// Stops the daemon and its terminals, and waits for it to exit.
-    Stop,
+    Stop(Consent),
     /// Replaces the daemon with the installed version. Terminals keep running.
-    Restart,
+    Restart(Consent),
     Status(status::Arguments),
     /// Prints the recent daemon log, including that of earlier runs.
     Logs,
+}
+
+#[derive(Debug, Default, clap::Args)]
+pub(super) struct Consent {
+    /// Goes ahead without asking, even if unsaved private text is lost.
+    #[arg(long)]
+    force: bool,
 }
 
 /// Runs the command.
@@ -47,12 +54,12 @@ pub(super) async fn run(
     output: &mut Output,
 ) -> Result<(), CliError> {
     match &arguments.order {
-        Order::Start | Order::Restart => {
-            if matches!(arguments.order, Order::Restart) {
+        Order::Start | Order::Restart(_) => {
+            if let Order::Restart(consent) = &arguments.order {
                 Launch::of_process().map_err(LinkError::Start)?;
                 match Asker::connect(context, Missing::Fail).await {
                     Err(CliError::Link(LinkError::NoDaemon { .. })) => {}
-                    asker => stop(asker?, true).await?,
+                    asker => stop(asker?, true, consent).await?,
                 }
             }
             let mut asker = Asker::connect(context, Missing::Start).await?;
@@ -64,12 +71,9 @@ pub(super) async fn run(
                 figure("socket")
             ))
         }
-        Order::Stop => {
-            stop(
-                Asker::connect(context, start_for_terminals(context)).await?,
-                false,
-            )
-            .await
+        Order::Stop(consent) => {
+            let asker = Asker::connect(context, start_for_terminals(context)).await?;
+            stop(asker, false, consent).await
         }
         Order::Status(arguments) => status::run(context, arguments, output).await,
         Order::Logs => {
@@ -92,15 +96,21 @@ pub(super) async fn run(
 }
 
 /// Ends the daemon, and returns when it has closed the connection: its sessions are kept then.
-pub(super) async fn stop(mut asker: Asker, keeps_terminals: bool) -> Result<(), CliError> {
+pub(super) async fn stop(
+    mut asker: Asker,
+    keeps_terminals: bool,
+    consent: &Consent,
+) -> Result<(), CliError> {
     let what = "the process id request";
     let figures = asker.figures().await?;
     let process = figures.get("process").and_then(|id| id.parse().ok());
     let process = process.and_then(Pid::from_raw);
     let process = process.ok_or(CliError::Unexpected(what))?;
-    private::warn(&mut asker).await?;
+    if !consent.force {
+        private::check(&mut asker).await?;
+    }
     let is_handover = keeps_terminals && figures.contains_key("handover");
-    if keeps_terminals && !is_handover {
+    if keeps_terminals && !is_handover && !consent.force {
         terminals::warn_too_old()?;
     }
     let signal = if is_handover {

@@ -49,6 +49,9 @@ pub enum SocketError {
     /// The inherited socket is not the expected one, for this reason.
     #[error("cannot use the inherited socket: {1}; expected one stream socket listening at {0}")]
     HandedOver(PathBuf, String),
+    /// The user has not agreed to what replacing the daemon would lose.
+    #[error("the running daemon was not replaced; finish that work, or use --force to give it up")]
+    Kept,
     /// A system call failed.
     #[error("cannot use {0}: {1}")]
     System(PathBuf, io::Error),
@@ -100,10 +103,11 @@ impl Listener {
     ///
     /// # Errors
     /// As [`Self::bind`] or [`Self::adopt`], or the other daemon does not exit, or only its service
-    /// manager can pass its socket on.
+    /// manager can pass its socket on, or stopping it would lose work and is not forced.
     pub async fn replace(
         paths: &Paths,
         inherited: Option<StdListener>,
+        is_forced: bool,
     ) -> Result<Self, SocketError> {
         let removals = prepare(paths)?;
         let mut deadline = Instant::now() + REPLACE_WAIT;
@@ -121,9 +125,10 @@ impl Listener {
             let process = pid.parse().ok().filter(|_| pid != signalled);
             if let Some(process) = process.and_then(Pid::from_raw) {
                 let socket = paths.socket();
-                replace::stop(process, &socket)
-                    .await
-                    .map_err(system(&socket))?;
+                let stopping = replace::stop(process, &socket, is_forced).await;
+                if !stopping.map_err(system(&socket))? {
+                    return Err(SocketError::Kept);
+                }
                 deadline = Instant::now() + REPLACE_WAIT;
                 signalled = pid;
             }

@@ -49,6 +49,20 @@ pub(super) fn unsaved_private(state: &State) -> Vec<String> {
     names.map(str::to_owned).collect()
 }
 
+/// Like [`unsaved_private`], with those whose file has gone from the disk. Blocks.
+pub(super) fn private_without_copy(state: &State) -> Vec<String> {
+    let mut names = unsaved_private(state);
+    for (_, buffer) in state.private_buffers() {
+        let is_gone = buffer
+            .saved()
+            .is_some_and(|saved| !files::path_of(&saved.path).exists());
+        if is_gone && !buffer.is_unsaved() && !buffer.text().is_empty() {
+            names.push(buffer.name().into());
+        }
+    }
+    names
+}
+
 pub(super) fn log_unsaved_private(state: &State) {
     let session = &state.meta().label;
     for name in unsaved_private(state) {

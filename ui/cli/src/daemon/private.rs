@@ -1,22 +1,27 @@
-//! The warning that stopping the daemon drops unsaved private text.
+//! Keeps a stop of the daemon from dropping unsaved private text, which no journal has.
 
 use apex_replica::ids::SessionId;
-use apex_replica::model::entry::AttachmentKind;
+use apex_replica::model::proposal::Refusal;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::typed::Lines;
 
 use crate::ask::Asker;
 use crate::error::CliError;
-use crate::output::complain;
+use crate::output::{can_ask, complain};
+use crate::status;
 
-/// Warns about each unsaved private buffer. On a terminal, asks first, even if a UI is listed:
-/// one that was killed stays listed for its grace time. A daemon that cannot answer must still be
-/// stoppable, so its errors are ignored.
-pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
+/// Warns about each unsaved private buffer, and on a terminal asks. Without one, it fails unless a
+/// UI has the text too. A daemon that cannot answer must still be stoppable, so its errors are
+/// ignored.
+pub(super) async fn check(asker: &mut Asker) -> Result<(), CliError> {
+    let Ok(daemon) = status::figures(asker).await else {
+        return Ok(());
+    };
+
     let mut is_at_risk = false;
-    for session in asker.sessions().await.unwrap_or_default() {
-        let mut clients = session.attachments.iter();
-        let has_ui = clients.any(|(_, kind, ..)| *kind == AttachmentKind::Ui);
+    let mut is_only_copy = false;
+    for session in daemon.sessions {
+        let has_ui = session.has_connected_ui();
         let fate = if has_ui {
             "survives only if its UI keeps running until the daemon is back"
         } else {
@@ -25,7 +30,14 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
         for name in unsaved_private(asker, session.id).await {
             complain(&format!("warning: unsaved private text in {name} {fate}\n"));
             is_at_risk = true;
+            is_only_copy |= !has_ui;
         }
+    }
+
+    if is_only_copy && !can_ask() {
+        let message = "the daemon was not stopped, because it has the only copy of that text; \
+                       save it, or use --force to discard it";
+        return Err(Refusal::Refused(message.into()).into());
     }
     if is_at_risk {
         super::terminals::confirm()?;

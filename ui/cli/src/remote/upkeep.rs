@@ -4,14 +4,14 @@ use std::cmp::Ordering;
 use std::path::Path;
 
 use apex_client::link::LinkError;
-use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::Figures;
+use apex_replica::protocol::v2::{Figures, SessionFigures};
 use apex_sys::process::Process;
 use rustix::process::Pid;
 
 use super::store::Store;
 use super::version;
 use crate::ask::{Asker, Context, Missing};
+use crate::daemon::Consent;
 use crate::error::CliError;
 use crate::output::complain;
 use crate::{daemon, status};
@@ -50,7 +50,7 @@ async fn restart(context: &Context, store: &Store) -> Result<(), CliError> {
     if let Some(loss) = loss(&mut asker, &figures, survivors).await {
         return Err(CliError::Tool(loss.into()));
     }
-    daemon::stop(asker, hands_over).await?;
+    daemon::stop(asker, hands_over, &Consent::default()).await?;
     Asker::connect(context, Missing::Start).await.map(drop)
 }
 
@@ -60,16 +60,17 @@ pub(super) async fn uninstall(context: &Context) -> Result<(), CliError> {
     if let Some((mut asker, figures)) = find_daemon(context).await?
         && runs_from(&figures, &store.root) != Some(false)
     {
-        let mut clients = figures.sessions.iter().flat_map(|it| &it.attachments);
-        // A UI whose ssh was killed stays listed for its grace time, but has no queue.
-        let has_ui = clients.any(|it| it.kind == AttachmentKind::Ui && it.queue.is_some());
+        let has_ui = figures
+            .sessions
+            .iter()
+            .any(SessionFigures::has_connected_ui);
         let loss = loss(&mut asker, &figures, 0).await;
         if let Some(reason) = loss.or(has_ui.then_some("a UI is attached")) {
             return Err(CliError::Tool(format!(
                 "{reason}; finish that work, or run `{PROGRAM} daemon stop` there, and try again"
             )));
         }
-        daemon::stop(asker, false).await?;
+        daemon::stop(asker, false, &Consent::default()).await?;
     }
     store.remove()
 }

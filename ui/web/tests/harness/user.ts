@@ -136,7 +136,7 @@ export class User {
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp()));
     await this.apex("web", "stop", "--all");
     // This fails if the daemon is not running.
-    await this.apex("daemon", "stop").catch(() => undefined);
+    await this.apex("daemon", "stop", "--force").catch(() => undefined);
     fs.rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 }

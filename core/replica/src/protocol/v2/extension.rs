@@ -78,7 +78,7 @@ pub enum Request {
     LoadError(BufferId),
     /// Opens the file at an absolute path as a private buffer.
     OpenPrivate(String),
-    /// Lists a session's unsaved private buffers. It needs no `Hello`.
+    /// Lists a session's private buffers whose text is in no file. It needs no `Hello`.
     UnsavedPrivate(SessionId),
     /// Subscribes to a window's direct input: `Answer::Done`, then an `Answer::Piece` for each.
     ListenToWindow(WindowId),

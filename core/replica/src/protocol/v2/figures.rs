@@ -108,6 +108,15 @@ pub struct AttachmentFigures {
     pub queue: Option<QueueFigures>,
 }
 
+impl SessionFigures {
+    /// Returns whether a UI is connected. One that was killed stays attached for its grace time.
+    #[must_use]
+    pub fn has_connected_ui(&self) -> bool {
+        let mut clients = self.attachments.iter();
+        clients.any(|client| client.kind == AttachmentKind::Ui && client.queue.is_some())
+    }
+}
+
 /// What waits for a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueFigures {
