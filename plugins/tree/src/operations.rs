@@ -191,6 +191,7 @@ impl Operations {
                     self.batches.insert(request, (call, batch));
                     return None;
                 }
+                close_saved_windows(&batch.done);
                 let result = next.map(drop).map_err(|error| batch.explain(error));
                 Some(Ended::new(call, Outcome::Changed(batch.done), result))
             }
@@ -215,7 +216,6 @@ impl Operations {
                 self.use_name(call, naming, &target, name.trim())
             }
             (Asked::Deletion(targets), _) if is_yes => {
-                close_saved_windows(&targets);
                 self.run(call, targets.into_iter().map(Step::Trash).collect())
             }
             (Asked::Drop { sources, directory }, OverlayEvent::Picked(choice)) => {
@@ -295,19 +295,20 @@ fn check_changeable(call: &Call, path: &str) -> Result {
     directories::check_writable(paths::split(path).0)
 }
 
-/// Closes the windows of files that are about to go. Later, they would hold the only copy of their
-/// text, and ask to be saved.
-fn close_saved_windows(targets: &[String]) {
+/// Closes the windows of the files that have gone to the trash. They would otherwise seem to hold
+/// the only copy of their text.
+fn close_saved_windows(done: &[Step]) {
     if is_acme() {
         return;
     }
-    let is_going = |body: BufferInfo| {
-        let is_target = targets.iter().any(|it| paths::is_within(&body.name, it));
-        is_target && body.is_file() && !body.is_modified()
+    let is_trashed = |body: BufferInfo| {
+        let took_it =
+            |step: &Step| matches!(step, Step::Trash(path) if paths::is_within(&body.name, path));
+        done.iter().any(took_it) && body.is_file() && !body.is_modified()
     };
 
     for window in session::windows() {
-        if session::buffer(window.body).is_ok_and(is_going) {
+        if session::buffer(window.body).is_ok_and(is_trashed) {
             // Without the optional permission, the window stays.
             proposals::propose(&[Change::Close(window.id)]).ok();
         }

@@ -238,6 +238,23 @@ fn a_deleted_file_takes_its_window_with_it() {
 }
 
 #[test]
+fn a_folder_that_is_not_deleted_keeps_its_windows() {
+    let mut editor = project(true);
+    editor.ui.keys("unsaved ");
+    wait_text(&editor, "src/main.txt", "unsaved the main file\n");
+    editor.command("New next.txt");
+    editor.ui.wait_tag("src/next.txt");
+
+    editor.command("New .");
+    editor.ui.wait_for("deep/");
+    editor.command("DeleteFile");
+    editor.ui.wait_for("Move all of src/ to the trash?");
+    editor.ui.choose(1);
+    editor.ui.wait_for("it has unsaved changes");
+    assert!(editor.home.ok(&["window", "ls"]).contains("src/next.txt"));
+}
+
+#[test]
 fn selected_files_are_copied_moved_and_deleted_together() {
     const SHIFT_DOWN: &str = "\x1b[1;2B";
     let mut editor = project(true);
