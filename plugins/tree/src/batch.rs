@@ -30,6 +30,7 @@ pub struct Batch {
     waiting: VecDeque<Step>,
     /// The step that is under way, and its progress if it is a move.
     running: Option<(Step, Option<Renaming>)>,
+    printed: BTreeSet<String>,
     pub done: Vec<Step>,
 }
 
@@ -38,6 +39,7 @@ impl Batch {
         Self {
             waiting: steps.into(),
             running: None,
+            printed: BTreeSet::new(),
             done: Vec::new(),
         }
     }
@@ -63,7 +65,7 @@ impl Batch {
     /// Takes the result of the last request, and returns the next request, if there is one.
     pub fn advance(&mut self, call: &Call, result: Result<Response>) -> Result<Option<u64>> {
         let next = match &mut self.running {
-            Some((_, Some(renaming))) => renaming.advance(call, result)?,
+            Some((_, Some(renaming))) => renaming.advance(call, result, &mut self.printed)?,
             _ => result.map(|_| None)?,
         };
         if next.is_some() {

@@ -2,6 +2,8 @@
 //!
 //! The file moves whatever becomes of the other two steps.
 
+use std::collections::BTreeSet;
+
 use apex_sdk::formats::quote;
 use apex_sdk::{Call, ErrorKind, Level, Response, Result, files, log, permissions, services};
 
@@ -41,7 +43,13 @@ impl Renaming {
     }
 
     /// Takes the result of the last request, and returns the next request, if there is one.
-    pub fn advance(&mut self, call: &Call, result: Result<Response>) -> Result<Option<u64>> {
+    /// `printed` has what the command has said about its other files, and need not repeat.
+    pub fn advance(
+        &mut self,
+        call: &Call,
+        result: Result<Response>,
+        printed: &mut BTreeSet<String>,
+    ) -> Result<Option<u64>> {
         match (self.step, result) {
             (Step::Preparing, Ok(_)) => return self.move_file(true).map(Some),
             (Step::Preparing, Err(error)) => {
@@ -53,14 +61,19 @@ impl Renaming {
             (Step::Moving { is_prepared }, result) => {
                 result?;
                 let request = is_prepared.then(|| self.call(AFTER)).flatten();
-                // A script may go on to save the imports. The user sees a notice from `lsp`.
-                if request.is_some() && !call.is_interactive() {
+                // The tree's hints hide the notice of `lsp`, so the command reports the edits.
+                if request.is_some() {
                     self.step = Step::Updating;
                     return Ok(request);
                 }
             }
-            (Step::Updating, Ok(answer)) if answer.output.is_empty() => {}
-            (Step::Updating, Ok(answer)) => call.print(&format!("{}\n", answer.output))?,
+            (Step::Updating, Ok(Response { output, .. })) => {
+                if !output.is_empty() && printed.insert(output.clone()) {
+                    call.print(&format!("{output}\n"))?;
+                }
+            }
+            // A warning from `lsp` is never hidden, and it says more.
+            (Step::Updating, Err(_)) if call.is_interactive() => {}
             (Step::Updating, Err(error)) => self.warning = Some(error.message),
         }
         match &self.warning {

@@ -1,6 +1,6 @@
 //! `RenameFile` updates imports, and works without `lsp` too.
 
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::{Value, json};
 
 use super::scripted::{self, SOURCE, declare, edit, edits, on, received, uri};
@@ -66,6 +66,20 @@ fn the_edits_follow_a_move_and_keep_unsaved_text() {
     let id = listing.raw().to_string();
     home.ok(&["window", "-w", &id, "exec", "RenameFile dir"]);
     assert_eq!(Window::open(&home, "dir/c.x").text(), "one moved\nthree\n");
+}
+
+#[test]
+fn a_rename_in_the_tree_says_that_the_imports_are_unsaved() {
+    let home = start();
+    scripted::assert_synchronized(&Window::open(&home, "a.x"));
+    on(&home, WILL, &import_edits(&home, &["b.x"]));
+    let mut ui = Pty::apex(&home, &[path(&home, "a.x").to_str().unwrap()]);
+    ui.wait_tag("a.x");
+
+    ui.keys("\x1bB");
+    ui.wait_for("notes");
+    ui.keys("\x1b[19~RenameFile new.x\r");
+    ui.wait_for("updated imports; choose “Save all”");
 }
 
 #[test]
