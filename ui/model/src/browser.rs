@@ -45,3 +45,8 @@ pub struct FilePlace {
     /// ends and a tool's marks begin.
     pub(crate) rows: Vec<String>,
 }
+
+impl FilePlace {
+    /// The most characters that may follow a file's name in a panel's row, such as ` M`.
+    pub const MARK_COUNT_MAX: usize = 3;
+}

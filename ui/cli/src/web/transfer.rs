@@ -8,6 +8,7 @@ use std::io::{self, BufRead, Read, Write};
 use std::path::{Path, PathBuf};
 
 use apex_client::path::{name_of, path_of};
+use apex_ui_model::browser::FilePlace;
 use serde::{Deserialize, Serialize};
 
 use super::recording::Recording;
@@ -17,8 +18,6 @@ use crate::ask::Context;
 /// Separates the replies from whatever a login shell has printed.
 const GREETING: &[u8] = b"\napex-transfer 1\n";
 const REQUEST_LEN_MAX: u64 = 64 << 10;
-/// The most characters that may follow a file's name in a panel's row, such as ` M`.
-const MARK_COUNT_MAX: usize = 3;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -138,7 +137,7 @@ impl<R: BufRead> Requests<'_, R> {
 
 fn find(mut path: PathBuf, rows: &[String]) -> io::Result<Reply> {
     for row in rows {
-        let tail = row.char_indices().rev().take(MARK_COUNT_MAX);
+        let tail = row.char_indices().rev().take(FilePlace::MARK_COUNT_MAX);
         let marks = tail.filter(|(at, c)| *at > 0 && matches!(c, ' ' | '@'));
         let ends = [row.len()].into_iter().chain(marks.map(|(at, _)| at));
         let found = ends

@@ -4,8 +4,10 @@ use std::iter::successors;
 
 use apex_commands::exec::path::directory_of;
 use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::panel;
+use apex_replica::model::records::OPENED_PATH;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
@@ -56,19 +58,50 @@ pub(crate) fn drop_at(
     Ok(())
 }
 
-/// Downloads the focused file as it is on the disk.
+/// Downloads the focused file, or that of the current row, as it is on the disk.
 pub(crate) fn download(ws: &mut Workspace) -> Result {
     require_access(ws)?;
     let view = ws.focused_body().unwrap_or(ViewId::Top);
     let Some(place) = file_of(ws, view) else {
         return fail("nothing to download: this window has no file; save it with Put NAME");
     };
-    if ws.text(view).is_some_and(|(_, it, _)| it.is_unsaved()) {
+    if has_unsaved_changes(ws, &place) {
         return fail("not downloaded: the file has unsaved changes; save it first");
     }
     ws.effects
         .push(Effect::Browser(BrowserEffect::Download(place)));
     Ok(())
+}
+
+fn has_unsaved_changes(ws: &Workspace, place: &FilePlace) -> bool {
+    let ids = ws.state().buffers().map(|(id, _)| id);
+    let mut shown = ids.filter_map(|id| ws.node().shown(id));
+    shown.any(|buffer| buffer.is_unsaved() && may_hold(buffer, place))
+}
+
+/// Returns whether a buffer has the file at a place, under either of its names.
+fn may_hold(buffer: &Buffer, place: &FilePlace) -> bool {
+    let mut names = [buffer.name()].into_iter().chain(OPENED_PATH.get(buffer));
+    names.any(|name| may_lead_to(place, name))
+}
+
+/// Returns whether a place can be a path, given that a row may have marks after its file's name.
+fn may_lead_to(place: &FilePlace, path: &str) -> bool {
+    let Some(below) = path.strip_prefix(place.path.trim_end_matches('/')) else {
+        return false;
+    };
+    let names_row = |(name, row): (&str, &String)| {
+        row.strip_prefix(name).is_some_and(|marks| {
+            marks.is_empty()
+                || marks.starts_with([' ', '@'])
+                    && marks.chars().count() <= FilePlace::MARK_COUNT_MAX
+        })
+    };
+
+    let mut names = below.split('/');
+    names.next() == Some("")
+        && names.clone().count() == place.rows.len()
+        && names.zip(&place.rows).all(names_row)
 }
 
 pub(super) fn file_of(ws: &Workspace, view: ViewId) -> Option<FilePlace> {
@@ -117,4 +150,28 @@ pub(super) fn in_row(ws: &Workspace, view: ViewId, row: u64) -> Option<FilePlace
     let path = directory_of(buffer.name()).to_owned();
     let lists_files = path.trim_end_matches('/').rsplit('/').next() == Some(root.as_str());
     lists_files.then_some(FilePlace { path, rows })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rows_lead_to_a_file_whatever_their_marks() {
+        for (root, rows, expected) in [
+            ("/p/src/a.c", &[][..], true),
+            ("/p/", &["src", "a.c"], true),
+            ("/p", &["src@ M", "a.c M"], true),
+            ("/p", &["src"], false),
+            ("/p", &["src", "a.cc"], false),
+            ("/p", &["src", "a.c copy"], false),
+            ("/p/s", &["a.c"], false),
+        ] {
+            let place = FilePlace {
+                path: root.into(),
+                rows: rows.iter().copied().map(String::from).collect(),
+            };
+            assert_eq!(may_lead_to(&place, "/p/src/a.c"), expected, "{place:?}");
+        }
+    }
 }
