@@ -100,6 +100,42 @@ fn a_screen_whose_daemon_is_killed_saves_and_goes_on_with_the_next_one() {
 }
 
 #[test]
+fn the_next_screen_reports_a_save_that_was_still_waiting() {
+    for offline_text in ["", "and more"] {
+        let home = Home::new();
+        let path = home.file("a.txt", b"");
+        let daemon = home.daemon();
+        let mut pty = Pty::apex_of(&home, &[text(&path)], |command| {
+            command.env("APEXD", home.path().join("none"));
+        });
+        wait_window(&pty, &path);
+        pty.keys("one ");
+        wait_end(&mut Peer::follow(&home), &path, "one ");
+        home.ok(&["daemon", "stop"]);
+        assert!(daemon.wait());
+
+        pty.wait_for("offline");
+        pty.keys(&format!("{offline_text}{PUT}"));
+        pty.wait_for("will save after reconnecting");
+        // A key is painted before it is spooled, so this shows that the save was.
+        pty.keys("\x1b[19~marker");
+        pty.wait_for("marker");
+        pty.kill();
+
+        let pty = Pty::apex(&home, &[text(&path)]);
+        pty.wait_for(format!("one {offline_text}").trim_end());
+        Peer::follow(&home).wait(|peer| {
+            let mut notices = peer.state().meta().notices.values();
+            notices
+                .any(|notice| notice.text.contains("a.txt, because apex was closed"))
+                .then_some(())
+        });
+        assert_eq!(fs::read(&path).unwrap(), b"");
+        assert!(!home.ok(&["ls", "--buffers"]).contains("+Recovered"));
+    }
+}
+
+#[test]
 fn a_screen_whose_daemon_is_killed_starts_another_one() {
     let home = Home::new();
     let path = home.file("a.txt", b"");

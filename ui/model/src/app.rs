@@ -612,6 +612,11 @@ impl App {
         self.router.stranded_text(&self.ws)
     }
 
+    /// Returns the names of the files that will be saved after reconnecting.
+    pub(crate) fn waiting_saves(&self) -> Vec<&str> {
+        self.unconfirmed().engine.deferred_saves().collect()
+    }
+
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
         self.router.on_spooled(&mut self.ws);

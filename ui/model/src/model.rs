@@ -274,9 +274,10 @@ impl Model {
 
     fn spool(&mut self) {
         let held = self.app.held_texts();
-        let change = self
-            .recorder
-            .follow_all(self.app.client(), held, self.app.stranded_text());
+        let saves = self.app.waiting_saves();
+        let change =
+            self.recorder
+                .follow_all(self.app.client(), held, self.app.stranded_text(), &saves);
         self.effects.extend(change.map(Effect::Spool));
     }
 

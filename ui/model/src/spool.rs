@@ -33,6 +33,9 @@ pub type HeldTexts = BTreeMap<BufferId, String>;
 /// The id under which [`Stranded`] text is stored. No buffer has it.
 const STRANDED: BufferId = BufferId::new(u64::MAX);
 
+/// The id of the text that names the files whose saves wait for the connection, each before a NUL.
+const WAITING_SAVES: BufferId = BufferId::new(u64::MAX - 1);
+
 /// Text that was typed for a target that has not been reached.
 #[derive(Debug, Default)]
 pub(crate) struct Stranded {
@@ -94,19 +97,23 @@ impl Recorder {
 
     /// Returns the change that brings the spool up to date.
     pub fn follow(&mut self, client: &Client, held: &HeldTexts) -> Option<Change> {
-        self.follow_all(client, held.clone(), None)
+        self.follow_all(client, held.clone(), None, &[])
     }
 
-    /// Like [`Self::follow`], and also stores text that has no buffer.
+    /// Like [`Self::follow`], and also stores text that has no buffer, and the waiting saves.
     pub(crate) fn follow_all(
         &mut self,
         client: &Client,
         mut held: HeldTexts,
         stranded: Option<Stranded>,
+        waiting_saves: &[&str],
     ) -> Option<Change> {
         let Stranded { target, text } = stranded.unwrap_or_default();
         if !text.is_empty() {
             held.insert(STRANDED, text);
+        }
+        for name in waiting_saves {
+            held.entry(WAITING_SAVES).or_default().extend([name, "\0"]);
         }
         let is_offline = client.is_disconnected();
         if client.unsynced_count() == 0 && held.is_empty() && !client.is_delivering() {
@@ -323,11 +330,11 @@ impl Recording {
             .collect()
     }
 
-    /// Internal: returns whether there is nothing to restore, not even a deletion.
+    /// Internal: returns whether there is nothing to restore or report, not even a deletion.
     #[doc(hidden)]
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.drafts.is_empty() && self.unplaced().is_empty()
+        self.drafts.is_empty() && self.unplaced().is_empty() && self.waiting_saves().is_empty()
     }
 
     pub(crate) fn drafts(&self) -> impl Iterator<Item = (SessionId, Stored)> {
@@ -336,10 +343,23 @@ impl Recording {
             .filter_map(|it| Some((self.session?, it.clone())))
     }
 
+    /// Returns the names of the files whose saves were still waiting for the connection.
+    pub(crate) fn waiting_saves(&self) -> Vec<String> {
+        let texts = self.texts(|buffer| buffer == WAITING_SAVES);
+        let names = texts
+            .iter()
+            .flat_map(|(_, text)| text.split_terminator('\0'));
+        names.map(String::from).collect()
+    }
+
     /// Returns the text that is in no draft, with the name of each buffer.
     pub(crate) fn unplaced(&self) -> Vec<(String, String)> {
+        self.texts(|buffer| buffer != WAITING_SAVES)
+    }
+
+    fn texts(&self, is_wanted: fn(BufferId) -> bool) -> Vec<(String, String)> {
         let mut texts: BTreeMap<(BufferId, bool), (String, Typed)> = BTreeMap::new();
-        for frame in &self.frames {
+        for frame in self.frames.iter().filter(|frame| is_wanted(frame.buffer)) {
             let text = (frame.buffer, frame.seq == HELD);
             let (name, typed) = texts.entry(text).or_default();
             name.clone_from(&frame.name);

@@ -272,6 +272,8 @@ pub struct Opening {
     pub vim_keys: Option<bool>,
     /// The drafts from the recovery files of earlier UIs.
     pub(crate) drafts: Vec<(SessionId, Stored)>,
+    /// The files that those UIs had promised to save after reconnecting.
+    pub(crate) dropped_saves: Vec<String>,
 }
 
 impl Opening {
@@ -285,5 +287,6 @@ impl Opening {
     pub fn inherit(&mut self, recording: &Recording) {
         self.typed.extend(recording.unplaced());
         self.drafts.extend(recording.drafts());
+        self.dropped_saves.extend(recording.waiting_saves());
     }
 }
