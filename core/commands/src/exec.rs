@@ -30,6 +30,7 @@ mod output;
 pub mod path;
 mod question;
 mod remote;
+mod resolution;
 mod restoration;
 mod save;
 pub mod search;
@@ -53,8 +54,7 @@ pub use self::invocation::Invocation;
 pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
-#[doc(hidden)]
-pub use self::obstacle::is_confirmed_by_repeating;
+pub use self::resolution::{Resolution, Saving, Sequel};
 pub use self::table::{
     Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
     is_tool_command, kind_of, sets_variables,

@@ -428,7 +428,10 @@ fn recovered_text_counts_as_modified_but_is_not_written_by_putall() {
     execute(&mut pty, &path, "Del");
     pty.wait_for("Discard and close");
     assert_eq!(scene.home.ok(&["cat", text(&path)]), "precious");
-    scene.home.ok(&["window", "-w", &window, "exec", "Del"]);
+    // The script has not seen the user's question.
+    let del = scene.home.run(&["window", "-w", &window, "exec", "Del"]);
+    assert_ne!(del.code, Some(0));
+    pty.choose(2);
     pty.wait_gone("precious");
     assert!(!path.exists());
 }

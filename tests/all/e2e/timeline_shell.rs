@@ -213,7 +213,7 @@ fn a_draft_that_was_discarded_before_a_command_does_not_return() {
         exec(&home, "true");
         ui.keys("\x1b[19~Get\r");
         ui.wait_for("Discard and reload");
-        ui.keys("\x1b[19~Get\r");
+        ui.choose(1);
         ui.wait_gone("discarded");
         if retypes {
             type_in_keep(&home, &mut ui, "typed ");

@@ -10,9 +10,9 @@ use apex_replica::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause};
-use apex_replica::model::proposal::Change;
-use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::model::proposal::{Change, Refusal};
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
+use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::tag_text::split_tag;
 use apex_replica::replica::windows::{self, tags};
@@ -93,8 +93,12 @@ enum Deed {
         #[arg(value_parser = super::place::name_parser())]
         text: String,
     },
-    /// Closes the window unless it has unsaved changes.
-    Del,
+    /// Closes the window unless it has unsaved changes, or the only copy of a deleted file.
+    Del {
+        /// Closes it even then, and discards the text.
+        #[arg(long)]
+        force: bool,
+    },
     /// Prints window events as they happen: new, del, put, get, exec and look.
     Events {
         /// Prints one JSON object per line.
@@ -174,12 +178,48 @@ async fn act(
             let (text, mode) = (text.clone(), Mode::Look);
             exec::run(following, Submission { window, text, mode }, output).await
         }
-        Deed::Del => following
-            .propose(vec![Change::Close(window)])
-            .await
-            .map(drop),
+        Deed::Del { force: true } => {
+            let (text, mode) = ("Delete".into(), Mode::Execute);
+            exec::run(following, Submission { window, text, mode }, output).await
+        }
+        Deed::Del { force: false } => close(following, window).await,
         Deed::Ls { .. } | Deed::Events { .. } => Ok(()),
     }
+}
+
+/// Closes a window unless that loses its text. The leader checks for unsaved changes, but cannot
+/// see the disk.
+async fn close(following: &mut Following, window: WindowId) -> Result<(), CliError> {
+    if let Some(path) = file_behind_last_window(following.node(), window) {
+        let query = Query::Files(vec![path.clone()]);
+        let message = |request| ClientMessage::Query {
+            request,
+            session: None,
+            query,
+        };
+        let found = following.ask("the path lookup", message).await?;
+        if matches!(found, Answer::Lines(paths) if paths.is_empty()) {
+            let message = format!(
+                "{path} was deleted on disk, and this window has its only copy; \
+                 save it with `apex put --force`, or discard it with `del --force`"
+            );
+            return Err(CliError::Refused(Refusal::Refused(message)));
+        }
+    }
+    following
+        .propose(vec![Change::Close(window)])
+        .await
+        .map(drop)
+}
+
+/// Returns the file that has to hold a window's text once the window is closed.
+fn file_behind_last_window(node: &Node, window: WindowId) -> Option<String> {
+    let state = node.state();
+    let id = state.buffer_of(ViewId::Body(window))?;
+    if !state.own_windows_of(id).eq([window]) {
+        return None;
+    }
+    state.buffer(id)?.stored_copy().map(String::from)
 }
 
 /// Sets a selection, or fails: the script's next command would otherwise act on other text.

@@ -6,7 +6,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use apex_replica::ids::{BufferId, Version, ViewId};
+use apex_replica::ids::ViewId;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::DIALOG_COMMANDS;
 use apex_replica::model::state::State;
@@ -37,17 +37,12 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
         && question.is_approved
         && candidate.repeats(&question.candidate)
     {
-        // The question takes the place of these commands' own warning.
-        if matches!(cx.task().title.as_str(), "Del" | "Delete" | "Get") {
-            cx.runtime.warned.extend(question.unsaved);
-        }
         return then(cx);
     }
     let state = cx.env.state();
     let risks = risks(state, &candidate);
-    let unsaved = unsaved_at_stake(state, candidate.view, risks);
     let mut dangers = Vec::new();
-    if !unsaved.is_empty() {
+    if has_unsaved_at_stake(state, candidate.view, risks) {
         dangers.push("discard unsaved text");
     }
     if risks.contains(&Risk::Overwrites) {
@@ -68,7 +63,6 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
         }
         let question = Question {
             candidate,
-            unsaved,
             is_approved: false,
         };
         Err(ask(cx, question, &dangers.join(" and ")))
@@ -107,16 +101,14 @@ fn risks(state: &State, candidate: &Candidate) -> &'static [Risk] {
     }
 }
 
-fn unsaved_at_stake(state: &State, view: ViewId, risks: &[Risk]) -> Vec<(BufferId, Version)> {
+fn has_unsaved_at_stake(state: &State, view: ViewId, risks: &[Risk]) -> bool {
     let is_at_stake = |id| {
         risks.contains(&Risk::AnyText)
             || risks.contains(&Risk::OwnText) && state.buffer_of(view) == Some(id)
     };
     state
         .buffers()
-        .filter(|(id, buffer)| buffer.is_unsaved() && is_at_stake(*id))
-        .map(|(id, buffer)| (id, buffer.version()))
-        .collect()
+        .any(|(id, buffer)| buffer.is_unsaved() && is_at_stake(id))
 }
 
 /// Shows the question, and returns the error that stands unless the answer is yes.

@@ -36,6 +36,7 @@ use super::keyboard::Right;
 use super::kind::Kind;
 use super::output::Output;
 use super::question::Question;
+use super::resolution::Resolution;
 use super::restoration::{Restoration, UnopenedVersion};
 use super::save::Save;
 use super::walk::Walk;
@@ -147,6 +148,8 @@ pub(crate) struct Task {
     pub(crate) report: Report,
     pub(crate) applied: Applied,
     pub(crate) reading: Reading,
+    /// The answer that has started it.
+    pub(crate) resolution: Option<Resolution>,
     /// The edits that `History` has prepared so far.
     pub(super) restorations: Vec<Restoration>,
     /// The versions that it has read for files that it has yet to open.
@@ -189,7 +192,9 @@ pub(crate) struct Runtime {
     /// Cancelled requests whose process must be killed once its id is known.
     pub(super) abandoned: BTreeSet<RequestId>,
     /// The version at which the user was warned about losing each buffer.
-    pub(crate) warned: BTreeMap<BufferId, Version>,
+    pub(super) warned: BTreeMap<BufferId, Version>,
+    /// The same for scripts, which have not seen the user's warnings.
+    pub(super) warned_scripts: BTreeMap<BufferId, Version>,
     /// The saves that wait for a connection.
     pub(super) deferred_saves: Vec<Save>,
     pub(super) question: Option<Question>,
@@ -262,6 +267,28 @@ impl<'a> Context<'a> {
             .tasks
             .get_mut(&self.current)
             .expect("commands run inside a task")
+    }
+
+    /// Returns whether a script waits for the command's report.
+    pub(crate) fn is_script(&self) -> bool {
+        let task = self.runtime.tasks.get(&self.current);
+        task.is_some_and(|task| task.script.is_some())
+    }
+
+    /// Returns the version at which the command's author was warned about losing a buffer.
+    pub(crate) fn warning(&self, buffer: BufferId) -> Option<Version> {
+        let warnings = match self.is_script() {
+            true => &self.runtime.warned_scripts,
+            false => &self.runtime.warned,
+        };
+        warnings.get(&buffer).copied()
+    }
+
+    pub(crate) fn warnings_mut(&mut self) -> &mut BTreeMap<BufferId, Version> {
+        match self.is_script() {
+            true => &mut self.runtime.warned_scripts,
+            false => &mut self.runtime.warned,
+        }
     }
 
     /// Returns whether the command acts on a private buffer.

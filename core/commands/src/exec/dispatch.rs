@@ -19,7 +19,7 @@ use apex_replica::text::lines::LineEnding;
 use apex_replica::text::name;
 
 use super::builtins::open::{self, Target};
-use super::builtins::windows::save_and_close;
+use super::builtins::windows::close_all;
 use super::builtins::{edit, files, foreground, history, look, shell, show, tools, versions};
 use super::call::Call;
 use super::consent;
@@ -30,6 +30,7 @@ use super::invocation::Invocation;
 use super::kind::Kind;
 use super::path::{directory_of, resolve};
 use super::question::Candidate;
+use super::resolution::{Resolution, Sequel};
 use super::save::Save;
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
@@ -118,7 +119,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         }),
         Invocation::Tool {
             view, tool, text, ..
-        } if tool.is_empty() => start_built_in(cx, view, &text),
+        } if tool.is_empty() => cx.spawn(view, |cx| run_built_in(cx, view, &text)),
         Invocation::Tool {
             view,
             place,
@@ -150,8 +151,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             path,
             is_forced,
         } => cx.spawn(view, |cx| files::save_as(cx, view, path, is_forced)),
-        Invocation::SaveAndClose { view } => cx.spawn(view, |cx| save_and_close(cx, view)),
-        Invocation::SaveAndExit { view } => cx.spawn(view, |cx| files::save_and_exit(cx, view)),
+        Invocation::Resolve(answer) => cx.spawn(answer.view, |cx| carry_on(cx, answer)),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
         Invocation::Forget(path) => cx.spawn(ViewId::Top, |cx| versions::forget(cx, path)),
@@ -167,11 +167,24 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
     }
 }
 
-fn start_built_in(cx: &mut Context<'_>, view: ViewId, text: &str) {
+fn run_built_in(cx: &mut Context<'_>, view: ViewId, text: &str) -> Result {
     let mut line = Line::new(view, cx.env.dot(view), text);
     line.may_use_shell = false;
     line.may_use_tool = false;
-    cx.spawn(view, |cx| cx.with_lead(Vec::new(), |cx| run(cx, line)));
+    cx.with_lead(Vec::new(), |cx| run(cx, line))
+}
+
+/// Continues a command that has asked about unsaved text.
+fn carry_on(cx: &mut Context<'_>, answer: Resolution) -> Result {
+    cx.task().resolution = Some(answer.clone());
+    cx.task().moves_focus = answer.sequel != Sequel::SaveAllAndExit;
+
+    let view = answer.view;
+    files::save_each(cx, answer.saves, move |cx| match answer.sequel {
+        Sequel::Command(line) => run_built_in(cx, view, &line),
+        Sequel::Close(windows) => close_all(cx, view, windows),
+        Sequel::SaveAllAndExit => files::save_and_exit(cx, view),
+    })
 }
 
 fn find_file(cx: &mut Context<'_>, view: ViewId, directory: String) -> Result {
@@ -326,7 +339,7 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
         return cx.in_turn(move |cx| go_to(cx, body, &address));
     }
     if let Some(candidate) = unchecked {
-        // Del keeps text that arrives after the check, and the last copy of a deleted file.
+        // Del offers to save, also the last copy of a deleted file.
         if word == "Delete" {
             line.text = "Del".into();
         }

@@ -425,12 +425,7 @@ impl Engine {
     /// Makes the next command that would discard a buffer warn again.
     pub fn forget_warning(&mut self, buffer: BufferId) {
         self.runtime.warned.remove(&buffer);
-    }
-
-    /// Internal: the same for every buffer.
-    #[doc(hidden)]
-    pub fn forget_warnings(&mut self) {
-        self.runtime.warned.clear();
+        self.runtime.warned_scripts.remove(&buffer);
     }
 }
 

@@ -9,6 +9,8 @@ use apex_replica::replica::undo::discarding::OwnEdits;
 use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
 
+use super::resolution::Resolution;
+
 /// Something that the user asked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -134,12 +136,8 @@ pub enum Invocation {
         path: String,
         is_forced: bool,
     },
-    /// Internal: save a window's file, and close the window if that succeeds.
-    #[doc(hidden)]
-    SaveAndClose { view: ViewId },
-    /// Internal: save all files, and exit if that succeeds.
-    #[doc(hidden)]
-    SaveAndExit { view: ViewId },
+    /// Save or give up texts as the user has answered, and continue the command that asked.
+    Resolve(Resolution),
     /// Internal: take back a UI's unsaved edits in these bodies.
     #[doc(hidden)]
     Discard { views: Vec<ViewId>, own: OwnEdits },

@@ -5,22 +5,27 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use apex_replica::ids::{BufferId, Version};
 use apex_replica::model::preset;
 
 use super::context::Context;
 use super::effect::{Effect, Step};
 use super::error::Error;
 
-/// Internal: returns whether repeating a command confirms its warning about a loss.
-#[doc(hidden)]
-#[must_use]
-pub fn is_confirmed_by_repeating(line: &str) -> bool {
-    matches!(line, "Del" | "Delcol" | "Delothers" | "Get")
+/// Returns whether the command's user sees the menu, and can be asked.
+pub(crate) fn can_ask(cx: &Context<'_>) -> bool {
+    cx.env.has_ui() && !cx.is_script() && !preset::is_acme(cx.env.state())
 }
 
-/// Returns whether the command's user sees the menu, and can be asked.
-pub(crate) fn can_ask(cx: &mut Context<'_>) -> bool {
-    cx.env.has_ui() && cx.task().script.is_none() && !preset::is_acme(cx.env.state())
+/// Returns whether the command may lose a buffer at this version. Someone who can be asked has to
+/// say so. Anyone else repeats the command, so this call counts as their warning.
+pub(crate) fn accepts_loss(cx: &mut Context<'_>, buffer: BufferId, version: Version) -> bool {
+    if !can_ask(cx) {
+        return cx.warnings_mut().insert(buffer, version) == Some(version);
+    }
+
+    let answer = cx.task().resolution.as_ref();
+    answer.is_some_and(|answer| answer.discards.contains(&(buffer, version)))
 }
 
 /// Asks which step to take. Returns the error with which the command ends meanwhile.

@@ -1,9 +1,8 @@
 //! The question whether text from a file's body may run.
 
 use alloc::string::String;
-use alloc::vec::Vec;
 
-use apex_replica::ids::{BufferId, Version, ViewId};
+use apex_replica::ids::ViewId;
 
 use super::invocation::Invocation;
 
@@ -30,7 +29,5 @@ impl Candidate {
 #[derive(Debug)]
 pub(super) struct Question {
     pub(super) candidate: Candidate,
-    /// The unsaved text at stake. A yes does not cover what another UI has typed since.
-    pub(super) unsaved: Vec<(BufferId, Version)>,
     pub(super) is_approved: bool,
 }

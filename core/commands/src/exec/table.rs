@@ -164,12 +164,12 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::AnyText])
         .kind(Kind::Cut),
     Command::new("Del", windows::del)
-        .help("close the window (warns once about unsaved changes)")
+        .help("close the window, and ask about unsaved changes")
         .risks(&[Risk::OwnText])
         .kind(Kind::Focus),
     Command::new("Delcol", windows::delcol)
         .label("Close the column")
-        .help("close the column (warns once about unsaved changes)")
+        .help("close the column, and ask about unsaved changes")
         .risks(&[Risk::AnyText])
         .kind(Kind::Focus),
     Command::new("Delete", windows::delete)

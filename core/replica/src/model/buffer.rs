@@ -186,6 +186,15 @@ impl Buffer {
         self.is_modified() || (is_recovered && !self.text.is_empty())
     }
 
+    /// Returns the file that should hold a copy of its text, if that is neither unsaved nor empty.
+    #[must_use]
+    pub fn stored_copy(&self) -> Option<&str> {
+        if self.is_unsaved() || self.text.is_empty() {
+            return None;
+        }
+        Some(&self.saved.as_ref()?.path)
+    }
+
     /// Returns what was last written to or read from its file.
     #[must_use]
     pub const fn saved(&self) -> Option<&Saved> {

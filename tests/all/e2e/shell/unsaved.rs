@@ -45,3 +45,23 @@ fn exit_counts_private_files_and_those_that_it_has_warned_about() {
     ui.wait_for("3 files are unsaved; unsaved private text is lost if the daemon stops: ");
     ui.wait_for("stay in the session: 2 files (");
 }
+
+#[test]
+fn a_script_closes_the_only_copy_of_a_deleted_file_only_by_force() {
+    let home = Home::new();
+    for close in [&["del"][..], &["exec", "Del"], &["exec", "Edit D"]] {
+        write(&home, "a", "the only copy\n");
+        home.ok(&["open", "a"]);
+        std::fs::remove_file(home.files().join("a")).unwrap();
+
+        let refused = try_in_window(&home, "a", close);
+        assert!(
+            refused.stderr.contains("was deleted on disk"),
+            "{refused:?}"
+        );
+        assert_eq!(home.ok(&["cat", "a"]), "the only copy\n");
+
+        in_window(&home, "a", &["del", "--force"]);
+        assert_ne!(home.run(&["cat", "a"]).code, Some(0));
+    }
+}

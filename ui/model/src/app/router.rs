@@ -12,7 +12,7 @@ mod steps;
 
 use std::collections::BTreeMap;
 
-use apex_commands::exec::{Engine, Invocation, Kind, is_confirmed_by_repeating, kind_of};
+use apex_commands::exec::{Engine, Invocation, Kind, kind_of};
 use apex_replica::ids::ViewId;
 use apex_replica::sort::Gather;
 use apex_replica::text::name::last_word;
@@ -635,16 +635,7 @@ impl Router {
             Intent::Run(Invocation::Look { view, at }) if self.help.has_link(view, at.q0) => {
                 self.help.follow(ws, &self.bindings, view, at.q0)?;
             }
-            Intent::Run(invocation) => {
-                // A key or a click that is repeated must not pass for an answer.
-                if let Invocation::Command { text, .. } = &invocation
-                    && is_confirmed_by_repeating(text)
-                    && !ws.session.is_acme()
-                {
-                    self.commands.engine.forget_warnings();
-                }
-                self.run(ws, invocation)?;
-            }
+            Intent::Run(invocation) => self.run(ws, invocation)?,
             Intent::Confirmed(invocation) => {
                 self.gate.acknowledge(ws, &self.bindings);
                 self.run(ws, invocation)?;

@@ -5,6 +5,7 @@ mod blocks;
 mod browser;
 mod causes;
 mod clipboard;
+mod closing;
 mod coding;
 mod commands;
 mod company;

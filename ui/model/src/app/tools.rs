@@ -209,8 +209,7 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
         | Invocation::FindFile { view, .. }
         | Invocation::Rename { view, .. }
         | Invocation::SaveAs { view, .. }
-        | Invocation::SaveAndClose { view }
-        | Invocation::SaveAndExit { view }
+        | Invocation::Resolve(exec::Resolution { view, .. })
         | Invocation::ProjectShell { view, .. }
         | Invocation::Tool { view, .. } => Some(*view),
         _ => None,

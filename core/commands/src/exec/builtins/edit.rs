@@ -205,7 +205,7 @@ fn computed(cx: &mut Context<'_>, script: &mut Script, result: Result<(), Comman
     if let Err(CommandError::FileHasChanges(names)) = &result {
         for (file, staged) in script.files.iter().zip(&script.staged) {
             if file.is_modified && names.split('\n').any(|name| name == one_line(&file.name)) {
-                cx.runtime.warn_once(staged.buffer, staged.base);
+                cx.warnings_mut().insert(staged.buffer, staged.base);
             }
         }
     }

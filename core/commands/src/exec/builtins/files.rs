@@ -4,29 +4,30 @@ pub(super) mod disk;
 mod exit;
 mod refusal;
 pub(crate) mod sudo;
+pub(super) mod unsaved;
 
 use alloc::format;
 use alloc::string::String;
-use alloc::vec;
 use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, BufferOp, SaveCause};
+use apex_replica::model::preset;
 use apex_replica::protocol::v2::{ClientMessage, ErrorCode};
 use apex_replica::replica::node::NodeError;
 use apex_replica::replica::{undo, windows};
 use apex_replica::text::name::{list, unquote};
 
-pub(crate) use self::exit::{exit, save_first};
+pub(crate) use self::exit::exit;
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose};
-use crate::exec::effect::Step;
+use crate::exec::context::{Context, Purpose, Then};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::kind::Kind;
 use crate::exec::obstacle;
 use crate::exec::path::resolve;
+use crate::exec::resolution::Saving;
 use crate::exec::save::Save;
 
 /// How often a save is repeated that has reached the daemon after its lease was taken away.
@@ -89,6 +90,28 @@ pub(crate) fn save_as(cx: &mut Context<'_>, view: ViewId, path: String, is_force
     write_with_lease(cx, Some(body), save)
 }
 
+/// Saves some windows, and continues once all have been saved.
+pub(crate) fn save_each(cx: &mut Context<'_>, saves: Vec<Saving>, then: impl Then) -> Result {
+    if saves.is_empty() {
+        return then(cx);
+    }
+
+    exit::save_first(cx, Kind::Save, then);
+    let buffer_of = |save: &Saving| cx.env.state().buffer_of(save.view);
+    let shards = saves.iter().filter_map(buffer_of).map(Shard::Buffer);
+    cx.with_lead(shards.collect(), move |cx| {
+        for save in saves {
+            cx.attempt(|cx| {
+                // A window has its new name already if only another one's save was refused.
+                let own = cx.env.buffer(save.view)?.1.name();
+                let path = save.path.filter(|path| path != own).unwrap_or_default();
+                put_window(cx, save.view, &path, save.is_forced)
+            });
+        }
+        Ok(())
+    })
+}
+
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     exit::guard(cx);
     write_all(cx)
@@ -108,7 +131,11 @@ fn write_all(cx: &mut Context<'_>) -> Result {
     let files: Vec<BufferId> = all
         .filter(|id| cx.env.node().shown(*id).is_some_and(is_wanted))
         .collect();
-    if files.is_empty() {
+    if unsaved::has_unnamed(&cx.env) && !preset::is_acme(cx.env.state()) {
+        cx.warn(Error::alert(
+            "an unnamed window was not saved; save it by itself to give it a name",
+        ));
+    } else if files.is_empty() {
         cx.status("no file needs saving");
     }
     for id in files {
@@ -329,38 +356,22 @@ fn may_repeat(env: &Env<'_>, save: &Save) -> bool {
         && save.fenced_count < FENCED_COUNT_MAX
 }
 
-/// Reloads a window's file, after one warning if it is modified and not `is_forced`.
+/// Reloads a window's file, and asks or warns first if it is modified and not `is_forced`.
 pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result {
     let body = disk::file_body(&cx.env, view)?;
     cx.with_lease(body, move |cx| {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.name().is_empty() {
-            return Err(Error::alert(match obstacle::can_ask(cx) {
-                true => "no file name, so nothing to reload; `Put NAME` gives it one",
-                false => "no file name: press F4, type one before Del, then Get",
+            return Err(Error::alert(match preset::is_acme(cx.env.state()) {
+                true => "no file name: press F4, type one before Del, then Get",
+                false => "no file name, so nothing to reload; `Put NAME` gives it one",
             }));
         }
-        if !is_forced && buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
-            let name = String::from(buffer.name());
-            return Err(refuse_to_reload(cx, body, &name));
+        if !is_forced {
+            unsaved::check_replaceable(cx, body, "Get".into())?;
         }
         reload(cx, id)
     })
-}
-
-fn refuse_to_reload(cx: &mut Context<'_>, body: ViewId, name: &str) -> Error {
-    if !obstacle::can_ask(cx) {
-        return Error::logged(format!("{name} modified; Get again to discard your edits"));
-    }
-
-    let steps = vec![Step::command("Discard and reload", body, "Get")];
-    let title = format!("{name} has unsaved changes");
-    obstacle::ask(
-        cx,
-        title,
-        "Undo brings them back after a reload.".into(),
-        steps,
-    )
 }
 
 pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {

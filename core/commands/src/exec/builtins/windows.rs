@@ -15,13 +15,13 @@ use apex_replica::replica::windows::{self, Placement, sides};
 use apex_replica::sort::Sort;
 
 use self::losses::{Closing, confirm};
-use super::{files, open};
+use super::open;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::exec::kind::Kind;
+use crate::exec::resolution::Sequel;
 
 /// The narrowest column that can be split, in cells.
 const COLUMN_WIDTH_MIN: u16 = 20;
@@ -117,11 +117,11 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     with_window(cx, call, |cx, window| {
         let (id, buffer) = cx.env.buffer(ViewId::Body(window))?;
-        let warned = cx.runtime.warned.get(&id).copied();
+        let warned = cx.warning(id);
         let finish = move |cx: &mut Context<'_>| {
             // This Del cannot confirm a warning that appeared while it waited.
-            if cx.runtime.warned.get(&id).copied() != warned {
-                cx.runtime.warned.remove(&id);
+            if cx.warning(id) != warned {
+                cx.warnings_mut().remove(&id);
             }
             close_unless_lossy(cx, window)
         };
@@ -135,26 +135,27 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 fn close_unless_lossy(cx: &mut Context<'_>, window: WindowId) -> Result {
-    let closing = Closing {
-        command: "Del",
-        view: ViewId::Body(window),
-        windows: parts_of(&cx.env, window),
-    };
+    let closing = Closing::by("Del", ViewId::Body(window), parts_of(&cx.env, window));
     confirm(cx, closing, move |cx| close(cx, window))
 }
 
-pub(crate) fn save_and_close(cx: &mut Context<'_>, view: ViewId) -> Result {
-    let window = cx.env.window(view)?;
-    // The user has not agreed to discard anything.
-    let (id, _) = cx.env.buffer(view)?;
-    cx.runtime.warned.remove(&id);
-
-    cx.task().moves_focus = true;
-    files::save_first(cx, Kind::Save, move |cx| {
-        cx.with_lease(view, move |cx| close_unless_lossy(cx, window))
-    });
-    let shards = buffers_of(&cx.env, &[window]);
-    cx.with_lead(shards, move |cx| files::put_window(cx, view, "", false))
+/// Closes several windows, or none if that would lose something.
+pub(crate) fn close_all(cx: &mut Context<'_>, view: ViewId, windows: Vec<WindowId>) -> Result {
+    cx.with_lead(buffers_of(&cx.env, &windows), move |cx| {
+        let closing = Closing {
+            sequel: Sequel::Close(windows.clone()),
+            ..Closing::by("D", view, windows.clone())
+        };
+        confirm(cx, closing, move |cx| {
+            for window in windows {
+                // A side of a comparison takes the other one along.
+                if cx.env.state().window(window).is_some() {
+                    close(cx, window)?;
+                }
+            }
+            Ok(())
+        })
+    })
 }
 
 /// Ends a comparison. That discards no text, so it needs no warning.
@@ -178,11 +179,7 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (own, _) = cx.env.buffer(cx.env.body(call.view)?)?;
     let (windows, _) = other_files(cx, own);
-    let closing = Closing {
-        command: "Delothers",
-        view: call.view,
-        windows: windows.clone(),
-    };
+    let closing = Closing::by("Delothers", call.view, windows.clone());
     let view = call.view;
     confirm(cx, closing, move |cx| {
         let (still_saved, kept_count) = other_files(cx, own);
@@ -226,7 +223,7 @@ fn other_files(cx: &mut Context<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
     (saved.collect(), kept.len())
 }
 
-pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
+fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     cx.env.require_lead()?;
     sides::close_with_dependents(cx.env.node_mut(), window)?;
     cx.emit(Effect::Closed);
@@ -269,23 +266,14 @@ fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
         }
     }
     let checked = windows.clone();
-    let command = "Delcol";
-    confirm(
-        cx,
-        Closing {
-            command,
-            view,
-            windows,
-        },
-        move |cx| {
-            if self::column(&cx.env, view)? != (column, checked) {
-                return Err(Error::alert("the column has changed; run Delcol again"));
-            }
-            windows::close_column(cx.env.node_mut(), column)?;
-            cx.emit(Effect::Closed);
-            Ok(())
-        },
-    )
+    confirm(cx, Closing::by("Delcol", view, windows), move |cx| {
+        if self::column(&cx.env, view)? != (column, checked) {
+            return Err(Error::alert("the column has changed; run Delcol again"));
+        }
+        windows::close_column(cx.env.node_mut(), column)?;
+        cx.emit(Effect::Closed);
+        Ok(())
+    })
 }
 
 pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {

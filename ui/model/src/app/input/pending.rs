@@ -1,7 +1,7 @@
 //! Puts edits and commands through the core's queue of pending input, and reports on it.
 
 use apex_commands::exec::search::word_at;
-use apex_commands::exec::{Invocation, Kind, directs_keys, kind_of};
+use apex_commands::exec::{Invocation, Kind, Sequel, directs_keys, kind_of};
 use apex_replica::ids::{BufferId, SERVER, ViewId};
 use apex_replica::replica::anchor::{Anchor, Gravity};
 use apex_replica::replica::pending::{Due, Notice, Role, Task as _};
@@ -264,8 +264,11 @@ pub(crate) fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
         Invocation::Command { text, .. } => text.split_whitespace().next().map(kind_of),
         Invocation::ProjectShell { .. } => Some(Kind::Terminal),
         Invocation::SaveAs { .. } => Some(Kind::Save),
-        Invocation::SaveAndClose { .. } => Some(Kind::Focus),
-        Invocation::SaveAndExit { .. } => Some(Kind::SaveAll),
+        Invocation::Resolve(answer) => match &answer.sequel {
+            Sequel::Command(line) => line.split_whitespace().next().map(kind_of),
+            Sequel::Close(_) => Some(Kind::Focus),
+            Sequel::SaveAllAndExit => Some(Kind::SaveAll),
+        },
         Invocation::Execute { view, at, .. } => ws.buffer(*view).map(|buffer| {
             let text = buffer.text();
             kind_of(&text.slice(word_at(text, at.q0.min(text.len()))))

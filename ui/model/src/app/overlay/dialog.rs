@@ -253,6 +253,14 @@ impl Dialogs {
 
     /// Asks for a file name if a command would save a buffer without one. Returns whether it has.
     pub(crate) fn ask_for_name(&mut self, ws: &mut Workspace, invocation: &Invocation) -> bool {
+        if let Invocation::Resolve(answer) = invocation {
+            let Some(prompt) = argument::missing_name(ws, answer) else {
+                return false;
+            };
+            self.ask_for_argument(ws, prompt);
+            return true;
+        }
+
         let Invocation::Command { view, text } = invocation else {
             return false;
         };
@@ -373,7 +381,9 @@ impl Dialogs {
             {
                 None
             }
-            Owner::Argument(prompt) if matches!(prompt.purpose, Purpose::SaveAs(_)) => {
+            Owner::Argument(prompt)
+                if matches!(prompt.purpose, Purpose::SaveAs(_) | Purpose::Resolve(..)) =>
+            {
                 Some(queue::Step::Gap)
             }
             Owner::Sessions(..) | Owner::Themes | Owner::Argument(_) => None,

@@ -1,6 +1,6 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
-use apex_commands::exec::{Engine, Invocation, Kind, Step};
+use apex_commands::exec::{Engine, Invocation, Kind, Resolution, Saving, Sequel, Step};
 use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::buffer::{Buffer, is_recovered_name};
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
@@ -152,10 +152,22 @@ impl ExitGuard {
 
 /// Returns the answers to the question about a failed `Exit`.
 pub(crate) fn steps(ws: &Workspace, view: ViewId) -> Vec<Step> {
-    let is_savable = |buffer: &Buffer| buffer.is_modified() && !buffer.name().is_empty();
-    let can_save = ws.session.is_live() && ws.state().buffers().any(|(_, it)| is_savable(it));
+    let state = ws.state();
+    let mut answer = Resolution::new(view, Sequel::SaveAllAndExit);
+    let mut has_named = false;
+    for (id, buffer) in state.buffers().filter(|(_, buffer)| buffer.is_modified()) {
+        if !buffer.name().is_empty() {
+            has_named = true;
+        } else if !buffer.text().is_empty() {
+            let window = state.windows_of(id).find(|id| !ws.is_elsewhere(*id));
+            answer
+                .saves
+                .extend(window.map(ViewId::Body).map(Saving::of));
+        }
+    }
+    let can_save = ws.session.is_live() && (has_named || !answer.saves.is_empty());
 
-    let save = Step::new("Save all and quit", Invocation::SaveAndExit { view });
+    let save = Step::new("Save all and quit", Invocation::Resolve(answer));
     let quit = Step::command("Quit without saving", view, "Exit");
     can_save.then_some(save).into_iter().chain([quit]).collect()
 }

@@ -32,6 +32,8 @@ pub(crate) enum Purpose {
     Command(String),
     /// It is the new name under which a window is saved.
     SaveAs(ViewId),
+    /// It is the name for one of the saves, by index, with which the user has answered a question.
+    Resolve(exec::Resolution, usize),
     /// It is the value of a setting, for the project with a root or else for the user.
     Setting { key: String, root: Option<String> },
     /// It is a port to forward over ssh.

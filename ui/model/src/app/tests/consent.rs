@@ -144,6 +144,8 @@ fn unsaved_text_is_discarded_only_after_a_yes() {
         );
         world.act(0, "key F5");
         world.agree();
+        assert!(world.screen_has("○ Save and close"));
+        world.choose(2);
         assert_eq!(world.text_of(FILE), None);
     }
 }

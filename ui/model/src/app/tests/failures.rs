@@ -13,14 +13,19 @@ fn with_file(is_remote: bool) -> World {
 }
 
 #[test]
-fn closing_the_last_copy_of_a_deleted_file_warns_once() {
-    for (is_remote, command) in [(false, "Del"), (true, "Del"), (false, "Delcol")] {
+fn closing_the_last_copy_of_a_deleted_file_asks() {
+    for (is_remote, command) in [
+        (false, "Del"),
+        (true, "Del"),
+        (false, "Delcol"),
+        (false, "Edit D"),
+    ] {
         let mut world = with_file(is_remote);
         world.disk.remove("/t/f");
         world.input(0, Input::command(command));
         assert_eq!(world.status(0), "/t/f was deleted on disk");
         assert_eq!(world.text_of("/t/f").as_deref(), Some("only copy"));
-        world.choose(if command == "Del" { 2 } else { 1 });
+        world.choose(2);
         assert_eq!(world.text_of("/t/f"), None);
     }
 }

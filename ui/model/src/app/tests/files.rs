@@ -692,9 +692,8 @@ fn get_takes_another_file_in_place_of_the_text_and_keeps_the_name() {
     world.disk.insert("/t/a b".into(), "new\n".into());
     world.act(0, "key F8\ntype Get a b\\n");
     assert_eq!(world.text_of("/t/f").as_deref(), Some("old"));
-    let words = world.text_of("/t/+Errors").unwrap();
-    assert!(words.starts_with("Get: "), "{words}");
-    world.act(0, "key F8\ntype Get a b\\n");
+    assert!(world.screen_has("○ Discard and reload"));
+    world.choose(1);
     assert_eq!(world.shown(0, ViewId::Body(window)), "«new\n»");
     let tag = world.tag(window);
     assert!(tag.starts_with("/t/f Del Snarf Undo Put "), "{tag}");

@@ -78,8 +78,9 @@ fn del_warns_once_of_a_modified_file() {
 }
 
 #[test]
-fn del_of_clean_unnamed_and_doubled_windows_does_not_warn() {
+fn with_the_acme_preset_del_of_short_unnamed_and_doubled_windows_does_not_warn() {
     let mut world = World::in_columns(80, 24);
+    world.use_acme_preset();
     world.act(0, "key Alt-N\ntype short\nkey Alt-D");
     assert_eq!(names(&world), [vec!["/t/"]]);
     world.open("/t/f", "|");

@@ -6,13 +6,14 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem::discriminant;
 
-use apex_replica::ids::{Shard, ViewId};
+use apex_replica::ids::{Shard, ViewId, WindowId};
 use apex_replica::model::entry::BufferOp;
 use apex_replica::model::proposal::Change;
 use apex_replica::protocol::v2::{Answer, ClientMessage};
 use apex_replica::replica::undo::Direction;
 use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
+use apex_replica::text::name::quote;
 
 use super::commit::undo_group;
 use super::script::Script;
@@ -28,12 +29,27 @@ pub(super) fn serve_next(cx: &mut Context<'_>, script: &mut Script) {
     cx.task().applied = Applied::Irreversible;
     let kind = script.requests.front().map(discriminant);
     let is_same_kind = |next: &mut Request| Some(discriminant(&*next)) == kind;
+    let mut closing = Vec::new();
     while let Some(request) = script.requests.pop_front_if(is_same_kind) {
-        cx.attempt(|cx| serve(cx, script, request).map_err(|error| error.titled(&cx.task().title)));
+        cx.attempt(|cx| {
+            let served = serve(cx, script, request, &mut closing);
+            served.map_err(|error| error.titled(&cx.task().title))
+        });
+    }
+
+    // One question covers all of them.
+    if let Some(&first) = closing.first() {
+        cx.attempt(|cx| windows::close_all(cx, ViewId::Body(first), closing));
     }
 }
 
-fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result {
+/// Starts a request, or adds its window to `closing`.
+fn serve(
+    cx: &mut Context<'_>,
+    script: &mut Script,
+    request: Request,
+    closing: &mut Vec<WindowId>,
+) -> Result {
     match request {
         Request::Undo { file, count } => {
             script.group = None;
@@ -49,7 +65,8 @@ fn serve(cx: &mut Context<'_>, script: &mut Script, request: Request) -> Result 
         Request::Switch { file } => cx.focus(script.staged[file].view, 1),
         Request::Close { file } => {
             check_discardable(script, file)?;
-            windows::close(cx, cx.env.window(script.staged[file].view)?)
+            closing.push(cx.env.window(script.staged[file].view)?);
+            Ok(())
         }
         Request::Reload { file, name } => reload(cx, script, file, &name),
         Request::Write { file, at, name } => write(cx, script, file, at, &name),
@@ -85,7 +102,9 @@ fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
     check_discardable(script, file)?;
     let own = &script.files[file].name;
     let path = absolute(cx, name);
+    let view = script.staged[file].view;
     if !name.is_empty() && path != *own {
+        files::unsaved::check_replaceable(cx, view, format!("Get {}", quote(&path)))?;
         script.current = Some(file);
         script.commands.push_front(Command::read_file(name));
         return Ok(());
@@ -93,6 +112,7 @@ fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
     if own.is_empty() {
         return Err(Error::logged("the buffer has no file name; use e FILE"));
     }
+    files::unsaved::check_replaceable(cx, view, "Get".into())?;
     files::reload(cx, script.staged[file].buffer)
 }
 
@@ -102,7 +122,7 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
     let is_own = name.is_empty() || path == file.name;
     if !is_own && cx.env.terminal(staged.view).is_some() {
         // Put needs a lease, and a terminal has none.
-        let command = format!("set -C; cat >{}", apex_replica::text::name::quote(&path));
+        let command = format!("set -C; cat >{}", quote(&path));
         let input = Some(staged.input(at));
         return shell::capture(
             cx,

@@ -23,6 +23,7 @@ use apex_replica::text::lines::LineEnding;
 use super::print::{self, Output};
 use crate::exec::context::Context;
 use crate::exec::error::{Error, Result};
+use crate::exec::obstacle;
 use crate::sam::monitor::Monitor;
 use crate::sam::{Command, CommandError, File, Memory, Options, Outcome, Print, Request, Source};
 
@@ -53,7 +54,8 @@ impl Staged {
             dot,
             name: buffer.name().into(),
             is_modified: buffer.is_unsaved(),
-            is_warned: cx.runtime.warned.get(&id) == Some(&base),
+            // Someone who can be asked is asked when the request is served.
+            is_warned: obstacle::can_ask(cx) || cx.warning(id) == Some(base),
         };
         let staged = Self {
             buffer: id,

@@ -41,7 +41,7 @@ pub(super) fn exit_after_saving(cx: &mut Context<'_>, view: ViewId) {
 }
 
 /// Makes the current task a save, and continues once that has succeeded.
-pub(crate) fn save_first(cx: &mut Context<'_>, kind: Kind, then: impl Then) {
+pub(super) fn save_first(cx: &mut Context<'_>, kind: Kind, then: impl Then) {
     cx.task().kind = kind;
     cx.join(move |cx| {
         note_save(cx);

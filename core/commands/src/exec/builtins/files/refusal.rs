@@ -17,6 +17,7 @@ use crate::exec::effect::Step;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
+use crate::exec::resolution::Saving;
 use crate::exec::save::Save;
 
 const NOT_SAVED: &str = "Nothing was saved.";
@@ -123,8 +124,20 @@ fn offer_to_force(
     label: &str,
 ) -> Option<Error> {
     let view = ViewId::Body(windows::window_of_buffer(cx.env.node(), save.buffer)?);
-    let step = match (&save.former_name, &save.path) {
-        (Some(_), _) => {
+    let step = match (cx.task().resolution.clone(), &save.former_name, &save.path) {
+        (Some(mut answer), ..) => {
+            // Saving all before quitting lists only the files that need a name.
+            let is_refused = |own: &Saving| cx.env.state().buffer_of(own.view) == Some(save.buffer);
+            match answer.saves.iter().position(is_refused) {
+                Some(index) => answer.saves[index].is_forced = true,
+                None => answer.saves.push(Saving {
+                    is_forced: true,
+                    ..Saving::of(view)
+                }),
+            }
+            Step::new(label, Invocation::Resolve(answer))
+        }
+        (None, Some(_), _) => {
             let (path, is_forced) = (save.target().into(), true);
             Step::new(
                 label,
@@ -135,8 +148,8 @@ fn offer_to_force(
                 },
             )
         }
-        (None, Some(path)) => Step::command(label, view, format!("Put! {}", quote(path))),
-        (None, None) => Step::command(label, view, "Put!"),
+        (None, None, Some(path)) => Step::command(label, view, format!("Put! {}", quote(path))),
+        (None, None, None) => Step::command(label, view, "Put!"),
     };
     Some(obstacle::ask(cx, title, detail.into(), vec![step]))
 }

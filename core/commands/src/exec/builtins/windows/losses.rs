@@ -1,16 +1,16 @@
-//! Warns, once per version, if closing windows would lose edits, the last copy of a deleted file or
-//! a running job.
+//! Stops a command that would close windows with edits, the last copy of a deleted file or a
+//! running job. A user of the standard preset is asked. Others are warned, once per version.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use apex_replica::ids::{Version, ViewId, WindowId};
+use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::model::labels;
 use apex_replica::model::term::mode;
+use apex_replica::model::{labels, preset};
 use apex_replica::text::name;
 
 use crate::exec::context::{Context, Then};
@@ -18,8 +18,9 @@ use crate::exec::effect::Step;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
 use crate::exec::obstacle;
+use crate::exec::resolution::{Resolution, Saving, Sequel};
 
-/// An unnamed window with fewer characters is closed without a warning, as in acme.
+/// With the acme preset, an unnamed window with fewer characters is closed without a warning.
 const UNNAMED_COUNT_MAX: u64 = 100;
 /// The version recorded with a warning about a running program, whose text keeps changing.
 const RUNNING: Version = Version::new(u64::MAX);
@@ -30,6 +31,19 @@ pub(super) struct Closing {
     /// Where it runs.
     pub(super) view: ViewId,
     pub(super) windows: Vec<WindowId>,
+    /// Starts it again after an answer.
+    pub(super) sequel: Sequel,
+}
+
+impl Closing {
+    pub(super) fn by(command: &'static str, view: ViewId, windows: Vec<WindowId>) -> Self {
+        Self {
+            command,
+            view,
+            windows,
+            sequel: Sequel::Command(command.into()),
+        }
+    }
 }
 
 /// Something that closing one window would lose.
@@ -37,8 +51,9 @@ struct Loss {
     kind: LossKind,
     name: String,
     view: ViewId,
-    /// Whether saving the window would prevent it.
-    can_be_saved: bool,
+    buffer: BufferId,
+    version: Version,
+    is_file: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -86,11 +101,15 @@ impl Loss {
     const fn is_of_program(&self) -> bool {
         matches!(self.kind, LossKind::FullScreenProgram | LossKind::Job)
     }
+
+    const fn can_be_saved(&self) -> bool {
+        matches!(self.kind, LossKind::Edits | LossKind::LastCopy)
+    }
 }
 
-/// Continues unless closing the windows would lose something that the user was not warned about.
+/// Continues unless closing the windows would lose something whose loss has not been accepted.
 pub(super) fn confirm(cx: &mut Context<'_>, closing: Closing, then: impl Then) -> Result {
-    let file = |window: &WindowId| file_of(cx.env.buffer(ViewId::Body(*window)).ok()?.1);
+    let file = |window: &WindowId| cx.env.buffer(ViewId::Body(*window)).ok()?.1.stored_copy();
     let paths = Vec::from_iter(closing.windows.iter().filter_map(file).map(String::from));
     // The files of a remote session cannot be checked while offline.
     if paths.is_empty() || cx.env.is_remote && cx.env.is_offline() {
@@ -106,23 +125,17 @@ pub(super) fn confirm(cx: &mut Context<'_>, closing: Closing, then: impl Then) -
     })
 }
 
-/// Returns the file that should hold a copy of an unmodified buffer's text.
-fn file_of(buffer: &Buffer) -> Option<&str> {
-    let has_copy = !buffer.is_unsaved() && !buffer.text().is_empty();
-    Some(&buffer.saved().filter(|_| has_copy)?.path)
-}
-
 fn check(cx: &mut Context<'_>, closing: &Closing, deleted: &[String]) -> Result {
-    let mut losses = Vec::new();
+    let mut losses: Vec<Loss> = Vec::new();
     let mut unsaved = BTreeMap::new();
     for view in closing.windows.iter().copied().map(ViewId::Body) {
         let (id, buffer) = cx.env.buffer(view)?;
-        let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
-        let mut showing = cx.env.state().own_windows_of(id);
-        if is_trivial || showing.any(|window| !closing.windows.contains(&window)) {
+        let stays_open = |window| !closing.windows.contains(&window);
+        let has_other_window = cx.env.state().own_windows_of(id).any(stays_open);
+        let is_listed = losses.iter().any(|loss| loss.buffer == id);
+        if is_trivial(cx, buffer) || has_other_window || is_listed {
             continue;
         }
-        drop(showing);
 
         if buffer.is_unsaved() {
             unsaved.insert(id, String::from(buffer.name()));
@@ -147,57 +160,93 @@ fn check(cx: &mut Context<'_>, closing: &Closing, deleted: &[String]) -> Result 
     Err(Error::logged(warnings))
 }
 
-/// Returns a loss in a view that the user has not been warned about, and notes the warning.
+/// Returns whether a buffer has no name, and no text that is worth a question.
+fn is_trivial(cx: &Context<'_>, buffer: &Buffer) -> bool {
+    let is_short = buffer.text().len() < UNNAMED_COUNT_MAX;
+    let is_negligible = buffer.text().is_empty() || is_short && preset::is_acme(cx.env.state());
+    buffer.name().is_empty() && is_negligible
+}
+
+/// Returns whether the user has edited the text that `apex -` has read.
+fn is_edited_input(buffer: &Buffer) -> bool {
+    let file_name = buffer.name().rsplit('/').next().unwrap_or_default();
+    let is_input = buffer.kind() == BufferKind::Scratch && file_name.starts_with("+Stdin");
+    is_input && buffer.undo_group().is_some()
+}
+
+/// Returns a loss in a view that has not been accepted.
 fn new_loss(cx: &mut Context<'_>, view: ViewId, deleted: &[String]) -> Result<Option<Loss>> {
     let can_ask = obstacle::can_ask(cx);
     let (id, buffer) = cx.env.buffer(view)?;
     let has = |mode| cx.env.program(view).is_some_and(|(_, term)| term.has(mode));
+    let is_unsaved = buffer.is_unsaved() || can_ask && is_edited_input(buffer);
     let has_unsent_text = cx.env.state().is_field(view) && !buffer.text().is_empty();
     let has_edits = can_ask && labels::have_edits(buffer);
-    let is_deleted = file_of(buffer).is_some_and(|file| deleted.iter().any(|path| path == file));
+    let is_deleted = deleted
+        .iter()
+        .any(|path| buffer.stored_copy() == Some(path));
 
     let candidates = [
         (has(mode::ALTERNATE), LossKind::FullScreenProgram, RUNNING),
         (has(mode::JOBS), LossKind::Job, RUNNING),
-        (buffer.is_unsaved(), LossKind::Edits, buffer.version()),
+        (is_unsaved, LossKind::Edits, buffer.version()),
         (has_unsent_text, LossKind::UnsentText, buffer.version()),
         (has_edits, LossKind::UnappliedEdits, buffer.version()),
         (is_deleted, LossKind::LastCopy, buffer.version()),
     ];
-    let mut present = candidates
-        .into_iter()
-        .filter(|(is_present, ..)| *is_present);
-    let new = present.find(|(.., version)| cx.runtime.warn_once(id, *version));
+    let Some((_, kind, version)) = candidates.into_iter().find(|(is_present, ..)| *is_present)
+    else {
+        return Ok(None);
+    };
 
-    Ok(new.map(|(_, kind, _)| Loss {
+    let loss = Loss {
         kind,
         name: match buffer.name() {
             "" => "an unnamed window".into(),
             name => name.into(),
         },
         view,
-        can_be_saved: buffer.kind() == BufferKind::File && !buffer.name().is_empty(),
-    }))
+        buffer: id,
+        version,
+        is_file: buffer.kind() == BufferKind::File,
+    };
+    Ok((!obstacle::accepts_loss(cx, id, version)).then_some(loss))
 }
 
-/// The step that discards repeats the command, so it does not cover what has been typed since.
 fn ask(cx: &mut Context<'_>, closing: &Closing, losses: &[Loss]) -> Error {
-    let mut steps = Vec::new();
-    if let [only] = losses
-        && only.can_be_saved
-        && only.view == closing.view
-    {
-        let view = only.view;
-        steps.push(Step::new(
-            "Save and close",
-            Invocation::SaveAndClose { view },
-        ));
+    let mut discard = Resolution::new(closing.view, closing.sequel.clone());
+    if let Some(earlier) = &cx.task().resolution {
+        discard.discards.clone_from(&earlier.discards);
     }
-    let label = match losses.iter().all(Loss::is_of_program) {
-        true => "Stop it and close",
-        false => "Discard and close",
-    };
-    steps.push(Step::command(label, closing.view, closing.command));
+    let mut save = discard.clone();
+    for loss in losses {
+        discard.discards.push((loss.buffer, loss.version));
+        if !loss.can_be_saved() {
+            continue;
+        }
+
+        save.saves.push(Saving {
+            // This question says that the file is gone, so the save need not ask that again.
+            is_forced: matches!(loss.kind, LossKind::LastCopy),
+            ..Saving::of(loss.view)
+        });
+        // A window such as `+Recovered` is only copied to a file, and still counts as unsaved.
+        if !loss.is_file {
+            save.discards.push((loss.buffer, loss.version));
+        }
+    }
+
+    let step = |label, answer| Step::new(label, Invocation::Resolve(answer));
+    let mut steps = Vec::new();
+    match save.saves.len() {
+        0 => {}
+        1 => steps.push(step("Save and close", save)),
+        _ => steps.push(step("Save all and close", save)),
+    }
+    steps.push(match losses.iter().all(Loss::is_of_program) {
+        true => step("Stop it and close", discard),
+        false => step("Discard and close", discard),
+    });
 
     let mut problems = losses.iter().map(Loss::problem);
     let title = problems.next().unwrap_or_default();

@@ -1,9 +1,11 @@
 //! Asks for the argument of a row, and completes its command line or its setting with the
 //! answer.
 
-use apex_commands::exec::Invocation;
 use apex_commands::exec::path::resolve;
+use apex_commands::exec::{Invocation, Resolution, Saving};
 use apex_replica::ids::ViewId;
+use apex_replica::model::buffer::Buffer;
+use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::v2::extension::overlay;
 use apex_replica::text::name;
 
@@ -101,6 +103,12 @@ pub(super) fn conclude(
     match &prompt.purpose {
         Purpose::Command(line) => complete(ws, prompt, line, answer).map(Some),
         Purpose::SaveAs(view) => save_as(ws, *view, answer).map(Some),
+        Purpose::Resolve(resolution, index) => {
+            let mut resolution = resolution.clone();
+            let save = &mut resolution.saves[*index];
+            save.path = Some(path_to_save(ws, save.view, answer)?);
+            Ok(Some(Intent::Run(Invocation::Resolve(resolution))))
+        }
         Purpose::Forward => forward(ws, answer).map(|()| None),
         Purpose::Setting { key, root: None } => settings::keep(ws, key, answer).map(|()| None),
         Purpose::Setting {
@@ -119,12 +127,31 @@ fn forward(ws: &mut Workspace, answer: &str) -> Result {
     Ok(())
 }
 
-fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Intent> {
+/// Returns the prompt for the next of an answer's texts that has no file, and shows that text.
+pub(super) fn missing_name(ws: &mut Workspace, answer: &Resolution) -> Option<ArgumentPrompt> {
+    let has_no_file =
+        |buffer: &Buffer| buffer.kind() != BufferKind::File || buffer.name().is_empty();
+    let needs_name =
+        |save: &Saving| save.path.is_none() && ws.buffer(save.view).is_some_and(has_no_file);
+    let index = answer.saves.iter().position(needs_name)?;
+
+    ws.set_focus(answer.saves[index].view);
+    ws.arrange();
+    Some(ArgumentPrompt {
+        purpose: Purpose::Resolve(answer.clone(), index),
+        ..ArgumentPrompt::for_command("Save as", "Put", Answers::Path)
+    })
+}
+
+fn path_to_save(ws: &Workspace, view: ViewId, name: &str) -> Result<String> {
     if name.is_empty() {
         return miss("nothing was saved, because the name was empty");
     }
+    Ok(resolve(ws.state(), &ws.directory(view), name))
+}
 
-    let path = resolve(ws.state(), &ws.directory(view), name);
+fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Intent> {
+    let path = path_to_save(ws, view, name)?;
     if ws.buffer(view).is_some_and(|file| file.name() == path) {
         return Ok(Intent::command(view, "Put"));
     }

@@ -58,10 +58,16 @@ fn keys_that_are_typed_ahead_or_repeated_discard_nothing() {
 }
 
 #[test]
-fn a_command_that_is_typed_twice_still_confirms_itself() {
-    let mut world = with_edit("standard");
-    world.act(0, "key F8\ntype Del\\n\nkey F8\ntype Del\\n");
-    assert_eq!(state(&world), (None, "A.RS\n"));
+fn a_command_that_is_typed_twice_asks_twice() {
+    for line in ["Del", "Delcol", "Get", "Get b.rs", "Edit D", "Edit e"] {
+        let mut world = with_edit("standard");
+        for _ in 0..2 {
+            world.act(0, &format!("key F8\ntype {line}\\n"));
+            assert!(world.screen_has("○ Save"), "{line}");
+            assert!(world.screen_has("○ Discard and"), "{line}");
+        }
+        assert_eq!(state(&world), (Some("xA.RS\n".into()), "A.RS\n"), "{line}");
+    }
 }
 
 #[test]

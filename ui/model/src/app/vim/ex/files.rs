@@ -336,11 +336,13 @@ pub(super) fn close(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> 
     }
     let (id, buffer) = scene.body().ok_or(Failure::Evident)?;
     let is_file = buffer.kind() == BufferKind::File && scene.ws.comparisons.shown().is_none();
-    let command = match (buffer.is_unsaved(), call.is_forced) {
-        (true, false) => return Err(UNSAVED.into()),
-        (true, true) => "Delete",
-        (false, _) => "Del",
-    };
+    if buffer.is_unsaved() && !call.is_forced {
+        return Err(UNSAVED.into());
+    }
+
+    // A saved file may have been deleted on disk, so that only force closes it.
+    let may_discard = call.is_forced && (is_file || buffer.is_unsaved());
+    let command = if may_discard { "Delete" } else { "Del" };
     let ws = &mut *scene.ws;
     if !is_file || !ws.has_panes() || awaited::is_awaited(ws, id) {
         return play([apex(command)]);
