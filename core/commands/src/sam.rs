@@ -14,6 +14,7 @@ mod error;
 mod execute;
 pub(crate) mod monitor;
 mod parse;
+mod seams;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -65,6 +66,8 @@ pub(crate) struct Options<'a> {
     /// The number of read-only files at the end of the list. `X` visits them only if its pattern
     /// matches and its command is read-only, and `Y` never does.
     pub(crate) read_only_count: usize,
+    /// Whether a program's output neither splits a line nor joins two at its end.
+    pub(crate) keeps_lines: bool,
 }
 
 /// A parsed command. It may be run more than once.
@@ -111,6 +114,11 @@ enum Verb {
         body: Box<Command>,
     },
     Group(Vec<Command>),
+    /// A pipe at each of several selections.
+    Each {
+        spans: Vec<Span>,
+        body: Box<Command>,
+    },
     /// Undoes steps, or with a negative number redoes them.
     Undo(i64),
     Switch(String),
@@ -312,6 +320,24 @@ impl Command {
         let command = String::from(command);
         let (address, verb) = (None, Verb::Shell { kind, command });
         Some(Self::new(address, verb))
+    }
+
+    /// Returns a command that runs this one at each of a file's selections, which are in order.
+    pub(crate) fn at_each(self, spans: Vec<Span>) -> Self {
+        if spans.len() < 2 {
+            return self;
+        }
+        let body = Box::new(self);
+        Self::new(None, Verb::Each { spans, body })
+    }
+
+    pub(crate) const fn is_at_each(&self) -> bool {
+        matches!(self.verb, Verb::Each { .. })
+    }
+
+    /// Returns whether it only connects a program to the selections.
+    pub(crate) const fn is_pipe(&self) -> bool {
+        self.address.is_none() && matches!(self.verb, Verb::Shell { .. } | Verb::Each { .. })
     }
 
     /// Returns the command `e` for a file, whose name may have blanks.

@@ -237,7 +237,10 @@ fn pipes_and_status(s: &mut Session) {
     s.exec("Edit ,");
     assert_eq!(s.run(&["exec", "--wait", "|head -1; exit 5"]).code, Some(5));
     assert_eq!(s.body(), "three\none\n");
-    s.exec("Edit 1<echo differs; exit 1");
+    s.fails("Edit 1<echo differs; exit 1", "nothing was changed");
+    s.fails("Edit 1d\n,|false", "nothing was changed");
+    assert_eq!(s.body(), "three\none\n");
+    s.exec("Edit 1<(echo differs; exit 1) || true");
     s.exec("Edit 2|grep none || true");
     assert_eq!(s.body(), "differs\n");
 }

@@ -442,7 +442,8 @@ impl<'a> Context<'a> {
         });
     }
 
-    fn roll_back(&mut self) -> bool {
+    /// Undoes the task's edits if possible. Returns whether none is left.
+    pub(crate) fn roll_back(&mut self) -> bool {
         match self.task().applied {
             Applied::Nothing => true,
             Applied::Irreversible => false,

@@ -14,6 +14,7 @@ use apex_replica::replica::authority::{Authority, Output};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::feed::NOT_ARRIVED;
 use apex_replica::replica::node::Node;
+use apex_replica::replica::views::Views;
 use apex_replica::replica::{sharing, windows};
 use apex_replica::sam::regexp::Dialect;
 use apex_replica::text::Span;
@@ -30,7 +31,6 @@ pub(super) enum Driver<'a> {
 
 /// The state that a driver lends to the engine for one call.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Env<'a> {
     pub(super) driver: Driver<'a>,
     pub(super) now: Millis,
@@ -51,9 +51,8 @@ pub struct Env<'a> {
     /// Internal: whether text from a file's body needs the user's consent if it could do harm.
     #[doc(hidden)]
     pub asks_first: bool,
-    /// Internal: whether the focused view has several selections. Set while a reply is awaited.
-    #[doc(hidden)]
-    pub has_several_cursors: bool,
+    /// A UI's views, which can have more selections than the one in the log.
+    pub cursors: Option<&'a Views>,
     /// Internal: without it, every command may take the keyboard.
     #[doc(hidden)]
     pub causes: Option<&'a mut Causes>,
@@ -90,7 +89,7 @@ impl<'a> Env<'a> {
             has_extensions: true,
             last_column_width: u16::MAX,
             asks_first: false,
-            has_several_cursors: false,
+            cursors: None,
             causes: None,
             elsewhere: None,
         }
@@ -265,6 +264,20 @@ impl<'a> Env<'a> {
         };
         let view = self.local_view(view).or_else(|| buffer.view(view));
         view.unwrap_or_default().dot.clamped(buffer.text().len())
+    }
+
+    /// Returns all selections of a view, in order.
+    pub(super) fn selections(&self, view: ViewId) -> Vec<Span> {
+        let all = self
+            .cursors
+            .and_then(|views| views.selections(self.node(), view));
+        match (all, self.buffer(view)) {
+            (Some(all), Ok((_, buffer))) if all.len() > 1 => {
+                let len = buffer.text().len();
+                all.spans().map(|span| span.clamped(len)).collect()
+            }
+            _ => Vec::from([self.dot(view)]),
+        }
     }
 
     pub(super) fn local_view(&self, view: ViewId) -> Option<View> {

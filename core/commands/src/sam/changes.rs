@@ -9,6 +9,7 @@ use apex_replica::text::lines::LineEnding;
 use apex_replica::text::{Span, Text, count};
 
 use super::error::CommandError;
+use super::seams;
 
 /// A piece of inserted text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +27,17 @@ pub(super) struct Destination {
     pub(super) text: Text,
     pub(super) at: Span,
     pub(super) fallback: LineEnding,
+    pub(super) keeps_lines: bool,
+}
+
+impl Destination {
+    fn adapt(&self, output: &str) -> String {
+        let mut new = self.text.adapt_output(self.at, output, self.fallback);
+        if self.keeps_lines {
+            seams::fit_end(&self.text, self.at, &mut new);
+        }
+        new
+    }
 }
 
 /// One step of the changes, in positions of the text before the command.
@@ -175,9 +187,7 @@ impl FileOutcome {
                     let text = match piece {
                         Piece::Text(text) => text,
                         Piece::Source(index) => &yields[*index],
-                        Piece::AdaptedSource(index, to) => {
-                            &to.text.adapt_output(to.at, &yields[*index], to.fallback)
-                        }
+                        Piece::AdaptedSource(index, to) => &to.adapt(&yields[*index]),
                     };
                     added += count(text);
                     match changes.last_mut() {

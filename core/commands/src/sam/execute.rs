@@ -326,7 +326,14 @@ impl Run<'_> {
                 }
                 Ok(())
             }
-            Verb::Shell { kind, command } => self.pipe(*kind, command, place),
+            Verb::Each { spans, body } => {
+                for span in spans {
+                    self.step_in(body, file, *span)?;
+                }
+                self.changes(file).dot = at;
+                Ok(())
+            }
+            Verb::Shell { kind, command } => self.pipe(*kind, command, place, is_given),
             Verb::Undo(_) | Verb::Edit(_) | Verb::Read(_) | Verb::Write(_) | Verb::Name(_) => {
                 self.ask(verb, place)
             }
@@ -537,14 +544,26 @@ impl Run<'_> {
         Ok(self.outcome.sources.len() - 1)
     }
 
-    fn pipe(&mut self, kind: ShellKind, command: &str, place: Place) -> Result<(), CommandError> {
+    fn pipe(
+        &mut self,
+        kind: ShellKind,
+        command: &str,
+        place: Place,
+        is_given: bool,
+    ) -> Result<(), CommandError> {
         let input = match kind {
             ShellKind::Filter | ShellKind::To => Some((place.file, place.at)),
             ShellKind::From | ShellKind::Alone => None,
         };
         let source = self.shell(command, input)?;
         match kind {
-            ShellKind::Filter | ShellKind::From => self.replace_by(source, place),
+            ShellKind::Filter | ShellKind::From => {
+                // In `,|fmt` the program decides how the file ends.
+                let text = self.text(place.file);
+                let is_whole = place.at.q0 <= text.content_start() && place.at.q1 == text.len();
+                let keeps_lines = self.options.keeps_lines && !(is_given && is_whole);
+                self.replace_by(source, place, keeps_lines)
+            }
             ShellKind::To | ShellKind::Alone => {
                 self.outcome.prints.push(Print::Source(source));
                 Ok(())
@@ -552,12 +571,22 @@ impl Run<'_> {
         }
     }
 
-    fn replace_by(&mut self, source: usize, place: Place) -> Result<(), CommandError> {
+    fn replace_by(
+        &mut self,
+        source: usize,
+        place: Place,
+        keeps_lines: bool,
+    ) -> Result<(), CommandError> {
         let piece = self
             .fallback(place.file)
             .map_or(Piece::Source(source), |fallback| {
-                let (text, at) = (self.text(place.file).clone(), place.at);
-                Piece::AdaptedSource(source, Box::new(Destination { text, at, fallback }))
+                let destination = Destination {
+                    text: self.text(place.file).clone(),
+                    at: place.at,
+                    fallback,
+                    keeps_lines,
+                };
+                Piece::AdaptedSource(source, Box::new(destination))
             });
         let changes = self.changes(place.file);
         changes.delete(place.at)?;
@@ -582,7 +611,7 @@ impl Run<'_> {
                     name.clone()
                 };
                 self.outcome.sources.push(Source::File { name });
-                return self.replace_by(self.outcome.sources.len() - 1, place);
+                return self.replace_by(self.outcome.sources.len() - 1, place, false);
             }
             Verb::Edit(name) => {
                 self.note_closing(file);

@@ -38,12 +38,10 @@ impl Commands {
     ) -> Vec<Effect> {
         ws.placement.is_paused |= self.engine.is_busy_with(Kind::Layout);
         let asks_first = !ws.session.is_acme();
-        let has_several_cursors =
-            self.engine.is_waiting() && ws.focus.is_some_and(|view| ws.selections(view).len() > 1);
         let elsewhere = ws.has_panes().then_some(&ws.geometry.panes.scope.elsewhere);
         let mut env = Env::client(&mut ws.session.client, ws.now);
         env.asks_first = asks_first;
-        env.has_several_cursors = has_several_cursors;
+        env.cursors = Some(&ws.pending.views);
         env.elsewhere = elsewhere;
         env.causes = Some(&mut ws.causes);
         env.focus = ws.focus;

@@ -41,6 +41,7 @@ mod panes;
 mod parts;
 mod patterns;
 mod pending;
+mod pipes;
 mod presence;
 mod private;
 mod projects;

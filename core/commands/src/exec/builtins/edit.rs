@@ -97,7 +97,7 @@ pub(crate) fn shell_in(
     cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &text, None))
 }
 
-/// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
+/// Runs a shell command, which a leading `|`, `<` or `>` connects to each selection in turn.
 pub(crate) fn shell_command(
     cx: &mut Context<'_>,
     view: ViewId,
@@ -112,12 +112,19 @@ pub(crate) fn shell_command(
     if cx.task().has_user_shell {
         variables.push((USER_SHELL.into(), String::new()));
     }
+
+    let selections = match cx.env.body(view) {
+        Ok(body) if cx.task().reading == Reading::Exact => cx.env.selections(body),
+        _ => Vec::new(),
+    };
     match text.chars().next() {
-        Some('>') => shell::run_on_selection(cx, view, line, variables),
-        Some(sign @ ('|' | '<')) => {
+        // One program's output is shown as it arrives. That of several would be interleaved.
+        Some('>') if selections.len() < 2 => shell::run_on_selection(cx, view, line, variables),
+        Some(sign @ ('|' | '<' | '>')) => {
             let program = line.split_whitespace().next().unwrap_or_default();
             cx.task().title = format!("{sign}{program}");
-            let commands = Vec::from_iter(Command::shell(sign, &line));
+            let pipe = Command::shell(sign, &line).map(|pipe| pipe.at_each(selections));
+            let commands = Vec::from_iter(pipe);
             let again: Again =
                 Box::new(move |cx| shell_command(cx, view, &format!("{sign}{line}"), None));
             start(cx, view, commands, variables, None, Some(again))
@@ -142,8 +149,14 @@ fn start(
     cx.task().is_editing = true;
     let own = cx.task().buffer;
     let spans_files = commands.iter().any(Command::reads_other_files);
-    // Nobody expects a selection in each of many files, and the next key there would replace it.
-    let leaves_cursors = spans_files && cx.is_awaited() && !preset::is_acme(cx.env.state());
+    let is_standard = !preset::is_acme(cx.env.state());
+    // vim's commands have their own rules for lines and for the cursor.
+    let keeps_lines = is_standard && cx.task().reading == Reading::Exact;
+    let has_only_cursors = |body| cx.env.selections(body).iter().all(|span| span.is_empty());
+    let inserts_output =
+        keeps_lines && commands.iter().all(Command::is_pipe) && body.is_some_and(has_only_cursors);
+    // Nobody expects a selection after either of these, and the next key would replace it.
+    let leaves_cursors = (spans_files || inserts_output) && is_standard && cx.is_awaited();
 
     let state = cx.env.state();
     let mut needed = Vec::from_iter(own.map(|id| state.shard_of(id)));
@@ -159,6 +172,7 @@ fn start(
         script.variables = variables;
         script.warning = warning;
         script.again = again;
+        script.keeps_lines = keeps_lines;
         script.leaves_cursors = leaves_cursors;
         compute(cx, script);
         Ok(())
@@ -346,13 +360,7 @@ fn await_tool(
 fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
     match source {
         Source::Shell { command, input } => {
-            let is_for_vim = cx.task().reading == Reading::WholeLines;
-            let on_failure = if input.is_some() && !is_for_vim {
-                OnFailure::Discard
-            } else {
-                OnFailure::Keep
-            };
-
+            let on_failure = on_failure(cx, &script, input.is_some());
             let input = input.map(|(file, at)| script.staged[file].input(at));
             let variables = script.variables.clone();
             shell::capture(cx, &command, input, variables, move |cx, reply| {
@@ -378,6 +386,21 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                 fetched(cx, script, OnFailure::Keep, reply)
             })
         }
+    }
+}
+
+/// Decides what becomes of the output of the script's next program if that fails.
+fn on_failure(cx: &mut Context<'_>, script: &Script, has_input: bool) -> OnFailure {
+    if script.is_at_each && script.prints_next_source() {
+        return OnFailure::Continue;
+    }
+
+    let is_for_vim = cx.task().reading == Reading::WholeLines;
+    let is_lenient = !has_input && (preset::is_acme(cx.env.state()) || script.prints_next_source());
+    if is_for_vim || is_lenient {
+        OnFailure::Keep
+    } else {
+        OnFailure::Discard
     }
 }
 
@@ -414,6 +437,10 @@ fn fetched(
         Ok(_) => check_size(cx),
         Err(error) => Err(Error::logged(error.message)),
     };
+    // Earlier commands of the script may have been committed for this program to read.
+    if result.is_err() {
+        cx.roll_back();
+    }
     if cx.task().reading == Reading::WholeLines {
         script.complete_lines(&mut reply.text);
     }

@@ -24,6 +24,10 @@ impl World {
                 lines.sort_unstable();
                 (lines.concat(), 0)
             }
+            "echo new" => ("new\n".into(), 0),
+            "true" => (String::new(), 0),
+            "partial" => ("half\n".into(), 1),
+            "only a" => (input.to_uppercase(), i32::from(input != "a")),
             "printf new" => ("new".into(), 0),
             grep if grep.contains("grep -rn") => ("f:1:a\nf:2:a\nf:4:a\ng:2:a\n".into(), 0),
             "upper" => (input.to_uppercase(), 0),
@@ -136,9 +140,7 @@ fn an_error_in_any_command_leaves_everything_as_it_was_and_says_why() {
         let text = world
             .shown(0, ViewId::Body(window))
             .replace(['«', '»', '|'], "");
-        let is_first_landed = script.contains('|');
-        let expect = if is_first_landed { "x\nb\n" } else { "a\nb\n" };
-        assert_eq!(text, expect, "{script}");
+        assert_eq!(text, "a\nb\n", "{script}");
         world.check_hashes();
     }
 }
@@ -374,8 +376,8 @@ fn files_are_read_written_and_renamed() {
         world.tag(window)
     );
     world.edit(0, "e in");
-    assert!(errors(&world).contains("has changes"), "{}", errors(&world));
-    world.edit(0, "e in");
+    assert!(world.screen_has("○ Discard and reload"));
+    world.choose(1);
     assert_eq!(world.shown(0, view), "«new\n»");
     world.edit(0, "u 1\nu");
     world.check_hashes();
@@ -407,8 +409,8 @@ fn windows_are_opened_and_closed() {
     world.edit(0, "s/1/x/\n");
     world.act(0, "type y");
     world.edit(0, "D /t/b.txt");
-    assert!(errors(&world).contains("has changes"));
-    world.edit(0, "D /t/b.txt");
+    assert!(is_shown(&world, "/t/b.txt"));
+    world.choose(2);
     assert!(!is_shown(&world, "/t/b.txt"));
     world.check_hashes();
 }

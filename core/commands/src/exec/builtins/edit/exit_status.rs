@@ -14,10 +14,12 @@ const SIGNALLED: i32 = 128;
 /// The fate of the output of a program that has failed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OnFailure {
-    /// A filter that fails halfway has printed only a part of the text.
+    /// A program that fails halfway has printed only a part of the text.
     Discard,
-    /// It is used unless it is empty. `<diff a b` has status 1, and vim's filters work like this.
+    /// It is used unless it is empty, as in acme's `<diff a b` and in vim's filters.
     Keep,
+    /// It is only printed, and the other selections still have to be sent.
+    Continue,
 }
 
 pub(super) fn check(code: i32, on_failure: OnFailure, output: &str) -> Result {
@@ -33,8 +35,12 @@ pub(super) fn check(code: i32, on_failure: OnFailure, output: &str) -> Result {
         )));
     }
 
-    let is_usable = code == 0 || on_failure == OnFailure::Keep && !output.is_empty();
-    if is_usable {
+    let survives_failure = match on_failure {
+        OnFailure::Discard => false,
+        OnFailure::Keep => !output.is_empty(),
+        OnFailure::Continue => true,
+    };
+    if code == 0 || survives_failure {
         return Ok(());
     }
     Err(Error {

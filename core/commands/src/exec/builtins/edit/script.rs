@@ -88,6 +88,7 @@ impl Staged {
 }
 
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Script {
     pub(super) commands: VecDeque<Command>,
     pub(super) again: Option<Again>,
@@ -105,7 +106,8 @@ pub(super) struct Script {
     pub(super) requests: VecDeque<Request>,
     pub(super) output: Vec<Output>,
     pub(super) is_truncated: bool,
-    /// The ranges of the current file that the last command printed, if it printed nothing else.
+    /// The ranges of the current file to select: those that the last command printed, if it printed
+    /// nothing else, or the outputs of a pipe at several selections.
     pub(super) printed: Vec<Span>,
     /// Pipes to the commands of tools, which run after everything else.
     pub(super) tool_commands: Vec<(ViewId, Span, String)>,
@@ -114,6 +116,10 @@ pub(super) struct Script {
     pub(super) changed: Vec<BufferId>,
     /// Whether somebody else changed a buffer under the script, so that its positions are stale.
     pub(super) is_rebased: bool,
+    /// Whether it is one pipe that runs at several selections.
+    pub(super) is_at_each: bool,
+    /// See [`Options::keeps_lines`].
+    pub(super) keeps_lines: bool,
     /// Whether it ends with a cursor after each file's change, instead of selecting the change.
     pub(super) leaves_cursors: bool,
 }
@@ -140,6 +146,7 @@ impl Script {
             .filter_map(|view| Staged::new(cx, *view))
             .unzip();
         Self {
+            is_at_each: commands.iter().any(Command::is_at_each),
             commands: commands.into(),
             memory: cx.runtime.memory.clone(),
             current: staged.iter().position(|staged| Some(staged.view) == body),
@@ -180,6 +187,11 @@ impl Script {
                 file.dot = Span::at(file.dot.q1);
             }
         }
+        if self.is_at_each {
+            for span in &mut self.printed {
+                *span = Span::at(span.q1);
+            }
+        }
     }
 
     /// Runs commands until the script needs the host or has ended.
@@ -189,6 +201,7 @@ impl Script {
             endings: Some(&endings),
             monitor: Some(monitor),
             read_only_count: self.terminal_count,
+            keeps_lines: self.keeps_lines,
         };
         while !monitor.should_stop() && self.requests.is_empty() && self.next_source().is_none() {
             if let Some(outcome) = self.outcome.take() {
@@ -253,6 +266,11 @@ impl Script {
             _ => None,
         });
         self.printed = spans.collect::<Option<_>>().unwrap_or_default();
+        if self.is_at_each
+            && let Some(file) = outcome.current
+        {
+            self.printed = inserted_spans(&self.staged[file].splices);
+        }
         self.current = outcome.current;
         self.requests = outcome.requests.into();
     }
@@ -278,6 +296,13 @@ impl Script {
 
     pub(super) fn next_source(&self) -> Option<&Source> {
         self.outcome.as_ref()?.sources.get(self.fetched.len())
+    }
+
+    /// Returns whether the output of the next source is printed, and not inserted.
+    pub(super) fn prints_next_source(&self) -> bool {
+        let next = Print::Source(self.fetched.len());
+        let outcome = self.outcome.as_ref();
+        outcome.is_some_and(|outcome| outcome.prints.contains(&next))
     }
 
     /// Returns whether the next shell command reads text that has not been committed.
@@ -356,4 +381,18 @@ impl Script {
         self.outcome = None;
         Ok(())
     }
+}
+
+/// Returns where the texts of some splices are once all have been applied.
+fn inserted_spans(splices: &[Splice]) -> Vec<Span> {
+    let mut spans = Vec::new();
+    let mut added = 0;
+    let mut removed = 0;
+    for splice in splices {
+        let start = splice.at.q0 + added - removed;
+        spans.push(Span::new(start, start + splice.count()));
+        added += splice.count();
+        removed += splice.at.len();
+    }
+    spans
 }

@@ -42,7 +42,7 @@ pub(super) fn show_conflict(cx: &mut Context<'_>, buffer: BufferId, cause: SaveC
     if let Some(view) = cx.env.focus
         && cx.env.state().buffer_of(view) == Some(buffer)
         && cause != SaveCause::Tool
-        && !cx.env.has_several_cursors
+        && cx.env.selections(view).len() == 1
         && cx.is_awaited()
     {
         let line = cx.env.buffer(view)?.1.text().line_of(cx.env.dot(view).q0);
