@@ -24,6 +24,13 @@ pub fn split_tag(tag: &str) -> Option<(&str, &str)> {
     split_after(tag, tag_name(tag))
 }
 
+/// Returns whether a change at a position would reach into the editor's part of a tag, which has
+/// the name and ends with the bar.
+#[must_use]
+pub fn is_in_editors_part(tag: &str, q: u64) -> bool {
+    split_tag(tag).is_none_or(|(left, _)| q <= left.chars().count() as u64)
+}
+
 /// Returns a buffer name as it is written in a tag: quoted if it would be ambiguous.
 pub(super) fn written(name: &str) -> Cow<'_, str> {
     match name::one_line(name) {

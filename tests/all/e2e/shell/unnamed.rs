@@ -16,7 +16,9 @@ fn a_window_without_a_name_works_where_the_ui_was_started() {
     let mut ui = terminal(&home, "cd work; exec apex ../other/f:1:2");
     wait_cursor(&home, "other/f:1:2");
 
-    ui.keys("\x1bnnotes\x1bOSsub/notes\x1bOS\x13");
+    ui.keys("\x1bnnotes\x13");
+    ui.wait_for("Save as");
+    ui.keys("sub/notes\r");
     wait_cursor(&home, "work/sub/notes:1:6");
     command(&mut ui, "Keys");
     ui.wait_tag("Keys");

@@ -94,13 +94,14 @@ pub(super) fn tag_or_body(ws: &mut Workspace) {
     }
 }
 
-/// Focuses a tag. On the first visit the cursor goes to the end, unless the window needs a name.
+/// Focuses a tag. On the first visit the cursor goes to the end, unless a name can be typed there.
 fn focus_tag(ws: &mut Workspace, window: WindowId) {
     let tag = ViewId::Tag(window);
     ws.set_focus(tag);
     let body = ws.text(ViewId::Body(window));
     let is_named = body.is_none_or(|(_, body, _)| !body.name().is_empty());
-    if is_named && ws.dot(tag) == Span::at(0) {
+    let awaits_name = !is_named && ws.session.is_acme();
+    if !awaits_name && ws.dot(tag) == Span::at(0) {
         ws.set_dot(tag, Span::at(ws.end_of(tag)));
     }
 }

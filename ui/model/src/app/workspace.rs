@@ -46,6 +46,7 @@ use apex_replica::replica::anchor::{Anchor, Gravity, Place};
 use apex_replica::replica::node::Node;
 use apex_replica::replica::node::decorations::Store;
 use apex_replica::replica::pending::Pending;
+use apex_replica::replica::tag_text;
 use apex_replica::replica::windows::{self, tags};
 use apex_replica::selection::Selections;
 use apex_replica::small_map::SmallMap;
@@ -447,8 +448,9 @@ impl Workspace {
     /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan
     /// goes into its draft.
     pub(super) fn apply(&mut self, view: ViewId, mut plan: Plan, group: GroupId) -> Result {
-        if !plan.splices.is_empty() {
+        if let Some(first) = plan.splices.first() {
             self.require_writable(view)?;
+            self.require_name_kept(view, first.at.q0)?;
         }
         if self.state().is_field(view) {
             let sent = self
@@ -633,6 +635,20 @@ impl Workspace {
             }
             WindowKind::File | WindowKind::Side | WindowKind::Console { is_field: true } => Ok(()),
         }
+    }
+
+    /// Refuses an edit that starts in a window's title. Only the acme preset renames like that.
+    fn require_name_kept(&self, view: ViewId, start: u64) -> Result {
+        if !matches!(view, ViewId::Tag(_)) || self.session.is_acme() {
+            return Ok(());
+        }
+
+        let is_in_title =
+            |tag: &Buffer| tag_text::is_in_editors_part(&tag.text().to_string(), start);
+        if self.buffer(view).is_some_and(is_in_title) {
+            return miss("the title is read-only; Esc returns to the text, and Save as renames it");
+        }
+        Ok(())
     }
 
     pub(super) fn require_focus(&self) -> Result<ViewId> {

@@ -56,6 +56,7 @@ fn saving_names_an_unnamed_buffer_unless_it_fails() {
 #[test]
 fn a_name_in_the_tag_needs_no_question() {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     world.act(0, "key Alt-N\ntype x\nkey Ctrl-S");
     assert!(world.screen_has("Save as"));
     world.act(0, "key Esc");
@@ -156,6 +157,7 @@ fn look_with_a_text_searches_for_it() {
 #[test]
 fn a_name_in_the_tag_renames_when_the_keyboard_leaves_it() {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     let window = world.open("/t/f", "x|");
     world.act(0, "key F4\nkey Ctrl-Home\nkey Right\ntype u\nkey F4");
     assert!(
@@ -617,6 +619,7 @@ fn f4_goes_where_commands_are_typed_and_f5_back() {
 #[test]
 fn a_name_without_a_directory_is_where_the_session_began() {
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     world.act(0, "key Alt-N\ntype x\nkey F4\ntype notes\nkey Ctrl-S");
     assert_eq!(world.disk["/t/notes"], "x");
     let window = world.uis[0].app.ws.focus.and_then(ViewId::window).unwrap();
@@ -738,5 +741,35 @@ fn a_name_that_is_typed_ahead_on_a_slow_link_stays_out_of_the_buffer() {
         world.run();
         world.act(ui, &"wait 1000\n".repeat(3));
         assert_eq!(world.disk["/t/my notes"], "xx\n");
+    }
+}
+
+#[test]
+fn no_edit_of_the_title_renames_the_file() {
+    for (keys, edit) in [
+        ("standard", "type hi"),
+        ("standard", "paste hi"),
+        ("standard", "key Backspace"),
+        ("standard", "key Delete"),
+        ("standard", "key Ctrl-W"),
+        ("standard", "key Shift-End\nkey Ctrl-X"),
+        ("standard", "key End\nkey Shift-Home\ntype hi"),
+        ("vim", "type xihi"),
+    ] {
+        let mut world = World::new(100, 24);
+        let window = world.open("/t/notes.txt", "text|");
+        world.set("keys", keys);
+        let ws = &mut world.uis[0].app.ws;
+        ws.set_focus(ViewId::Tag(window));
+        ws.set_dot(ViewId::Tag(window), Span::at(7));
+        world.act(0, edit);
+        assert!(world.status(0).contains("title is read-only"), "{edit}");
+
+        world.input(0, Input::command("Put"));
+        assert_eq!(
+            Vec::from_iter(world.disk.keys()),
+            ["/t/notes.txt"],
+            "{edit}"
+        );
     }
 }

@@ -200,6 +200,7 @@ fn a_window_that_another_ui_is_in_can_be_closed() {
 #[test]
 fn a_half_typed_name_survives_the_other_uis_work() {
     let mut world = World::shared();
+    world.use_acme_preset();
     world.command(1, "New /t/a");
     world.act(0, "key F4\nkey Home\nkey Right\nkey Right\ntype /half");
     world.act(1, "type x\nkey Ctrl-S");
