@@ -57,6 +57,8 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
   user.write("notes", "one two three\n日本語😀 wide\nabcdefgh narrow\nother\n");
   user.write("other", "the other file\n");
   const tab = await user.open("notes");
+  await user.apex("set", "preset", "acme");
+  await tab.waitFor("Newcol");
   const { mouse } = tab.page;
   const [wide, narrow] = [await find(tab, " wide"), await find(tab, " narrow")];
   assert.equal(Math.round(wide.x), Math.round(narrow.x));
@@ -77,6 +79,8 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
   await mouse.up({ button: "right" });
   await mouse.up();
   await tab.waitFor("two one three");
+  await user.apex("set", "preset", "standard");
+  await tab.waitUntilGone("Newcol");
 
   await tab.page.evaluate(() => navigator.clipboard.writeText("<b>pasted</b>\r\n"));
   await tab.press("Control+End", "Control+v");

@@ -44,6 +44,8 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
     let mut dangers = Vec::new();
     if has_unsaved_at_stake(state, candidate.view, risks) {
         dangers.push("discard unsaved text");
+    } else if risks.contains(&Risk::Acts) && candidate.is_word {
+        dangers.push("change a file or stop a program");
     }
     if risks.contains(&Risk::Overwrites) {
         dangers.push("overwrite a file");

@@ -81,6 +81,8 @@ pub(super) enum Risk {
     OwnText,
     /// Discards unsaved text in any window.
     AnyText,
+    /// Edits a text, saves it or stops a program, which is harmless only if it was meant.
+    Acts,
     /// Replaces a file without a check.
     Overwrites,
     /// Starts a program in its directory.

@@ -161,7 +161,7 @@ const COMMANDS: &[Command] = &[
         .taking("[OLD [NEW]]", Completion::Files),
     Command::new("Cut", clipboard::cut)
         .help("delete the selection and copy it to the clipboard")
-        .risks(&[Risk::AnyText])
+        .risks(&[Risk::AnyText, Risk::Acts])
         .kind(Kind::Cut),
     Command::new("Del", windows::del)
         .help("close the window, and ask about unsaved changes")
@@ -297,6 +297,7 @@ const COMMANDS: &[Command] = &[
     Command::new("Kill", shell::kill)
         .label("Stop a command")
         .help("stop the named command (also Edit), or the latest one")
+        .risks(&[Risk::Acts])
         .taking("[NAME]", Completion::Processes)
         .immediate()
         .kind(Kind::Interrupt),
@@ -324,7 +325,8 @@ const COMMANDS: &[Command] = &[
         .for_tools(ToolAccess::Propose),
     Command::new("Merge", changes::merge)
         .label("Merge with the file on disk")
-        .help("combine unsaved edits with the changed file on disk"),
+        .help("combine unsaved edits with the changed file on disk")
+        .risks(&[Risk::Acts]),
     Command::new("New", windows::new)
         .help("open files, or an empty window")
         .taking("[FILE...]", Completion::Files)
@@ -350,7 +352,7 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Palette),
     Command::new("Paste", clipboard::paste)
         .help("replace the selection with the clipboard")
-        .risks(&[Risk::OwnText])
+        .risks(&[Risk::OwnText, Risk::Acts])
         .kind(Kind::Paste),
     Command::new("PrevError", next_error::previous)
         .help("go to the previous error, match or diagnostic")
@@ -367,6 +369,7 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::Permits]),
     Command::new("Put", files::put)
         .help("save the buffer, or write it to FILE")
+        .risks(&[Risk::Acts])
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Save)
         .for_tools(ToolAccess::Put),
@@ -378,6 +381,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Overwrite),
     Command::new("Putall", files::put_all)
         .help("save all modified files")
+        .risks(&[Risk::Acts])
         .kind(Kind::SaveAll)
         .for_tools(ToolAccess::PutAll),
     Command::new("Reapply", reapply::reapply)
@@ -386,7 +390,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Focus),
     Command::new("Redo", history::redo)
         .help("redo the last undone change")
-        .risks(&[Risk::OwnText])
+        .risks(&[Risk::OwnText, Risk::Acts])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Revert", changes::revert)
         .label("Take back an edit")
@@ -396,6 +400,7 @@ const COMMANDS: &[Command] = &[
     Command::new("Send", clipboard::send)
         .label("Send to the program")
         .help("send TEXT or the selection to the window's program")
+        .risks(&[Risk::Acts])
         .taking("[TEXT]", Completion::Shell),
     Command::new("Sessions", |cx, call| {
         cx.in_ui(call.view, UiCommand::Sessions(call.argument.clone()))
@@ -444,7 +449,7 @@ const COMMANDS: &[Command] = &[
         .taking("[DIR]", Completion::Directories),
     Command::new("Undo", history::undo)
         .help("undo the last change")
-        .risks(&[Risk::OwnText])
+        .risks(&[Risk::OwnText, Risk::Acts])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Windows", |cx, call| {
         cx.in_ui(call.view, UiCommand::Windows)

@@ -109,7 +109,7 @@ impl From<ViFunction> for Edit {
 }
 
 impl Edit {
-    /// The paste of mouse chords, of the `Paste` command and of the acme preset.
+    /// The paste of the acme preset, by key or by mouse chord.
     pub(crate) const ACME_PASTE: Self = Self::Paste { selects: true };
 
     /// Returns the text that would be lost if the edit were dropped.

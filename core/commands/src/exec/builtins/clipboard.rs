@@ -4,7 +4,7 @@
 use alloc::string::String;
 
 use apex_replica::ids::ViewId;
-use apex_replica::model::records;
+use apex_replica::model::{preset, records};
 use apex_replica::replica::buffers;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
@@ -25,8 +25,12 @@ pub(crate) fn snarf(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 fn copy(cx: &mut Context<'_>, call: &Call, command: UiCommand) -> Result {
-    // A script means its own window, not whatever the user selected last.
-    let latest = cx.env.selected.filter(|_| cx.task().script.is_none());
+    // A script means its own window, not whatever the user selected last. And only acme's Cut
+    // changes another window, which may not even be on the screen.
+    let may_reach_others = command == UiCommand::Snarf || preset::is_acme(cx.env.state());
+    let own = cx.env.window(call.view).ok();
+    let is_meant = |view: &ViewId| !cx.is_script() && (may_reach_others || view.window() == own);
+    let latest = cx.env.selected.filter(is_meant);
     let views = [cx.env.body(call.view).ok(), Some(call.view), latest];
     let view = views
         .into_iter()

@@ -475,6 +475,8 @@ impl Pointer {
     fn chord(&mut self, ws: &Workspace, button: Button) -> Option<Intent> {
         let (held, gesture) = self.held.as_mut()?;
         match gesture {
+            // A finger that slips onto another button must not cut or replace the selection.
+            Gesture::Select { .. } if !ws.session.is_acme() => {}
             Gesture::Select { view, chord, .. } => {
                 let (next, intent) = match (*chord, button) {
                     (Chord::None, Button::Second) => {

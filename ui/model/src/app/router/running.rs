@@ -316,7 +316,11 @@ impl Router {
         match command {
             UiCommand::Cut => self.route(ws, Some(Intent::Edit(view, Edit::Cut)))?,
             UiCommand::Snarf => self.route(ws, Some(Intent::Edit(view, Edit::Copy)))?,
-            UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::ACME_PASTE)))?,
+            UiCommand::Paste => {
+                // The next key would replace pasted text that is selected.
+                let selects = ws.session.is_acme();
+                self.route(ws, Some(Intent::Edit(view, Edit::Paste { selects })))?;
+            }
             UiCommand::Send(text) => {
                 let next =
                     self.contents

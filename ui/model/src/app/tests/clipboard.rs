@@ -25,7 +25,7 @@ fn answer(world: &mut World, text: &str) {
 #[test]
 fn a_paste_asks_once_and_waits_for_permission() {
     for has_program in [true, false] {
-        for (paste, after) in PASTES.into_iter().zip(["new|", "«new»", "new\n|"]) {
+        for (paste, after) in PASTES.into_iter().zip(["new|", "new|", "new\n|"]) {
             let (mut world, view) = after_a_cut(has_program);
             answer(&mut world, "old");
             world.uis[0].asked_count = 0;
@@ -68,6 +68,7 @@ fn a_cancelled_paste_ignores_a_late_answer() {
 #[test]
 fn a_paste_chord_ends_although_it_has_waited() {
     let (mut world, view) = after_a_cut(true);
+    world.use_acme_preset();
     world.act(0, "type here");
     world.mouse(0, MouseKind::Down(Button::First), "here");
     world.mouse(0, MouseKind::Down(Button::Third), "here");
@@ -95,4 +96,35 @@ fn a_cut_survives_a_clipboard_program_that_fails() {
     world.event(0, Event::ClipboardProgram(false));
     answer(&mut world, "");
     assert_eq!(world.shown(0, view), "old|");
+}
+
+#[test]
+fn a_second_button_during_a_selection_changes_nothing() {
+    for button in ["2", "3"] {
+        let mut world = World::new(80, 24);
+        let view = ViewId::Body(world.open("/t/f", "«x» one two"));
+        world.act(
+            0,
+            &format!("key Ctrl-C\npress1 one\ndrag two\npress{button} two"),
+        );
+        assert_eq!(world.shown(0, view), "x «one »two");
+    }
+}
+
+#[test]
+fn only_acmes_cut_reaches_another_window_and_only_its_paste_selects() {
+    for (is_acme, other_after, own_after) in [(false, "ab", "a|"), (true, "b", "«a»")] {
+        let mut world = World::new(80, 24);
+        if is_acme {
+            world.use_acme_preset();
+        }
+        let other = ViewId::Body(world.open("/t/f", "|ab"));
+        world.keys("Shift-Right Ctrl-C");
+        let own = ViewId::Body(world.open("/t/g", "|"));
+        world.uis[0].app.ws.selected = Some(other);
+        world.input(0, Input::command("Cut"));
+        world.input(0, Input::command("Paste"));
+        assert_eq!(world.text_in(other), other_after);
+        assert_eq!(world.shown(0, own), own_after);
+    }
 }

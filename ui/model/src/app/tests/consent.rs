@@ -151,6 +151,18 @@ fn unsaved_text_is_discarded_only_after_a_yes() {
 }
 
 #[test]
+fn a_word_that_is_only_clicked_neither_saves_nor_edits() {
+    let (mut world, _) = editing("cache Put");
+    world.act(0, "b2 Put");
+    assert!(world.asks() && world.disk.is_empty());
+
+    let (mut world, view) = editing("|Undo");
+    world.act(0, "key End\ntype  x\nkey Ctrl-S\nkey Home\nkey F5");
+    assert!(world.asks());
+    assert_eq!(world.text_in(view), "Undo x");
+}
+
+#[test]
 fn a_saved_file_closes_without_a_question() {
     let (mut world, _) = editing("Delete");
     world.act(0, "key Ctrl-S\nkey F5");

@@ -159,7 +159,7 @@ fn clipboard_keys_act_only_where_the_keyboard_is() {
     for key in ["F4", "F8", "Ctrl-F"] {
         check("«a»b", &format!("key {key}\nkey Ctrl-X"), "«a»b");
     }
-    check("«a»", "key Ctrl-X\nkey F8\ntype Paste\\n", "«a»");
+    check("«a»", "key Ctrl-X\nkey F8\ntype Paste\\n", "a|");
 }
 
 #[test]

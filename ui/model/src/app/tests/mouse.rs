@@ -13,15 +13,19 @@ fn the_first_button_selects() {
 }
 
 #[test]
-fn one_two_cuts_and_one_three_pastes() {
-    check(
-        "one two|",
-        "press1 one\ndrag two\npress2 two\nrelease2 two\nrelease1 two",
-        "|two",
-    );
+fn with_the_acme_preset_one_two_cuts_and_one_three_pastes() {
+    let cut = "press1 one\ndrag two\npress2 two\nrelease2 two\nrelease1 two";
     let snarf = "press1 one\ndrag two\npress2 @9,9\npress3 @9,9\nrelease1 @9,9";
-    check("one two|", snarf, "«one »two");
+    for (script, after) in [(cut, "|two"), (snarf, "«one »two")] {
+        let mut world = World::new(80, 24);
+        world.use_acme_preset();
+        let window = world.open("/t/f", "one two|");
+        world.act(0, script);
+        assert_eq!(world.shown(0, ViewId::Body(window)), after);
+    }
+
     let mut world = World::new(80, 24);
+    world.use_acme_preset();
     let window = world.open("/t/f", "one two|");
     world.act(0, snarf);
     assert_eq!(world.uis[0].app.router.clipboard.text(), "one ");

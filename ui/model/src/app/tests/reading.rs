@@ -310,8 +310,8 @@ fn keys_keep_a_margin_except_at_the_ends_and_clicks_do_not() {
     assert_eq!(reader.cursor(), Some((0, 3)));
     reader.repeat(9, "Up");
     assert_eq!(reader.cursor(), Some((0, 0)));
-    let (from, to) = (reader.at(0, last), reader.at(3, last));
-    reader.act(&format!("press1 {from}\ndrag {to}\nb2 {to}\nrelease1 {to}"));
+    let start = reader.at(0, last);
+    reader.act(&format!("b1 {start}"));
     assert_eq!(reader.cursor(), Some((0, last)));
     reader.repeat(200, "Down");
     assert_eq!(reader.cursor(), Some((0, last)));
