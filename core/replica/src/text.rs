@@ -362,6 +362,11 @@ impl Text {
         self.rope.char_to_byte(index(q))
     }
 
+    /// Returns whether one is an unchanged clone of the other, in constant time.
+    pub(crate) fn is_clone_of(&self, other: &Self) -> bool {
+        self.rope.is_instance(&other.rope)
+    }
+
     /// Returns the span of a range of bytes, both ends between code points.
     pub(crate) fn span_of_bytes(&self, from: usize, to: usize) -> Span {
         let (chunk, start, chars, _) = self.rope.chunk_at_byte(from);

@@ -18,15 +18,24 @@ fn commands_accept_extended_patterns_and_keep_the_bom_first() {
     let read = |address| home.run(&["window", "-w", &id, "read", address]);
     assert_eq!(read(r"$-/\d+/").text(), "42");
 
-    for warned in [read(r"/\q/"), home.run(&["open", &format!(r"{name}:/\q/")])] {
-        assert_eq!(warned.code, Some(0));
-        assert!(warned.stderr.contains(r"\q is just the letter q"));
+    assert_eq!(read(r"/\d{2}$/").text(), "42");
+
+    let with_unknown_escape = || [read(r"/\q/"), home.run(&["open", &format!(r"{name}:/\q/")])];
+    for refused in with_unknown_escape() {
+        assert_ne!(refused.code, Some(0));
+        assert!(refused.stderr.contains(r"\q: unrecognized escape"));
     }
 
     let input = File::open(home.file("input", "\u{FEFF}x".as_bytes())).unwrap();
     let mut write = home.command(&["window", "-w", &id, "write", "0"]);
     assert!(write.stdin(input).status().unwrap().success());
     assert_eq!(read(",").text(), "\u{FEFF}xd q\r\nLine 42\r\n");
+
+    home.ok(&["set", "preset", "acme"]);
+    for warned in with_unknown_escape() {
+        assert_eq!(warned.code, Some(0));
+        assert!(warned.stderr.contains(r"\q is just the letter q"));
+    }
 
     home.ok(&["set", "regexp.syntax", "sam"]);
     assert_eq!(read(r"/\d/").text(), "d");

@@ -8,7 +8,7 @@ use super::{code, hold, root, rules, sources};
 /// The folders of the facade and of the three crates behind it.
 const FOLDERS: [&str; 4] = ["core", "core/commands", "core/editing", "core/replica"];
 /// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 19] = [
+const CORE_DEPENDENCIES: [&str; 20] = [
     "blake3",
     "crc32fast",
     "ecow",
@@ -17,6 +17,7 @@ const CORE_DEPENDENCIES: [&str; 19] = [
     "miniz_oxide",
     "once_cell",
     "postcard",
+    "regex-automata",
     "regex-syntax",
     "ropey",
     "rpds",

@@ -4,12 +4,13 @@ use std::ffi::OsString;
 
 use apex_replica::ids::BufferId;
 use apex_replica::model::proposal::Change;
+use apex_replica::sam::address::AddressError;
 use apex_replica::text::{Span, Text};
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::{Following, Opened, Reading};
-use crate::output::Output;
+use crate::output::{Output, complain};
 use crate::place::Place;
 
 /// Opens files or directories in a session and shows them there; prints the ids of their buffers.
@@ -85,8 +86,11 @@ pub(super) async fn show(
         .buffer(buffer)
         .map(|b| b.text().clone());
     let text = text.unwrap_or_default();
-    let Ok(Span { q0, q1 }) = super::window::resolve(following.node(), &text, Span::at(0), address)
-    else {
+    let found = super::window::resolve(following.node(), &text, Span::at(0), address);
+    if let Err(AddressError::Regexp(error)) = &found {
+        complain(&format!("apex: {error}\n"));
+    }
+    let Ok(Span { q0, q1 }) = found else {
         following.propose(show("")).await?;
         following.await_keyboard().await;
         return Err(CliError::NoAddress {

@@ -10,6 +10,7 @@ use apex_replica::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::buffer::{Buffer, View};
 use apex_replica::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause};
+use apex_replica::model::preset;
 use apex_replica::model::proposal::{Change, Refusal};
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, Query};
@@ -17,7 +18,6 @@ use apex_replica::replica::node::Node;
 use apex_replica::replica::tag_text::split_tag;
 use apex_replica::replica::windows::{self, tags};
 use apex_replica::sam::address::{self, AddressError};
-use apex_replica::sam::regexp::Dialect;
 use apex_replica::text::edit::Splice;
 use apex_replica::text::{Decoder, Span, Text, encode};
 use serde::Serialize;
@@ -287,7 +287,7 @@ pub(super) fn resolve(
     dot: Span,
     address: &str,
 ) -> Result<Span, AddressError> {
-    let dialect = Dialect::from_settings(&node.state().meta().settings);
+    let dialect = preset::dialect(node.state());
     if let Some(warning) = address::user::warning(address, dialect) {
         complain(&format!("apex: {warning}\n"));
     }

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
 use apex_replica::model::buffer::{Buffer, View};
+use apex_replica::model::preset;
 use apex_replica::model::state::State;
 use apex_replica::model::term::Term;
 use apex_replica::protocol::v2::{ClientMessage, Takeover};
@@ -303,7 +304,7 @@ impl<'a> Env<'a> {
     }
 
     pub(super) fn dialect(&self) -> Dialect {
-        Dialect::from_settings(&self.state().meta().settings)
+        preset::dialect(self.state())
     }
 }
 

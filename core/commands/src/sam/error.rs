@@ -75,6 +75,12 @@ pub enum SyntaxError {
     /// Commands inside each other, deeper than [`apex_replica::limits::COMMAND_DEPTH_MAX`].
     #[error("commands are nested too deeply")]
     TooDeep,
+    /// A replacement names a group that its pattern lacks, and so would delete text.
+    #[error("\\{0}: the pattern has no such group")]
+    NoSuchGroup(char),
+    /// A replacement has an escaped letter that means nothing, such as `\U`.
+    #[error("\\{0} is not supported in a replacement; write \\\\ for a backslash")]
+    UnknownEscape(char),
 }
 
 impl From<RegexpError> for CommandError {

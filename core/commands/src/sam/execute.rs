@@ -403,7 +403,7 @@ impl Run<'_> {
         let mut is_done = false;
         while q <= at.q1
             && self.may_continue(text, q)
-            && let Some(found) = regexp.find(text, Span::new(q, at.q1))
+            && let Some(found) = regexp.find_from(text, at, q)
         {
             if found.is_empty() && last_end == Some(found.q0) {
                 q += 1;
@@ -475,7 +475,7 @@ impl Run<'_> {
         let mut q = at.q0;
         while q <= at.q1
             && self.may_continue(text, q)
-            && let Some(found) = pattern.regexp()?.find(text, Span::new(q, at.q1))
+            && let Some(found) = pattern.regexp()?.find_from(text, at, q)
         {
             if found.is_empty() && last_end == Some(found.q0) {
                 q += 1;
@@ -498,7 +498,7 @@ impl Run<'_> {
         let mut start = at.q0;
         let mut q = at.q0;
         while q <= at.q1 && self.may_continue(text, q) {
-            let Some(found) = pattern.regexp()?.find(text, Span::new(q, at.q1)) else {
+            let Some(found) = pattern.regexp()?.find_from(text, at, q) else {
                 return self.step_in(body, file, Span::new(start, at.q1));
             };
             if found.is_empty() && start == found.q0 {

@@ -222,8 +222,14 @@ fn loop_pattern(reader: &mut Reader, is_optional: bool) -> Result<Option<Pattern
 
 fn substitute(reader: &mut Reader) -> Result<Substitute, CommandError> {
     let number = reader.number();
-    let (pattern, delimiter) = delimited(reader)?;
-    let replacement = escaped(reader, delimiter, TextKind::Substitute);
+    let (mut pattern, delimiter) = delimited(reader)?;
+    let mut replacement = escaped(reader, delimiter, TextKind::Substitute);
+    if reader.dialect() == Dialect::Standard
+        && let Some(matcher) = pattern.regexp()?.standard()
+    {
+        replacement = with_sam_groups(&replacement, matcher.group_count())?;
+    }
+
     let is_global = reader.take_if(delimiter) && reader.take_if('g');
     at_newline(reader)?;
     Ok(Substitute {
@@ -234,11 +240,43 @@ fn substitute(reader: &mut Reader) -> Result<Substitute, CommandError> {
     })
 }
 
+/// Rewrites the search bar's `$1` and `\0` in a replacement as sam's `\1` and `&`.
+fn with_sam_groups(replacement: &str, group_count: usize) -> Result<String, SyntaxError> {
+    let is_group = |digit: &char| {
+        let number = digit.to_digit(10).unwrap_or(0) as usize;
+        (1..=group_count).contains(&number)
+    };
+
+    let mut rewritten = String::new();
+    let mut chars = replacement.chars().peekable();
+    while let Some(c) = chars.next() {
+        let escaped = match c {
+            '\\' => chars.next(),
+            // Without that group, it is more likely a price or a shell's argument.
+            '$' => chars.next_if(is_group),
+            _ => None,
+        };
+        match escaped {
+            None => rewritten.push(c),
+            Some('0') => rewritten.push('&'),
+            Some(digit @ '1'..='9') if !is_group(&digit) => {
+                return Err(SyntaxError::NoSuchGroup(digit));
+            }
+            Some(letter) if letter.is_alphabetic() => {
+                return Err(SyntaxError::UnknownEscape(letter));
+            }
+            Some(other) => rewritten.extend(['\\', other]),
+        }
+    }
+    Ok(rewritten)
+}
+
 /// Takes a text up to its delimiter or the line's end, and leaves that. A replacement keeps its
 /// escapes, but for `\n`, an extended `\t` and the delimiter.
 fn escaped(reader: &mut Reader, delimiter: char, kind: TextKind) -> String {
     let is_replacement = kind == TextKind::Substitute;
     let is_extended = reader.dialect() == Dialect::Extended;
+    let has_tabs = is_extended || reader.dialect() == Dialect::Standard;
     let mut text = String::new();
     while let Some(c) = reader.peek() {
         if c == delimiter || c == '\n' {
@@ -255,7 +293,7 @@ fn escaped(reader: &mut Reader, delimiter: char, kind: TextKind) -> String {
                 reader.take();
                 text.push('\n');
             }
-            Some('t') if is_extended && kind != TextKind::Insert => {
+            Some('t') if has_tabs && kind != TextKind::Insert => {
                 reader.take();
                 text.push('\t');
             }

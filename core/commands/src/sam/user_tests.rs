@@ -9,7 +9,12 @@ use super::*;
 use crate::dice::Dice;
 
 /// Runs a script in which every shell command prints two LF lines.
-fn run(text: &str, script: &str, fallback: LineEnding) -> Result<String, CommandError> {
+fn run(
+    text: &str,
+    script: &str,
+    fallback: LineEnding,
+    dialect: Dialect,
+) -> Result<String, CommandError> {
     let mut memory = Memory::default();
     let mut files = [File {
         text: Text::from(text),
@@ -18,7 +23,7 @@ fn run(text: &str, script: &str, fallback: LineEnding) -> Result<String, Command
         is_modified: false,
         is_warned: false,
     }];
-    for mut command in Command::parse_for_user(script, &mut memory, Dialect::Extended)?.0 {
+    for mut command in Command::parse_for_user(script, &mut memory, dialect)?.0 {
         let outcome = command.run_for_user(&files, &[fallback], Some(0), &mut memory)?;
         let yields = alloc::vec![String::from("x\ny\n"); outcome.sources.len()];
         let (splices, dot) = outcome.files[0].finish(&yields);
@@ -50,11 +55,10 @@ fn scripts_change_only_what_the_user_means() {
         ("a", r"Y/\d/ ,c/b/", "a"),
         ("a", r#""\w+\d" a/b/"#, "ba"),
     ] {
-        assert_eq!(
-            run(before, script, LineEnding::Lf).as_deref(),
-            Ok(after),
-            "{script}"
-        );
+        for dialect in [Dialect::Extended, Dialect::Standard] {
+            let result = run(before, script, LineEnding::Lf, dialect);
+            assert_eq!(result.as_deref(), Ok(after), "{script} in {dialect:?}");
+        }
     }
 }
 
@@ -86,6 +90,11 @@ fn only_plain_escapes_and_lazy_repeats_cause_a_warning() {
 
 #[test]
 fn random_scripts_treat_a_crlf_file_like_its_lf_twin() {
+    compare_twins(Dialect::Extended);
+    compare_twins(Dialect::Standard);
+}
+
+fn compare_twins(dialect: Dialect) {
     let addresses = [
         "", ",", ",", "0", "1", "2", "$", "+", "-", "+0", "-0", "/@/", "-/@/", "/@/;+",
     ];
@@ -117,10 +126,10 @@ fn random_scripts_treat_a_crlf_file_like_its_lf_twin() {
         }
         let bom = dice.pick(&["", "\u{FEFF}"]);
         let twin = |text: &str| format!("{bom}{}", text.replace('\n', "\r\n"));
-        let expected = run(&lf, &script, LineEnding::Lf);
+        let expected = run(&lf, &script, LineEnding::Lf, dialect);
         change_count += u32::from(expected.as_ref().is_ok_and(|after| *after != lf));
         assert_eq!(
-            run(&twin(&lf), &script, LineEnding::Crlf),
+            run(&twin(&lf), &script, LineEnding::Crlf, dialect),
             expected.map(|after| twin(&after)),
             "seed {seed}: {script:?} on {:?}",
             twin(&lf)

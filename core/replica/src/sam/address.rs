@@ -306,7 +306,7 @@ pub fn evaluate_chain(
 }
 
 /// Searches from a span on, or back from it, and round; an empty match right there is passed over.
-/// As in sam, no match begins at the end of the text, and backwards none ends at its start.
+/// By sam's rules, no match begins at the end of the text, and backwards none ends at its start.
 fn search(
     text: &Text,
     pattern: &mut Pattern,
@@ -320,25 +320,27 @@ fn search(
         regexp.search_end(text, from.q0),
         regexp.search_start(text, from.q1),
     );
-    if len == start {
+    let has_edges = regexp.standard().is_some();
+    if len == start && !has_edges {
         return Err(AddressError::NoMatch);
     }
     let found = if sign == Sign::Minus {
         let mut back = |q| {
             let q = regexp.search_end(text, q);
-            let found = (q > start).then(|| regexp.find_back(text, q)).flatten();
-            found.or_else(|| regexp.find_back(text, len))
+            let found = (q > start || has_edges).then(|| regexp.find_back(text, q));
+            found.flatten().or_else(|| regexp.find_back(text, len))
         };
+        let earlier = if from.q0 > start { from.q0 - 1 } else { len };
         match back(from.q0) {
-            Some(at) if at == Span::at(from.q0) => back(from.q0.saturating_sub(1)),
+            Some(at) if at == Span::at(from.q0) => back(earlier),
             found => found,
         }
     } else {
+        let whole = Span::new(0, len);
         let mut on = |q| {
             let q = regexp.search_start(text, q);
-            let found = (q < len).then(|| regexp.find(text, Span::new(q, len)));
-            let found = found.flatten();
-            found.or_else(|| regexp.find(text, Span::new(0, len)))
+            let found = (q < len || has_edges).then(|| regexp.find_from(text, whole, q));
+            found.flatten().or_else(|| regexp.find(text, whole))
         };
         match on(from.q1) {
             Some(at) if at == Span::at(from.q1) => on(from.q1 + 1),

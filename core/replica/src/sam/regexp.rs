@@ -1,69 +1,42 @@
-//! Regular expressions as sam has them: leftmost, then longest, searched in the rope in place.
+//! Regular expressions over a rope.
 //!
-//! 1. The library that others take offers no leftmost-longest with submatches over a rope.
-//! 2. A search costs time linear in the text. A lazily built automaton reads each code point once;
-//!    its memory is bounded, and when that is full it begins anew.
-//! 3. An automaton's state is a list of sets of instructions, one set for each place where a match
-//!    may have begun, the earliest first. So it finds the leftmost match without counting starts.
-//!    A second automaton goes back from the end of the match and finds where it began.
-//! 4. Submatches are looked for afterwards, inside the match, in the order in which sam does it.
-//! 5. Except in [`Dialect::Raw`], the automata read a CRLF as one newline and start after the BOM.
-//!    A pattern that asks for a CR sees every CR as a character, so `s/\r//g` works.
+//! [`Dialect::Standard`] is the search bar's syntax and engine, in [`standard`]. The other dialects
+//! follow sam's rules, which no library offers, and have the engine in `longest`.
 
 mod class;
 mod dfa;
 mod dialect;
 #[cfg(test)]
 mod dialect_tests;
+mod error;
+mod longest;
 mod parse;
 mod program;
+pub mod standard;
 mod submatch;
 #[cfg(test)]
 mod tests;
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
-use memchr::memmem::Finder;
-
-use crate::text::{LITERAL_LEN_MAX, Span, Text};
-use class::Symbol;
-use dfa::{Dfa, Mode};
+use crate::text::{Span, Text};
 pub use dialect::{Dialect, EscapeWarning};
-pub use parse::RegexpError;
+pub use error::RegexpError;
+use longest::Longest;
 pub(crate) use parse::Summary;
-pub use program::SUBMATCH_COUNT;
-use program::{Direction, Program};
+pub use program::{SUBMATCH_COUNT, Submatches};
+use standard::Searcher;
 
-/// What `\1` to `\9` stand for; none where the group took no part.
-pub type Submatches = [Option<Span>; SUBMATCH_COUNT];
+/// A compiled regular expression, with what its searches have cached so far.
+#[derive(Debug)]
+pub struct Regexp(Engine);
 
-/// A compiled regular expression with the automata that its searches have built so far.
-pub struct Regexp {
-    forward: Program,
-    backward: Program,
-    literal: Option<Literal>,
-    /// Finds where the leftmost-longest match ends.
-    find_end: Dfa,
-    /// Goes back from that end to its start.
-    find_start: Dfa,
-    /// The same for searches backwards: there `$` also matches at the end of the text.
-    find_start_back: Dfa,
-    find_end_back: Dfa,
-}
-
-/// A text with which each match begins.
-struct Literal {
-    finder: Finder<'static>,
-    /// Whether it is the whole pattern.
-    is_all: bool,
-}
-
-impl fmt::Debug for Regexp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Regexp({} instructions)", self.forward.insts.len())
-    }
+#[derive(Debug)]
+enum Engine {
+    Sam(Box<Longest>),
+    Standard(Box<Searcher>),
 }
 
 impl Regexp {
@@ -80,84 +53,50 @@ impl Regexp {
     /// # Errors
     /// The pattern is malformed.
     pub fn with_dialect(pattern: &str, dialect: Dialect) -> Result<Self, RegexpError> {
-        let parsed = parse::parse(pattern, dialect)?;
-        let forward = Program::compile(&parsed, Direction::Forward);
-        let backward = Program::compile(&parsed, Direction::Backward);
-        let literal = parsed
-            .literal_prefix()
-            .filter(|(text, _)| text.len() <= LITERAL_LEN_MAX)
-            .map(|(text, is_all)| Literal {
-                finder: Finder::new(text.as_bytes()).into_owned(),
-                is_all,
-            });
-        let mode = |direction, is_anchored, is_end_a_line_end| Mode {
-            direction,
-            is_anchored,
-            is_end_a_line_end,
-        };
-        Ok(Self {
-            find_end: Dfa::new(mode(Direction::Forward, false, false), &forward),
-            find_start: Dfa::new(mode(Direction::Backward, true, false), &backward),
-            find_start_back: Dfa::new(mode(Direction::Backward, false, true), &backward),
-            find_end_back: Dfa::new(mode(Direction::Forward, true, true), &forward),
-            forward,
-            backward,
-            literal,
-        })
+        Ok(Self(match dialect {
+            Dialect::Standard => Engine::Standard(Box::new(Searcher::new(pattern)?)),
+            Dialect::Raw | Dialect::Sam | Dialect::Extended => {
+                Engine::Sam(Box::new(Longest::new(pattern, dialect)?))
+            }
+        }))
     }
 
-    /// Finds the leftmost-longest match inside `range`; `^` and `$` look at the text around it.
-    pub fn find(&mut self, text: &Text, range: Span) -> Option<Span> {
-        let range = range.clamped(text.len());
-        let (from, to) = (
-            self.search_start(text, range.q0),
-            self.search_end(text, range.q1),
-        );
-        if from > to {
-            return None;
+    /// Returns the matcher of a pattern in [`Dialect::Standard`], and none for sam's rules.
+    #[must_use]
+    pub fn standard(&self) -> Option<&standard::Matcher> {
+        match &self.0 {
+            Engine::Sam(_) => None,
+            Engine::Standard(searcher) => Some(&searcher.matcher),
         }
-        let (from, to) = (text.byte_of(from), text.byte_of(to));
-        let found = self.find_bytes(text, from, to)?;
-        Some(text.span_of_bytes(found.0, found.1))
+    }
+
+    /// Finds the first match inside `range`; `^` and `$` look at the text around it.
+    pub fn find(&mut self, text: &Text, range: Span) -> Option<Span> {
+        self.find_from(text, range, range.q0)
+    }
+
+    /// Continues a search of `range` at `q`.
+    pub fn find_from(&mut self, text: &Text, range: Span, q: u64) -> Option<Span> {
+        match &mut self.0 {
+            Engine::Sam(longest) => longest.find(text, Span::new(q, range.q1)),
+            Engine::Standard(searcher) => searcher.find_from(text, range, q),
+        }
     }
 
     /// Returns the first position from `q` on where a match may start.
     pub(crate) fn search_start(&self, text: &Text, q: u64) -> u64 {
-        if self.needs_aligning(q) {
-            text.align_forward(q)
-        } else {
-            q
+        match &self.0 {
+            Engine::Sam(longest) => longest.search_start(text, q),
+            Engine::Standard(searcher) => searcher.matcher.search_start(text, q),
         }
     }
 
     /// Returns the last position up to `q` where a match may end, but never one before the BOM.
     pub(crate) fn search_end(&self, text: &Text, q: u64) -> u64 {
-        if self.needs_aligning(q) {
-            text.align(q)
-        } else {
-            q
+        match &self.0 {
+            Engine::Sam(longest) => longest.search_end(text, q),
+            Engine::Standard(searcher) => searcher.matcher.search_end(text, q),
         }
-    }
-
-    fn needs_aligning(&self, q: u64) -> bool {
-        self.forward.joins_crlf || q == 0 && self.forward.dialect != Dialect::Raw
-    }
-
-    fn find_bytes(&mut self, text: &Text, from: usize, to: usize) -> Option<(usize, usize)> {
-        if let Some(literal) = &self.literal
-            && literal.is_all
-        {
-            let len = literal.finder.needle().len();
-            let at = text.find_bytes(&literal.finder, from, to)?;
-            return Some((at, at + len));
-        }
-        let prefix = self.literal.as_ref().map(|literal| &literal.finder);
-        let end = self.find_end.run(&self.forward, text, (from, to), prefix)?;
-        let start = self
-            .find_start
-            .run(&self.backward, text, (from, end), None)
-            .unwrap_or(end);
-        Some((start, end))
     }
 
     /// Returns the first `count_max` matches in a range, none overlapping another. An empty match
@@ -168,7 +107,7 @@ impl Regexp {
         let mut q = range.q0;
         while all.len() < count_max
             && q <= range.q1
-            && let Some(found) = self.find(text, Span::new(q, range.q1))
+            && let Some(found) = self.find_from(text, range, q)
         {
             if found.is_empty() && all.last().is_some_and(|last| last.q1 == found.q0) {
                 q = found.q0 + 1;
@@ -180,24 +119,21 @@ impl Regexp {
         all
     }
 
-    /// Finds the match that ends last at or before `to`, and of those the longest.
+    /// Finds the last match that ends at or before `to`.
     pub fn find_back(&mut self, text: &Text, to: u64) -> Option<Span> {
-        let from = text.byte_of(self.search_start(text, 0));
-        let to = text.byte_of(self.search_end(text, to.min(text.len())));
-        let start = self
-            .find_start_back
-            .run(&self.backward, text, (from, to), None)?;
-        let end = self
-            .find_end_back
-            .run(&self.forward, text, (start, to), None)
-            .unwrap_or(start);
-        Some(text.span_of_bytes(start, end))
+        match &mut self.0 {
+            Engine::Sam(longest) => longest.find_back(text, to),
+            Engine::Standard(searcher) => searcher.find_back(text, to),
+        }
     }
 
     /// Returns what the groups of a match stand for. `found` is what [`Regexp::find`] returned.
     #[must_use]
     pub fn submatches(&self, text: &Text, found: Span) -> Submatches {
-        submatch::submatches(&self.forward, text, found)
+        match &self.0 {
+            Engine::Sam(longest) => longest.submatches(text, found),
+            Engine::Standard(searcher) => searcher.matcher.submatches(text, found),
+        }
     }
 }
 

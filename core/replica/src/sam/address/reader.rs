@@ -5,7 +5,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use regex_syntax::is_meta_character;
+
 use super::error::AddressError;
+use crate::sam::regexp::standard::Matcher;
 use crate::sam::regexp::{self, Dialect, EscapeWarning, Regexp, RegexpError};
 
 /// A regular expression as it was written; compiled when it is first used.
@@ -151,7 +154,8 @@ impl Reader {
             if c != '\\' {
                 source.push(c);
                 // The `?` of a flag does not close a backward search.
-                if c == '(' && self.dialect == Dialect::Extended && self.take_if('?') {
+                let has_flags = matches!(self.dialect, Dialect::Extended | Dialect::Standard);
+                if c == '(' && has_flags && self.take_if('?') {
                     source.push('?');
                 }
                 continue;
@@ -159,6 +163,10 @@ impl Reader {
             match self.peek() {
                 Some(next) if next == delimiter => {
                     self.at += 1;
+                    // `\|` is a plain bar in the search bar, whatever delimits it here.
+                    if self.dialect == Dialect::Standard && is_meta_character(delimiter) {
+                        source.push('\\');
+                    }
                     source.push(delimiter);
                 }
                 Some(next @ ('\\' | '(')) => {
@@ -176,10 +184,25 @@ impl Reader {
         if source.is_empty() {
             return Err(AddressError::NoPattern);
         }
-        let summary = regexp::summarize(&source, self.dialect);
+
+        let mut pattern = Pattern::new(source, self.dialect);
+        self.survey(&mut pattern).map_err(AddressError::Regexp)?;
+        self.has_open_pattern |= !is_closed;
+        Ok((pattern, is_closed))
+    }
+
+    /// Notes what a command must know about a pattern before it runs.
+    fn survey(&mut self, pattern: &mut Pattern) -> Result<(), RegexpError> {
+        if self.dialect == Dialect::Standard {
+            // Compiling now refuses a script before its earlier commands have had any effect.
+            let matcher = pattern.regexp()?.standard();
+            self.names_cr |= matcher.is_some_and(Matcher::keeps_cr);
+            return Ok(());
+        }
+
+        let summary = regexp::summarize(pattern.source(), self.dialect);
         self.plain_escapes.extend(summary.plain_escapes);
         self.names_cr |= summary.names_cr;
-        self.has_open_pattern |= !is_closed;
-        Ok((Pattern::new(source, self.dialect), is_closed))
+        Ok(())
     }
 }

@@ -21,7 +21,7 @@ pub fn resolve(
         let start = line(text, line_number, Span::at(0), Sign::None)?.q0;
         let line = match dialect {
             Dialect::Raw => Span::new(start, text.line_end(start)),
-            Dialect::Sam | Dialect::Extended => text.line_content(start),
+            Dialect::Sam | Dialect::Extended | Dialect::Standard => text.line_content(start),
         };
         let q = line.q0.saturating_add(column.saturating_sub(1));
         return Ok(Span::at(q.min(line.q1)));

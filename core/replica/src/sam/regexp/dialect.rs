@@ -1,7 +1,6 @@
 //! The ways a pattern can be read, and the warning for an escape that has no meaning.
 
-use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::String;
+use alloc::collections::BTreeSet;
 use core::fmt;
 
 /// How patterns and addresses are read.
@@ -12,23 +11,11 @@ pub enum Dialect {
     Raw,
     /// sam's syntax, with CRLF as one newline and the BOM skipped.
     Sam,
-    /// Like [`Self::Sam`], plus `\d \s \w \b`, their capitals, `\t`, `\r` and `(?i)`.
+    /// Like [`Self::Sam`], plus `\d \s \w \b`, their capitals, `\t`, `\r` and `(?i)`. The acme
+    /// preset uses this.
     Extended,
-}
-
-impl Dialect {
-    /// Returns the dialect of the user's patterns, given the session's settings.
-    #[must_use]
-    pub fn from_settings(settings: &BTreeMap<String, String>) -> Self {
-        if settings
-            .get("regexp.syntax")
-            .is_some_and(|value| value == "sam")
-        {
-            Self::Sam
-        } else {
-            Self::Extended
-        }
-    }
+    /// The syntax and the matches of the search bar, which are those of the `regex` crate.
+    Standard,
 }
 
 /// Escaped letters that were read as plain letters, and `?` for a repeat that only looks lazy.

@@ -1,10 +1,9 @@
 //! The extended syntax, CRLF and the BOM: examples, and random patterns against a naive matcher.
 
-use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::format;
 
-use super::class::Class;
+use super::class::{Class, Symbol};
 use super::*;
 use crate::dice::Dice;
 

@@ -8,23 +8,7 @@ use core::str::Chars;
 
 use super::class::Class;
 use super::dialect::Dialect;
-
-/// Why a pattern is no regular expression.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RegexpError {
-    /// A `(` without its `)`.
-    #[error("unmatched (; write \\( to match it literally")]
-    UnmatchedOpen,
-    /// A `)` without its `(`.
-    #[error("unmatched ); write \\) to match it literally")]
-    UnmatchedClose,
-    /// A class without its `]`, or with a `-` at its edge.
-    #[error("unclosed [ or invalid range; write \\[ or \\- to match them literally")]
-    BadClass,
-    /// An operator without what it is applied to.
-    #[error("nothing for {0} to apply to: write \\{0} for the character")]
-    NoOperand(char),
-}
+use super::error::RegexpError;
 
 /// What a command needs to know about a pattern before it runs.
 #[derive(Debug, Default)]

@@ -5,11 +5,14 @@ use alloc::vec::Vec;
 use super::class::{Class, Symbol};
 use super::dialect::Dialect;
 use super::parse::{Item, Parsed};
-use crate::text::Text;
 use crate::text::lines::BOM;
+use crate::text::{Span, Text};
 
 /// Most submatches that a replacement can name.
 pub const SUBMATCH_COUNT: usize = 9;
+
+/// What `\1` to `\9` stand for; none where the group took no part.
+pub type Submatches = [Option<Span>; SUBMATCH_COUNT];
 
 /// Which way a program reads the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@
 
 use alloc::vec::Vec;
 
-use super::program::{At, Op, Program};
-use super::{SUBMATCH_COUNT, Submatches, Symbol};
+use super::class::Symbol;
+use super::program::{At, Op, Program, SUBMATCH_COUNT, Submatches};
 use crate::text::{Span, Text};
 
 type Slots = [u64; 2 * SUBMATCH_COUNT];

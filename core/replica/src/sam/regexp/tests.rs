@@ -2,6 +2,7 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec;
 
+use super::class::Symbol;
 use super::parse::{Item, Parsed};
 use super::*;
 

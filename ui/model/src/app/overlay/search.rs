@@ -3,14 +3,12 @@
 mod bar;
 mod fields;
 mod jump;
-mod matcher;
 mod motion;
 mod offset;
 mod pattern;
 mod position;
 mod replace;
 mod switches;
-mod syntax;
 pub(crate) mod vim;
 
 use std::cmp::Ordering;
@@ -18,6 +16,7 @@ use std::rc::Rc;
 
 use apex_commands::exec::search::word_at;
 use apex_replica::ids::{Version, ViewId};
+use apex_replica::model::preset;
 use apex_replica::replica::anchor::{Anchor, Gravity};
 use apex_replica::sam::regexp::Dialect;
 use apex_replica::text::Span;
@@ -175,7 +174,7 @@ impl Search {
         if !self.switches.has(Switch::Regex) {
             return Syntax::Literal;
         }
-        match Dialect::from_settings(&ws.state().meta().settings) {
+        match preset::dialect(ws.state()) {
             Dialect::Sam => Syntax::Sam,
             _ => Syntax::Grep,
         }

@@ -16,7 +16,7 @@ fn edited(before: &str, script: &str) -> String {
 fn an_address_that_goes_backwards_is_an_error_and_changes_nothing() {
     let before = "{ some text }\n{ cur|sor here }\n";
     assert_eq!(
-        edited(before, "-/{/,/}/"),
+        edited(before, r"-/\{/,/\}/"),
         "{ some text }\n«{ cursor here }»\n"
     );
     for script in ["#5,#3", "#999", "9,1"] {

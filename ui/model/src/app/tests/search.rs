@@ -14,7 +14,8 @@ fn run(before: &str, script: &str) -> (World, ViewId) {
 fn searches_select_and_count_matches() {
     for [before, keys, after, status] in [
         ["|x É é", "é", "x «É» é", "1 of 2"],
-        ["|ab Ab", "Ab", "ab «Ab»", "1 of 1"],
+        ["|ab Ab", "Ab", "«ab» Ab", "1 of 2"],
+        ["|ab Ab", "Ab\nkey Alt-C", "ab «Ab»", "1 of 1"],
         ["|ab a.", "a.", "ab «a.»", "1 of 1"],
         ["|Ab a.", "a\\S\nkey Alt-R", "«Ab» a.", "1 of 2"],
         ["|g g", "g\nkey Ctrl-N", "g «g»", "2 of 2"],
@@ -174,7 +175,8 @@ fn regular_expressions_have_the_syntax_of_grep() {
     for [before, query, template, after] in [
         ["<b>1</b> keep <b>2</b>", "<b>.*?</b>", "X", "X keep X"],
         ["1 22 333", r"\b\d{2,3}\b", "N", "1 N N"],
-        ["é Éa", r"\p{Lu}", "_", "é _a"],
+        ["é Éa", r"(?-i)\p{Lu}", "_", "é _a"],
+        ["a\r\nb\r\n", r"[^\r\n]+$", "x", "x\r\nx\r\n"],
         ["aA", "(?-i)a", "_", "_A"],
         ["A\tb", r"a\x09\S", "_", "_"],
         ["k=v", r"(?<key>\w)(x)?=(\w)", r"\3\2\1\0", "vkk=v"],

@@ -1,22 +1,31 @@
-//! A search query: literal text or a regular expression, with smart case.
+//! A search query: literal text or a regular expression.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::labels;
-use apex_replica::sam::regexp::{self, Dialect, Regexp};
+use apex_replica::sam::regexp::standard::{self, BLOCK_COUNT, Matcher, Options};
+use apex_replica::sam::regexp::{self, Dialect, Regexp, RegexpError};
 use apex_replica::text::{Span, Text};
 
-use super::matcher::{BLOCK_COUNT, Matcher, SEARCHING};
 use super::switches::{Switch, Switches};
-use super::syntax::{self, PatternError};
 use super::vim::{self, Case};
 use crate::progress::{Cancelled, Progress};
 
 /// How many characters a search reads for each key typed. Larger buffers are not counted.
 pub(super) const SCAN_COUNT_MAX: u64 = 8_000_000;
 const COUNTED_MAX: usize = 10_000;
+const SEARCHING: &str = "searching";
+
+/// Why a query cannot be searched for.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum PatternError {
+    #[error(transparent)]
+    Malformed(#[from] RegexpError),
+    #[error("sam's syntax has no whole words; turn that switch off")]
+    NoWords,
+}
 
 /// How a query is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +62,7 @@ pub(crate) struct Pattern {
 enum Engine {
     Grep(Matcher),
     /// Searching extends the automaton's cache, also while painting.
-    Sam(Box<RefCell<Regexp>>),
+    Sam(RefCell<Regexp>),
 }
 
 impl Pattern {
@@ -70,11 +79,15 @@ impl Pattern {
             let regexp = Regexp::with_dialect(query, Dialect::Sam)?;
             let warning = "warning: *?, +? and ?? are not lazy in sam's syntax";
             let warning = regexp::looks_lazy(query).then_some(warning);
-            (Engine::Sam(Box::new(regexp.into())), warning)
+            (Engine::Sam(regexp.into()), warning)
         } else {
+            let options = Options {
+                ignores_case: !switches.has(Switch::Case),
+                is_whole_word: switches.has(Switch::Word),
+            };
             let parsed = match syntax {
-                Syntax::Literal => syntax::parse(&Syntax::Grep.escape(query), switches)?,
-                Syntax::Grep | Syntax::Sam => syntax::parse(query, switches)?,
+                Syntax::Literal => standard::parse(&Syntax::Grep.escape(query), options)?,
+                Syntax::Grep | Syntax::Sam => standard::parse(query, options)?,
                 Syntax::Vim(case) => vim::parse(query, case)?,
             };
             let warning = "warning: *+, ++ and ?+ are not possessive; they repeat again";
@@ -119,22 +132,24 @@ impl Pattern {
         progress: &Progress,
     ) -> Result<Vec<Span>, Cancelled> {
         let range = range.clamped(text.len());
-        let has_blocks = matches!(&self.engine, Engine::Grep(matcher) if !matcher.is_multiline);
+        let has_blocks = matches!(&self.engine, Engine::Grep(matcher) if !matcher.is_multiline());
         if !has_blocks && range.len() > SCAN_COUNT_MAX {
             progress.announce(SEARCHING);
         }
-        let (mut all, names_end) = match &self.engine {
-            Engine::Grep(matcher) => (
-                matcher.find_all(text, range, count_max, progress)?,
-                matcher.names_end,
-            ),
-            Engine::Sam(regexp) => (regexp.borrow_mut().find_all(text, range, count_max), false),
-        };
-        // `^` and `$` match after the range's last line ending, which is outside its lines.
-        let is_outside = text.chars_before(range.q1).next() == Some('\n')
-            && !(names_end && range.q1 == text.len());
-        all.pop_if(|last| is_outside && last.q0 == range.q1);
-        Ok(all)
+
+        match &self.engine {
+            Engine::Grep(matcher) => {
+                let report = |done, total| progress.report(SEARCHING, done, total);
+                matcher.find_all(text, range, count_max, &report)
+            }
+            Engine::Sam(regexp) => {
+                let mut all = regexp.borrow_mut().find_all(text, range, count_max);
+                // `^` matches after the range's last line ending, which is outside its lines.
+                let ends_line = text.chars_before(range.q1).next() == Some('\n');
+                all.pop_if(|last| ends_line && last.q0 == range.q1);
+                Ok(all)
+            }
+        }
     }
 
     /// Returns the first `count_max` matches in sorted and disjoint ranges.
@@ -178,7 +193,7 @@ impl Pattern {
     /// Returns the text that matches can cover if they start in a span.
     fn reach(&self, text: &Text, starts: Span) -> Span {
         match &self.engine {
-            Engine::Grep(matcher) if matcher.is_multiline => Span::new(starts.q0, text.len()),
+            Engine::Grep(matcher) if matcher.is_multiline() => Span::new(starts.q0, text.len()),
             _ => Span::new(starts.q0, text.line_end(starts.q1) + 1),
         }
     }
@@ -218,17 +233,10 @@ impl Pattern {
         end: u64,
         except: Option<Span>,
     ) -> Result<Option<Span>, Cancelled> {
-        let mut reach = BLOCK_COUNT;
-        loop {
-            let start = text.line_start(text.line_of(end.saturating_sub(reach)));
-            let start = start.max(end.saturating_sub(2 * reach));
-            let all = self.scan(text, Span::new(start, end), usize::MAX, &self.progress)?;
-            let last = all.into_iter().rfind(|found| Some(*found) != except);
-            if last.is_some() || start == 0 {
-                return Ok(last);
-            }
-            reach *= 4;
-        }
+        standard::last_before(text, end, BLOCK_COUNT, &|range| {
+            let all = self.scan(text, range, usize::MAX, &self.progress)?;
+            Ok(all.into_iter().rfind(|found| Some(*found) != except))
+        })
     }
 
     /// Describes a match's place among all matches, as in `3 of 17`.

@@ -5,7 +5,6 @@ use crate::input::Action;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Switch {
     Regex,
-    /// Case matters even in a query without a capital letter.
     Case,
     Word,
 }
@@ -41,7 +40,7 @@ impl Switch {
             (Self::Regex, true) => "searches use regular expressions",
             (Self::Regex, false) => "searches use literal text",
             (Self::Case, true) => "searches match case",
-            (Self::Case, false) => "searches ignore case, unless they have a capital letter",
+            (Self::Case, false) => "searches ignore case",
             (Self::Word, true) => "searches match only whole words",
             (Self::Word, false) => "searches also match parts of words",
         }

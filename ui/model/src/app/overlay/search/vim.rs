@@ -3,8 +3,8 @@
 use std::iter::Peekable;
 use std::str::Chars;
 
-use super::matcher::{END_MARK, START_MARK};
-use super::syntax::{Parsed, PatternError, explain};
+use apex_replica::sam::regexp::RegexpError;
+use apex_replica::sam::regexp::standard::{END_MARK, Parsed, START_MARK, explain};
 
 /// The treatment of letter case, unless the pattern has `\c` or `\C`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +78,7 @@ pub(crate) fn split(text: &str, delimiter: char, is_pattern: bool) -> (String, O
     (first, None)
 }
 
-pub(super) fn parse(source: &str, case: Case) -> Result<Parsed, PatternError> {
+pub(super) fn parse(source: &str, case: Case) -> Result<Parsed, RegexpError> {
     let mut translator = Translator {
         chars: source.chars().peekable(),
         magic: MAGIC[1].1,
@@ -136,7 +136,7 @@ impl Translator<'_> {
         self.out += &regex_syntax::escape(c.encode_utf8(&mut [0; 4]));
     }
 
-    fn special(&mut self, c: char, is_at_start: bool) -> Result<(), PatternError> {
+    fn special(&mut self, c: char, is_at_start: bool) -> Result<(), RegexpError> {
         let is_at_end = || {
             matches!(
                 self.clone().next(),
@@ -205,7 +205,7 @@ impl Translator<'_> {
     }
 
     /// Translates what follows `\_`.
-    fn with_newline(&mut self) -> Result<String, PatternError> {
+    fn with_newline(&mut self) -> Result<String, RegexpError> {
         match self.chars.next() {
             Some('.') => Ok("(?s:.)".into()),
             Some(anchor @ ('^' | '$')) => Ok(anchor.into()),
@@ -217,7 +217,7 @@ impl Translator<'_> {
     }
 
     /// Translates `\zs` or `\ze` to an empty group.
-    fn mark(&mut self) -> Result<(), PatternError> {
+    fn mark(&mut self) -> Result<(), RegexpError> {
         let name = match self.chars.next_if(|c| "se".contains(*c)) {
             Some('s') => START_MARK,
             Some(_) => END_MARK,
@@ -227,7 +227,7 @@ impl Translator<'_> {
         Ok(())
     }
 
-    fn percent(&mut self) -> Result<String, PatternError> {
+    fn percent(&mut self) -> Result<String, RegexpError> {
         let (radix, len) = match self.chars.next_if(|c| "(^$doxuU".contains(*c)) {
             Some('(') => return Ok("(?:".into()),
             Some('^') => return Ok(r"\A".into()),
@@ -246,14 +246,14 @@ impl Translator<'_> {
     }
 
     /// Translates what follows `\{`, in which a leading `-` asks for the shortest match.
-    fn counted(&mut self) -> Result<String, PatternError> {
+    fn counted(&mut self) -> Result<String, RegexpError> {
         let lazy = self.chars.next_if_eq(&'-').map_or("", |_| "?");
         let bounds: String =
             std::iter::from_fn(|| self.chars.next_if(|c| c.is_ascii_digit() || *c == ','))
                 .collect();
         self.chars.next_if_eq(&'\\');
         if self.chars.next() != Some('}') {
-            return Err(PatternError::Rejected {
+            return Err(RegexpError::Rejected {
                 text: r"\{".into(),
                 cause: r"a count looks like \{2}, \{2,5} or \{-}".into(),
             });
@@ -265,14 +265,14 @@ impl Translator<'_> {
         })
     }
 
-    fn unsupported(&mut self, c: char) -> PatternError {
+    fn unsupported(&mut self, c: char) -> RegexpError {
         let next = self.chars.next_if(|_| "z%@_".contains(c));
         let cause = match c {
             '@' | '&' => r"look-around is not supported; use \zs or \ze",
             '1'..='9' => "back-references are not supported in a pattern",
             _ => "this part of vim's syntax is not supported",
         };
-        PatternError::Rejected {
+        RegexpError::Rejected {
             text: ['\\', c].into_iter().chain(next).collect(),
             cause: cause.into(),
         }

@@ -3,52 +3,55 @@
 //! `Grep` searches one line at a time. To give the same matches in a whole buffer, classes are
 //! kept from matching a line ending by accident: `\s+$` must not delete blank lines.
 
-use std::convert::Infallible;
+use alloc::borrow::ToOwned;
+use alloc::string::{String, ToString};
+use alloc::vec;
+use alloc::vec::Vec;
+use core::convert::Infallible;
 
-use apex_replica::sam::regexp::RegexpError;
-use apex_replica::sort::Sort;
 use regex_syntax::ast::{self, AssertionKind, Ast, ClassSetItem, RepetitionKind};
 use regex_syntax::hir::{Hir, Look};
 
-use super::switches::{Switch, Switches};
+use crate::sam::regexp::error::RegexpError;
+use crate::sort::Sort;
 
-/// Why a query cannot be searched for.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum PatternError {
-    #[error(transparent)]
-    Malformed(#[from] RegexpError),
-    #[error("{text}: {cause}")]
-    Rejected { text: String, cause: String },
-    #[error("the pattern is too large; use smaller repetition counts")]
-    TooLarge,
-    #[error("sam's syntax has no whole words; turn that switch off")]
-    NoWords,
+/// The switches of a search.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Options {
+    /// Whether case is ignored where the pattern has no `(?-i)`.
+    pub ignores_case: bool,
+    /// Whether a match must not continue a word at either end.
+    pub is_whole_word: bool,
 }
 
+/// A pattern that is ready to be compiled.
 #[derive(Debug)]
-pub(super) struct Parsed {
-    pub(super) hir: Hir,
-    /// Whether the pattern mentions a CR, which is then an ordinary character.
-    pub(super) names_cr: bool,
+pub struct Parsed {
+    /// Its meaning.
+    pub hir: Hir,
+    /// Whether the pattern asks for a CR, which is then an ordinary character.
+    pub names_cr: bool,
     /// Whether it has a quantifier such as `*+`, which other engines read as possessive.
-    pub(super) looks_possessive: bool,
+    pub looks_possessive: bool,
 }
 
-/// Parses a pattern. By default it ignores case if it has literal characters, but no capital.
-pub(super) fn parse(source: &str, switches: Switches) -> Result<Parsed, PatternError> {
+/// Parses a pattern.
+///
+/// # Errors
+/// The pattern is malformed, or has a part that is not supported.
+pub fn parse(source: &str, options: Options) -> Result<Parsed, RegexpError> {
     let tree = ast::parse::Parser::new().parse(source);
     let tree = tree.map_err(|error| explain(&error.into()))?;
     let Ok(survey) = ast::visit(&tree, Survey::default());
 
-    let ignores_case = survey.has_literal && !survey.has_capital && !switches.has(Switch::Case);
     let mut hir = regex_syntax::ParserBuilder::new()
         .multi_line(true)
-        .case_insensitive(ignores_case)
+        .case_insensitive(options.ignores_case)
         .build()
         .parse(&survey.confine(source))
         .map_err(|error| explain(&error))?;
 
-    if switches.has(Switch::Word) {
+    if options.is_whole_word {
         // Unlike `\b`, these also hold beside punctuation at the pattern's ends.
         let start = Hir::look(Look::WordStartHalfUnicode);
         let end = Hir::look(Look::WordEndHalfUnicode);
@@ -61,8 +64,10 @@ pub(super) fn parse(source: &str, switches: Switches) -> Result<Parsed, PatternE
     })
 }
 
-pub(super) fn explain(error: &regex_syntax::Error) -> PatternError {
-    let rejected = |pattern: &str, at: &ast::Span, cause: String| PatternError::Rejected {
+/// Converts an error of the parser to one that says what to write instead.
+#[must_use]
+pub fn explain(error: &regex_syntax::Error) -> RegexpError {
+    let rejected = |pattern: &str, at: &ast::Span, cause: String| RegexpError::Rejected {
         text: match &pattern[at.start.offset..at.end.offset] {
             "" => "invalid pattern".into(),
             text => text.into(),
@@ -71,9 +76,9 @@ pub(super) fn explain(error: &regex_syntax::Error) -> PatternError {
     };
     match error {
         regex_syntax::Error::Parse(error) => match error.kind() {
-            ast::ErrorKind::GroupUnclosed => RegexpError::UnmatchedOpen.into(),
-            ast::ErrorKind::GroupUnopened => RegexpError::UnmatchedClose.into(),
-            ast::ErrorKind::ClassUnclosed => RegexpError::BadClass.into(),
+            ast::ErrorKind::GroupUnclosed => RegexpError::UnmatchedOpen,
+            ast::ErrorKind::GroupUnopened => RegexpError::UnmatchedClose,
+            ast::ErrorKind::ClassUnclosed => RegexpError::BadClass,
             ast::ErrorKind::UnsupportedLookAround => {
                 let cause = "look-around is not supported".into();
                 rejected(error.pattern(), error.span(), cause)
@@ -88,7 +93,7 @@ pub(super) fn explain(error: &regex_syntax::Error) -> PatternError {
         regex_syntax::Error::Translate(error) => {
             rejected(error.pattern(), error.span(), error.kind().to_string())
         }
-        other => PatternError::Rejected {
+        other => RegexpError::Rejected {
             text: "invalid pattern".into(),
             cause: other.to_string(),
         },
@@ -97,10 +102,7 @@ pub(super) fn explain(error: &regex_syntax::Error) -> PatternError {
 
 /// What a pattern's syntax tree contains.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 struct Survey {
-    has_literal: bool,
-    has_capital: bool,
     has_line_anchor: bool,
     names_cr: bool,
     looks_possessive: bool,
@@ -112,9 +114,10 @@ struct Survey {
 
 impl Survey {
     fn add_literal(&mut self, literal: &ast::Literal) {
-        self.has_literal = true;
-        self.has_capital |= literal.c.is_uppercase();
-        self.names_cr |= literal.c == '\r';
+        // `[^\r\n]` does not ask for a CR, so a `$` after it must still match before a CRLF.
+        let last_negated = self.negated.last();
+        let is_excluded = last_negated.is_some_and(|class| literal.span.end <= class.end);
+        self.names_cr |= literal.c == '\r' && !is_excluded;
     }
 
     /// Returns the pattern with the newline subtracted from the classes that must not match it.

@@ -1,47 +1,59 @@
 //! Runs the `regex` crate's engine on a rope.
 //!
 //! The engine needs contiguous text, so it searches copies: a block of lines at a time, or the
-//! whole range if a match can span lines. A copy has LF for CRLF, and no BOM.
+//! whole range if a match can span lines.
 
-use std::iter::successors;
-use std::ops::Range;
+use alloc::vec::Vec;
+use core::iter::successors;
+use core::ops::Range;
 
-use apex_replica::sam::regexp::Submatches;
-use apex_replica::text::{Span, Text};
 use regex_automata::meta::Regex;
 use regex_automata::util::captures::Captures;
 use regex_automata::{Anchored, Input};
 use regex_syntax::hir::{Class, Hir, HirKind, Look, LookSet};
 
-use super::syntax::{Parsed, PatternError};
-use crate::progress::{Cancelled, Progress};
+use super::haystack::Haystack;
+use super::syntax::Parsed;
+use crate::sam::regexp::error::RegexpError;
+use crate::sam::regexp::program::Submatches;
+use crate::text::{Span, Text};
 
-pub(super) const SEARCHING: &str = "searching";
 /// The characters in a block, which is then extended to the end of its line.
-pub(super) const BLOCK_COUNT: u64 = 1 << 16;
-/// These start the names of the empty groups that narrow a match, for vim's `\zs` and `\ze`.
-pub(super) const START_MARK: &str = "__start";
-pub(super) const END_MARK: &str = "__end";
+pub const BLOCK_COUNT: u64 = 1 << 16;
+/// Starts the name of an empty group at which a match begins, for vim's `\zs`.
+pub const START_MARK: &str = "__start";
+/// Starts the name of an empty group at which a match ends, for vim's `\ze`.
+pub const END_MARK: &str = "__end";
+/// How far the end of a candidate's line is looked for. Without a bound, each match in a long line
+/// would cost the rest of that line.
+const CANDIDATE_LEN_MAX: usize = 4096;
 
+/// A compiled pattern.
 #[derive(Debug)]
-pub(super) struct Matcher {
+pub struct Matcher {
     regex: Regex,
     /// The pattern without its word boundaries, if it has any. Next to text that is not ASCII they
     /// slow the engine down thirtyfold, so this first finds the lines that could match.
     relaxed: Option<Regex>,
-    pub(super) is_multiline: bool,
+    is_multiline: bool,
     keeps_cr: bool,
     /// The indices of the groups that narrow a match, at its start and at its end.
     marks: [Vec<usize>; 2],
     /// Whether the pattern has `\z`.
-    pub(super) names_end: bool,
+    names_end: bool,
+    /// The most bytes in a match, if there is a limit.
+    match_len_max: Option<usize>,
 }
 
 impl Matcher {
-    pub(super) fn new(parsed: &Parsed) -> Result<Self, PatternError> {
+    /// Compiles a pattern.
+    ///
+    /// # Errors
+    /// It is too large.
+    pub fn new(parsed: &Parsed) -> Result<Self, RegexpError> {
         let build = |hir: &Hir| {
             let regex = Regex::builder().build_from_hir(hir);
-            regex.map_err(|_| PatternError::TooLarge)
+            regex.map_err(|_| RegexpError::TooLarge)
         };
         let looks = parsed.hir.properties().look_set();
         let relaxed = looks.contains_word_unicode().then(|| relax(&parsed.hir));
@@ -60,10 +72,25 @@ impl Matcher {
             is_multiline: matches_newline(&parsed.hir),
             keeps_cr: parsed.names_cr,
             names_end: looks.contains(Look::End),
+            match_len_max: parsed.hir.properties().maximum_len(),
         })
     }
 
-    pub(super) fn group_count(&self) -> usize {
+    /// Returns whether a match can span lines.
+    #[must_use]
+    pub const fn is_multiline(&self) -> bool {
+        self.is_multiline
+    }
+
+    /// Returns whether the pattern asks for a CR, and so sees a CRLF as two characters.
+    #[must_use]
+    pub const fn keeps_cr(&self) -> bool {
+        self.keeps_cr
+    }
+
+    /// Returns how many groups the user has written.
+    #[must_use]
+    pub fn group_count(&self) -> usize {
         self.groups().count()
     }
 
@@ -110,20 +137,54 @@ impl Matcher {
         all.filter(move |(found, _)| last.replace(found.clone()).as_ref() != Some(found))
     }
 
+    /// Returns the first position from `q` on where a match may start.
+    pub(crate) fn search_start(&self, text: &Text, q: u64) -> u64 {
+        if self.keeps_cr && q > 0 {
+            return q;
+        }
+        text.align_forward(q)
+    }
+
+    /// Returns the last position up to `q` where a match may end, but never one before the BOM.
+    pub(crate) fn search_end(&self, text: &Text, q: u64) -> u64 {
+        if self.keeps_cr && q > 0 {
+            return q;
+        }
+        text.align(q)
+    }
+
+    /// Returns whether a match comes after the last line ending of a range. `^` and `$` hold there,
+    /// but that position is in none of the range's lines.
+    pub(super) fn is_past_lines(&self, text: &Text, range: Span, found: Span) -> bool {
+        let is_wanted_end = self.names_end && range.q1 == text.len();
+        found.q0 == range.q1 && !is_wanted_end && text.chars_before(range.q1).next() == Some('\n')
+    }
+
+    /// Returns how far back a search for the previous match must start at first. A match that can
+    /// span any number of lines would be cut short by a start that is too close.
+    pub(super) const fn first_reach(&self) -> u64 {
+        if self.is_multiline && self.match_len_max.is_none() {
+            BLOCK_COUNT
+        } else {
+            256
+        }
+    }
+
     /// Returns the first `count_max` matches in a range. Assertions see the text around it.
-    pub(super) fn find_all(
+    ///
+    /// # Errors
+    /// That of `report`, which is told between blocks how many characters of how many are done.
+    pub fn find_all<E>(
         &self,
         text: &Text,
         range: Span,
         count_max: usize,
-        progress: &Progress,
-    ) -> Result<Vec<Span>, Cancelled> {
-        let range = if self.keeps_cr {
-            text.after_bom(range)
-        } else {
-            Span::new(text.align_forward(range.q0), text.align(range.q1))
-        };
-        let wanted = range;
+        report: &dyn Fn(u64, u64) -> Result<(), E>,
+    ) -> Result<Vec<Span>, E> {
+        let wanted = Span::new(
+            self.search_start(text, range.q0),
+            self.search_end(text, range.q1),
+        );
         let range = self.surroundings(text, wanted);
         let block_at = |q: u64| {
             let end = text.line_end(q + BLOCK_COUNT).min(range.q1);
@@ -132,11 +193,11 @@ impl Matcher {
         let mut all = Vec::new();
         for block in successors(block_at(range.q0), |block| block_at(block.q1 + 1)) {
             if block.q0 > range.q0 {
-                progress.report(SEARCHING, block.q0 - range.q0, range.len())?;
+                report(block.q0 - range.q0, range.len())?;
             }
             let haystack = Haystack::new(text, block, self.keeps_cr);
             let mut position = haystack.positions();
-            let candidates = self.candidates(&haystack);
+            let candidates = self.candidates(&haystack, haystack.bytes.clone());
             let span = |at: Range<usize>| Span::new(position(at.start), position(at.end));
             let count = count_max - all.len();
             if self.is_narrowed() {
@@ -156,30 +217,45 @@ impl Matcher {
                 break;
             }
         }
+
+        all.pop_if(|last| self.is_past_lines(text, wanted, *last));
         Ok(all)
     }
 
-    /// Returns the parts of a haystack that can contain matches.
-    fn candidates<'a>(&'a self, haystack: &'a Haystack) -> impl Iterator<Item = Input<'a>> {
-        let end = haystack.bytes.end;
+    /// Returns the first match in some bytes of a haystack.
+    pub(super) fn first(&self, haystack: &Haystack, bytes: Range<usize>) -> Option<Range<usize>> {
+        let mut candidates = self.candidates(haystack, bytes);
+        let found = candidates.find_map(|input| self.regex.search(&input))?;
+        Some(found.range())
+    }
+
+    /// Returns the parts of some bytes of a haystack that can contain matches.
+    fn candidates<'a>(
+        &'a self,
+        haystack: &'a Haystack,
+        bytes: Range<usize>,
+    ) -> impl Iterator<Item = Input<'a>> {
+        let end = bytes.end;
         let part_from = move |from: usize| {
             let rest = (from <= end).then(|| haystack.input().range(from..end))?;
             let Some(relaxed) = &self.relaxed else {
                 return Some(rest);
             };
             let start = relaxed.search(&rest)?.start();
-            match haystack.copy[start..end].find('\n') {
+            let ahead = &haystack.copy.as_bytes()[start..end.min(start + CANDIDATE_LEN_MAX)];
+            match memchr::memchr(b'\n', ahead) {
                 Some(len) if !self.is_multiline => Some(rest.range(start..start + len)),
                 _ => Some(rest.range(start..end)),
             }
         };
-        successors(part_from(haystack.bytes.start), move |part| {
+        successors(part_from(bytes.start), move |part| {
             part_from(part.end() + 1)
         })
     }
 
     /// Returns the groups of a match that [`Self::find_all`] has found.
-    pub(super) fn submatches(&self, text: &Text, found: Span) -> Submatches {
+    #[must_use]
+    pub fn submatches(&self, text: &Text, found: Span) -> Submatches {
         if self.group_count() == 0 {
             return Submatches::default();
         }
@@ -195,11 +271,33 @@ impl Matcher {
             let input = haystack.input().anchored(Anchored::Yes);
             self.regex.search_captures(&input, &mut captures);
         }
-        std::array::from_fn(|index| {
+        core::array::from_fn(|index| {
             let at = captures.get_group(self.groups().nth(index)?)?;
             let mut position = haystack.positions();
             Some(Span::new(position(at.start), position(at.end)))
         })
+    }
+}
+
+/// Finds the last match that ends by `end`, by searching forwards from ever further back.
+///
+/// # Errors
+/// That of `last_in`, which returns the last match in a range.
+pub fn last_before<E>(
+    text: &Text,
+    end: u64,
+    first_reach: u64,
+    last_in: &dyn Fn(Span) -> Result<Option<Span>, E>,
+) -> Result<Option<Span>, E> {
+    let mut reach = first_reach;
+    loop {
+        let line_start = text.line_start(text.line_of(end.saturating_sub(reach)));
+        let start = line_start.max(end.saturating_sub(2 * reach.max(BLOCK_COUNT)));
+        let last = last_in(Span::new(start, end))?;
+        if last.is_some() || start == 0 {
+            return Ok(last);
+        }
+        reach *= 4;
     }
 }
 
@@ -225,71 +323,5 @@ fn matches_newline(hir: &Hir) -> bool {
             .iter()
             .any(|range| (range.start()..=range.end()).contains(&b'\n')),
         kind => kind.subs().iter().any(matches_newline),
-    }
-}
-
-/// A copy of a span of text, with one more character on each side for assertions to look at.
-struct Haystack {
-    copy: String,
-    /// The span's bytes in `copy`.
-    bytes: Range<usize>,
-    /// The span's start in the text.
-    start: u64,
-    /// The offset in `copy` of each newline that is a CRLF in the text, in order.
-    crlfs: Vec<usize>,
-}
-
-impl Haystack {
-    fn new(text: &Text, span: Span, keeps_cr: bool) -> Self {
-        let end = if keeps_cr {
-            span.q1
-        } else {
-            text.align(span.q1)
-        };
-        let mut copy = String::new();
-        if span.q0 > text.content_start() {
-            copy.extend(text.chars_before(span.q0).next());
-        }
-        let from = copy.len();
-        let mut crlfs = Vec::new();
-        // A rope never splits a CRLF between chunks.
-        for chunk in text.chunks_of(Span::new(span.q0, end)) {
-            let mut copied = 0;
-            for (at, _) in chunk.match_indices('\r') {
-                if !keeps_cr && chunk[at..].starts_with("\r\n") {
-                    copy += &chunk[copied..at];
-                    crlfs.push(copy.len());
-                    copied = at + 1;
-                }
-            }
-            copy += &chunk[copied..];
-        }
-        let bytes = from..copy.len();
-        copy.extend(text.char_at(if keeps_cr {
-            end
-        } else {
-            end + u64::from(text.is_inside_crlf(end + 1))
-        }));
-        Self {
-            copy,
-            bytes,
-            start: span.q0,
-            crlfs,
-        }
-    }
-
-    fn input(&self) -> Input<'_> {
-        Input::new(&self.copy).range(self.bytes.clone())
-    }
-
-    /// Returns a function that maps ascending byte offsets to positions in the text.
-    fn positions(&self) -> impl FnMut(usize) -> u64 {
-        let mut counted = self.bytes.start;
-        let mut q = self.start;
-        move |offset| {
-            q += self.copy[counted..offset].chars().count() as u64;
-            counted = offset;
-            q + self.crlfs.partition_point(|newline| *newline < offset) as u64
-        }
     }
 }
