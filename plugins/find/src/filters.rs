@@ -4,15 +4,15 @@ use apex_sdk::Result;
 use apex_sdk::files::{self, Query};
 
 /// Shown while nothing matches.
-pub const USAGE: &str = "after the text: in:FOLDER in:*.EXT not:… is:word case:yes|no";
+pub const USAGE: &str = "after the text: in:FOLDER in:*.EXT not:… is:word case:yes";
 
 /// How capitals are matched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Case {
-    /// They matter only if the pattern has one.
-    #[default]
+    /// They matter only if the pattern has one. Only scripts use this, since no switch can show it.
     Smart,
     Matched,
+    #[default]
     Ignored,
     /// They are ignored, and a replacement gets those of the text that it replaces.
     Kept,
@@ -22,12 +22,22 @@ pub enum Case {
 pub struct Filters {
     pub case: Case,
     pub is_whole_word: bool,
+    /// Whether the user has said that the pattern is a regular expression.
+    pub is_regex: bool,
     /// Globs or folders, as they were typed.
     pub included: Vec<String>,
     pub excluded: Vec<String>,
 }
 
 impl Filters {
+    /// Returns those of a script, which cannot write any.
+    pub fn of_script() -> Self {
+        Self {
+            case: Case::Smart,
+            ..Self::default()
+        }
+    }
+
     /// Splits a query into its pattern and the filters at its end. The first word is never one.
     pub fn split(query: &str) -> (&str, Self) {
         let mut filters = Self::default();
@@ -48,6 +58,7 @@ impl Filters {
             Some(("in", paths)) => prepend(&mut self.included, paths),
             Some(("not", paths)) => prepend(&mut self.excluded, paths),
             Some(("is", "word")) => self.is_whole_word = true,
+            Some(("is", "regex")) => self.is_regex = true,
             Some(("case", "yes")) => self.case = Case::Matched,
             Some(("case", "no")) => self.case = Case::Ignored,
             Some(("case", "keep")) => self.case = Case::Kept,
@@ -73,9 +84,8 @@ impl Filters {
             parts.push("whole words".into());
         }
         match self.case {
-            Case::Smart => {}
+            Case::Smart | Case::Ignored => {}
             Case::Matched => parts.push("matching case".into()),
-            Case::Ignored => parts.push("ignoring case".into()),
             Case::Kept => parts.push("keeping case".into()),
         }
         (!parts.is_empty()).then(|| parts.join(", "))
@@ -113,9 +123,9 @@ mod tests {
             (r"a in\:src", r"a in\:src", None),
             ("a in:", "a", None),
             (
-                "a  b  is:word case:no ",
+                "a  b  is:word case:yes ",
                 "a  b",
-                Some("whole words, ignoring case"),
+                Some("whole words, matching case"),
             ),
             (
                 r#"a in:src not:*.md in:"my docs""#,

@@ -5,6 +5,7 @@ use std::ops::Range;
 use apex_sdk::files::Query;
 use apex_sdk::{Error, Result};
 use regex::{Captures, Regex, RegexBuilder};
+use regex_syntax::ParserBuilder;
 
 use crate::filters::{Case, Filters};
 
@@ -33,6 +34,19 @@ impl Pattern {
     /// Reads a regular expression, or plain text if it is not one.
     pub fn new(text: &str, filters: Filters) -> Result<Self> {
         Self::read(text, Regex::new(text).is_err(), filters)
+    }
+
+    /// Reads a regular expression, or fails if it is not one.
+    pub fn regex(text: &str, filters: Filters) -> Result<Self> {
+        if let Err(error) = regex_syntax::parse(text) {
+            let cause = match error {
+                regex_syntax::Error::Parse(error) => error.kind().to_string(),
+                regex_syntax::Error::Translate(error) => error.kind().to_string(),
+                other => other.to_string(),
+            };
+            return Err(Error::failed(format!("invalid pattern: {cause}")));
+        }
+        Self::read(text, false, filters)
     }
 
     pub fn plain(text: &str, filters: Filters) -> Result<Self> {
@@ -145,6 +159,17 @@ pub fn query(text: &str, is_regex: bool, filters: &Filters) -> Query {
     query
 }
 
+/// Refuses a regular expression that names an end of the file. The project is searched one line at
+/// a time, so it would match in every line, unlike in the search bar.
+pub fn check_anchors(text: &str) -> Result {
+    let parsed = ParserBuilder::new().multi_line(true).build().parse(text);
+    if parsed.is_ok_and(|hir| hir.properties().look_set().contains_anchor_haystack()) {
+        let message = r"\A and \z do not work in the project; use ^ or $";
+        return Err(Error::failed(message));
+    }
+    Ok(())
+}
+
 const fn number_of(digit: char) -> usize {
     digit as usize - '0' as usize
 }
@@ -210,8 +235,9 @@ mod tests {
     #[test]
     fn case_groups_and_plain_text_are_as_in_the_search_bar() {
         assert_eq!(replace(r"é\S", r"\0", "Éa éb"), ["Éa", "éb"]);
-        assert_eq!(replace(r"É\S", r"\0", "Éa éb"), ["Éa"]);
-        assert_eq!(replace(r"\p{Lu}", r"\0", "Éa"), ["É"]);
+        assert_eq!(replace(r"É\S", r"\0", "Éa éb"), ["Éa", "éb"]);
+        assert_eq!(replace(r"É\S case:yes", r"\0", "Éa éb"), ["Éa"]);
+        assert_eq!(replace(r"(?-i)\p{Lu}", r"\0", "Éa"), ["É"]);
         assert_eq!(
             replace("(a)(x)?(b)", r"\3\2\1$1\$1$4\\n\n\d\", "ab"),
             ["baa$1$4\\n\n\\d\\"]
@@ -219,6 +245,14 @@ mod tests {
         assert_eq!(replace("f(", r"\1\n", "f(x)"), [r"\1\n"]);
         let pattern = Pattern::new("(a)", Filters::default()).unwrap();
         assert!(pattern.template(r"\2").is_err());
+    }
+
+    #[test]
+    fn a_script_ignores_case_only_without_a_capital() {
+        for (text, count) in [(r"é\S", 2), (r"É\S", 1), (r"\p{Lu}", 1)] {
+            let pattern = Pattern::new(text, Filters::of_script()).unwrap();
+            assert_eq!(pattern.matches("Éa éb").count(), count, "{text}");
+        }
     }
 
     #[test]

@@ -62,7 +62,7 @@ impl Reviews {
             let kept = kept.filter(|_| picked.is_none());
             let suggested = picked.or_else(|| inquiry::selected_query(call));
             let suggested = suggested.or_else(|| Some(kept.as_ref()?.text.clone()));
-            let title = "Search in a panel";
+            let title = inquiry::SEARCH_TITLE;
             let Some(query) = inquiry::ask_for_query(call, title, suggested).await? else {
                 return Ok(());
             };
@@ -79,11 +79,9 @@ impl Reviews {
     pub fn replace(self: Rc<Self>, call: Call, root: String) -> Progress {
         call.spawn(async move |call| {
             require_ui(call, "GrepEdit and Apply")?;
-            let (title, suggested) = ("Replace in project", inquiry::selected_query(call));
-            let Some(query) = inquiry::ask_for_query(call, title, suggested).await? else {
+            let Some(form) = inquiry::ask_what_to_replace(call).await? else {
                 return Ok(());
             };
-            let form = Form::of_query(&query);
             let Some(form) = inquiry::ask_for_field(call, form, Field::Replace).await? else {
                 return Ok(());
             };

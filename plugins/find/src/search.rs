@@ -169,7 +169,7 @@ impl Searches {
         let is_scripted = matches!(&target, Target::Script(call) | Target::Window(call)
             if !call.is_interactive());
         let (text, filters) = if is_scripted {
-            (query, Filters::default())
+            (query, Filters::of_script())
         } else {
             Filters::split(query)
         };
@@ -195,6 +195,9 @@ impl Searches {
             notice: None,
             opening: None,
         };
+        if !is_scripted && let Err(error) = pattern::check_anchors(&search.text) {
+            return search.finish(Err(error));
+        }
         self.run(search)
     }
 

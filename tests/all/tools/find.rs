@@ -1,6 +1,7 @@
 //! The bundled tool `find`.
 
 mod panel;
+mod patterns;
 mod project;
 mod random;
 mod replace;

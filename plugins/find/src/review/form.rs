@@ -3,7 +3,7 @@
 use apex_sdk::Result;
 
 use crate::filters::{Case, Filters};
-use crate::pattern::{Pattern, Template};
+use crate::pattern::{self, Pattern, Template};
 
 #[derive(Clone)]
 pub struct Form {
@@ -11,8 +11,20 @@ pub struct Form {
     /// `None` for a search that replaces nothing.
     pub replacement: Option<String>,
     pub filters: Filters,
-    /// Whether the text is a regular expression if it can be read as one.
-    pub is_regex: bool,
+    pub syntax: Syntax,
+}
+
+/// How the text of a search is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Syntax {
+    Plain,
+    Regex,
+    /// The user has not chosen. As in the picker, it is a regular expression if it can be read as
+    /// one. Only a search that replaces nothing has this.
+    Unstated {
+        /// Whether the search has found the text exactly as it is written.
+        is_found_as_text: bool,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,11 +103,23 @@ impl Form {
     /// Reads a pattern and the filters after it, as the picker does.
     pub fn of_query(query: &str) -> Self {
         let (text, filters) = Filters::split(query);
+        let unstated = Syntax::Unstated {
+            is_found_as_text: false,
+        };
+        Self::new(text, filters, unstated)
+    }
+
+    /// Returns a form without a replacement. It has `syntax` unless a filter says otherwise.
+    pub fn new(text: &str, filters: Filters, syntax: Syntax) -> Self {
         Self {
             text: text.into(),
             replacement: None,
+            syntax: if filters.is_regex {
+                Syntax::Regex
+            } else {
+                syntax
+            },
             filters,
-            is_regex: true,
         }
     }
 
@@ -110,7 +134,7 @@ impl Form {
             text: old,
             replacement: Some(new),
             filters,
-            is_regex: false,
+            syntax: Syntax::Plain,
         }
     }
 
@@ -118,11 +142,33 @@ impl Form {
         self.replacement.is_some()
     }
 
-    pub fn pattern(&self) -> Result<Pattern> {
-        if self.is_regex {
-            return Pattern::new(&self.text, self.filters.clone());
+    pub fn is_regex(&self) -> bool {
+        self.syntax != Syntax::Plain
+    }
+
+    /// Settles the syntax before a replacement. Someone who has found `helper()` means that text.
+    /// As a regular expression, it would leave the parentheses behind.
+    pub const fn settle_syntax(&mut self) {
+        if let Syntax::Unstated { is_found_as_text } = self.syntax {
+            self.syntax = if is_found_as_text {
+                Syntax::Plain
+            } else {
+                Syntax::Regex
+            };
         }
-        Pattern::plain(&self.text, self.filters.clone())
+    }
+
+    pub fn pattern(&self) -> Result<Pattern> {
+        if self.is_regex() {
+            pattern::check_anchors(&self.text)?;
+        }
+
+        let filters = self.filters.clone();
+        match self.syntax {
+            Syntax::Plain => Pattern::plain(&self.text, filters),
+            Syntax::Regex => Pattern::regex(&self.text, filters),
+            Syntax::Unstated { .. } => Pattern::new(&self.text, filters),
+        }
     }
 
     pub fn template(&self, pattern: &Pattern) -> Result<Option<Template>> {
@@ -152,7 +198,7 @@ impl Form {
         match switch {
             Switch::Case => self.filters.case == Case::Matched,
             Switch::Word => self.filters.is_whole_word,
-            Switch::Regex => self.is_regex,
+            Switch::Regex => self.is_regex(),
             Switch::KeepCase => self.filters.case == Case::Kept,
         }
     }
@@ -161,10 +207,11 @@ impl Form {
         let is_on = !self.is_on(switch);
         match switch {
             Switch::Word => self.filters.is_whole_word = is_on,
-            Switch::Regex => self.is_regex = is_on,
+            Switch::Regex if is_on => self.syntax = Syntax::Regex,
+            Switch::Regex => self.syntax = Syntax::Plain,
             Switch::Case if is_on => self.filters.case = Case::Matched,
             Switch::KeepCase if is_on => self.filters.case = Case::Kept,
-            Switch::Case | Switch::KeepCase => self.filters.case = Case::Smart,
+            Switch::Case | Switch::KeepCase => self.filters.case = Case::Ignored,
         }
     }
 }

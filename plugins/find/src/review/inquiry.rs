@@ -5,13 +5,16 @@
 use apex_sdk::files::Query;
 use apex_sdk::{Call, Error, LineMatch, Result, ask};
 
-use super::form::{Field, Form};
+use super::form::{Field, Form, Syntax};
 use super::plan::{CHANGE_COUNT_MAX, Plan};
 use crate::filters::Filters;
 use crate::lines::{content, current_text};
 use crate::listing::{TOO_MANY, check_complete, collect_matches};
+use crate::pattern::Pattern;
 
-const FILTER_HINT: &str = "(TEXT in:*.EXT not:FOLDER is:word case:yes|keep)";
+pub const SEARCH_TITLE: &str = "Search in a panel (TEXT in:*.EXT not:FOLDER is:word case:yes)";
+const REPLACE_TITLE: &str = "Replace in project (TEXT in:*.EXT not:DIR is:word is:regex case:yes)";
+const SEARCHED_AS_TEXT: &str = "Not a regular expression; searched as text";
 
 /// A search and its result.
 pub struct Findings {
@@ -19,8 +22,8 @@ pub struct Findings {
     pub plan: Plan,
     /// Why the search may have missed matches.
     pub omission: Option<String>,
-    /// Whether the text was meant as a regular expression, but is not one.
-    pub is_invalid_regex: bool,
+    /// Says that the text was not searched for as a regular expression, although the form has one.
+    pub warning: Option<String>,
 }
 
 /// Asks for a pattern with filters, unless the command has one. Returns `None` if it is cancelled.
@@ -29,9 +32,8 @@ pub async fn ask_for_query(
     title: &str,
     suggested: Option<String>,
 ) -> Result<Option<String>> {
-    let title = format!("{title} {FILTER_HINT}");
     let query = match call.arguments() {
-        "" => ask::text(call, &title, &suggested.unwrap_or_default()).await?,
+        "" => ask::line(call, title, &suggested.unwrap_or_default()).await?,
         given => Some(given.into()),
     };
     if query.as_deref() == Some("") {
@@ -40,31 +42,62 @@ pub async fn ask_for_query(
     Ok(query)
 }
 
+/// Asks what to replace, which is plain text unless the user says otherwise.
+pub async fn ask_what_to_replace(call: &Call) -> Result<Option<Form>> {
+    let selected = selected_text(call);
+    let Some(query) = ask_for_query(call, REPLACE_TITLE, selected.clone()).await? else {
+        return Ok(None);
+    };
+
+    // The end of the selection must not be read as a filter.
+    let (text, filters) = if selected.as_ref() == Some(&query) {
+        (query.as_str(), Filters::default())
+    } else {
+        Filters::split(&query)
+    };
+    Ok(Some(Form::new(text, filters, Syntax::Plain)))
+}
+
 /// Returns the form with a new value for a field, or `None` if the user cancels.
 pub async fn ask_for_field(call: &Call, mut form: Form, field: Field) -> Result<Option<Form>> {
     let mut title = match field {
-        Field::Replace => replacement_title(&form)?,
+        Field::Replace => {
+            form.settle_syntax();
+            replacement_title(&form)
+        }
         _ => field.question().into(),
     };
 
     loop {
-        let Some(value) = ask::text(call, &title, &form.value(field)).await? else {
+        let Some(value) = ask::line(call, &title, &form.value(field)).await? else {
             return Ok(None);
         };
         form.set(field, value);
 
-        match form.template(&form.pattern()?) {
-            Err(error) if field == Field::Replace => title = error.message,
+        // The panel reports an invalid pattern.
+        match form.pattern().map(|pattern| form.template(&pattern)) {
+            Ok(Err(error)) if field == Field::Replace => title = error.message,
             _ => return Ok(Some(form)),
         }
     }
 }
 
-pub async fn search(root: &str, form: Form) -> Result<Findings> {
+pub async fn search(root: &str, mut form: Form) -> Result<Findings> {
     if form.text.is_empty() {
         return Err(Error::failed("type a pattern to search for"));
     }
-    let pattern = form.pattern()?;
+    let pattern = match form.pattern() {
+        Ok(pattern) => pattern,
+        // The panel still opens. Otherwise its keys, typed ahead, would edit the file.
+        Err(error) => {
+            return Ok(Findings {
+                form,
+                plan: Plan::default(),
+                omission: None,
+                warning: Some(error.message),
+            });
+        }
+    };
     let template = form.template(&pattern)?;
 
     let query = Query {
@@ -73,6 +106,12 @@ pub async fn search(root: &str, form: Form) -> Result<Findings> {
     };
     let (mut lines, response) = collect_matches(form.filters.search(root, &query)?).await?;
 
+    if let Syntax::Unstated { is_found_as_text } = &mut form.syntax {
+        let plain = Pattern::plain(&form.text, form.filters.clone())?;
+        let has_text = |line: &LineMatch| plain.matches(&line.text).next().is_some();
+        *is_found_as_text = pattern.is_plain || lines.iter().any(has_text);
+    }
+
     let unread = template.as_ref().and_then(|_| complete(root, &mut lines));
     let plan = Plan::new(lines, &pattern, template.as_ref());
     let omission = check_complete(&response).err().map(|error| error.message);
@@ -80,20 +119,24 @@ pub async fn search(root: &str, form: Form) -> Result<Findings> {
         omission: omission
             .or(plan.is_cut_short.then(|| TOO_MANY.into()))
             .or(unread),
-        is_invalid_regex: form.is_regex && pattern.is_plain,
+        warning: (form.is_regex() && pattern.is_plain).then(|| SEARCHED_AS_TEXT.into()),
         form,
         plan,
     })
 }
 
-/// Returns the selection as a query, if it is short and within one line.
-pub fn selected_query(call: &Call) -> Option<String> {
+/// Returns the selection, if it is short and within one line.
+fn selected_text(call: &Call) -> Option<String> {
     const LEN_MAX: usize = 200;
 
     let at = Some(call.body_selection).filter(|at| at.range().len() <= LEN_MAX);
     let selected = at.and_then(|at| call.body().ok()?.read(at).ok());
-    let selected = selected.filter(|text| !text.is_empty() && !text.contains('\n'));
-    let query = regex::escape(&selected?);
+    selected.filter(|text| !text.is_empty() && !text.contains('\n'))
+}
+
+/// Returns a regular expression that matches the selection.
+pub fn selected_query(call: &Call) -> Option<String> {
+    let query = regex::escape(&selected_text(call)?);
 
     // The end of the selection must not be read as a filter.
     if Filters::split(&query).0 == query {
@@ -102,16 +145,12 @@ pub fn selected_query(call: &Call) -> Option<String> {
     Some(query.replace(':', r"\:"))
 }
 
-fn replacement_title(form: &Form) -> Result<String> {
+fn replacement_title(form: &Form) -> String {
     let scope = form.filters.describe().map(|words| format!(" ({words})"));
-    let kind = if form.pattern()?.is_plain {
-        "the plain text "
-    } else {
-        ""
-    };
+    let kind = if form.is_regex() { "regex" } else { "text" };
 
     let (text, scope) = (&form.text, scope.unwrap_or_default());
-    Ok(format!("Replace {kind}{text}{scope} with"))
+    format!("Replace the {kind} {text}{scope} with")
 }
 
 /// Reads the lines that the search has cut short. Drops those that it cannot, and says so.

@@ -97,12 +97,8 @@ impl Sheet<'_> {
 
         let omission = self.findings.omission.as_ref();
         rows.extend(omission.map(|why| warning("omission", &format!("Incomplete: {why}"))));
-        if self.findings.is_invalid_regex {
-            rows.push(warning(
-                "plain",
-                "Not a regular expression; searched as text",
-            ));
-        }
+        let about_pattern = self.findings.warning.as_ref();
+        rows.extend(about_pattern.map(|text| warning("pattern", text)));
 
         let changes = self.findings.plan.changes.iter();
         let doubtful_count = changes.filter(|change| change.is_doubtful).count();
@@ -261,7 +257,7 @@ impl Sheet<'_> {
 
 /// Says in words what the rows below Options would show.
 fn describe(form: &Form) -> String {
-    let syntax = if form.is_regex {
+    let syntax = if form.is_regex() {
         "regular expression"
     } else {
         "plain text"

@@ -208,10 +208,10 @@ fn a_picker_that_is_opened_again_still_hands_over_the_last_search() {
 #[test]
 fn the_keys_for_a_replacement_without_matches_stay_out_of_the_file() {
     let mut editor = project();
-    editor.command("GrepReplace (?<=absent)");
+    editor.command("GrepReplace (?<=absent) is:regex");
     editor.ui.keys("new\ra");
     editor.ui.wait_for("there is nothing to replace");
-    editor.ui.wait_for("searched as text");
+    editor.ui.wait_for("invalid pattern: look-around");
     editor.ui.keys("qtyped ");
     editor.ui.wait_for("typed START");
 }

@@ -8,7 +8,7 @@ use apex_tests::harness::{Editor, Home, Peer};
 
 use crate::tools::workspace::Workspace;
 
-fn wait_texts(home: &Home, paths: &[PathBuf], texts: &[&str]) {
+pub(super) fn wait_texts(home: &Home, paths: &[PathBuf], texts: &[&str]) {
     let mut peer = Peer::follow(home);
     for (path, text) in paths.iter().zip(texts) {
         peer.wait(|peer| (peer.buffer(path)?.1.text().to_string() == *text).then_some(()));
@@ -37,7 +37,7 @@ fn the_chosen_changes_are_one_undo_step_however_fast_the_keys_come() {
         }
         editor
             .ui
-            .keys("\x1bpreplace in the project\rcart\\((.)\\)\r\\1\\n;\r a");
+            .keys("\x1bpreplace in the project\rcart\\((.)\\) is:regex\r\\1\\n;\r a");
         wait_texts(&editor.home, &paths, &new);
         editor.ui.keys("\x1a");
         wait_texts(&editor.home, &paths, &old);
@@ -52,7 +52,7 @@ fn the_comparison_follows_the_row_and_a_changed_line_is_skipped() {
         home.file("b", b"second old\n"),
     ];
     let mut editor = Editor::open(home, "find", &paths[0]);
-    editor.command("GrepReplace old");
+    editor.command("GrepReplace old is:regex");
     editor.ui.keys("\\1\r");
     editor.ui.wait_for("no such group");
     editor.ui.keys("new\r");
@@ -127,7 +127,7 @@ fn anchors_plain_text_and_odd_line_breaks_are_replaced_in_place() {
     let start = home.file("start", b"");
     let mut editor = Editor::open(home, "find", &start);
     for (name, old, pattern, replacement, new) in [
-        ("a", "k1\r\nk2", r"k(\d)$", r"\10", "10\r\n20"),
+        ("a", "k1\r\nk2", r"k(\d)$ is:regex", r"\10", "10\r\n20"),
         (
             "b",
             "\r\u{2028}\x0c\nD:\\x\n",
@@ -143,11 +143,11 @@ fn anchors_plain_text_and_odd_line_breaks_are_replaced_in_place() {
         editor.ui.keys(&format!("{replacement}\ra"));
         wait_texts(&editor.home, &paths, &[new]);
     }
-    editor.command("GrepReplace (z+)");
+    editor.command("GrepReplace (z+) is:regex");
     editor.ui.keys("<$1>\r");
     editor.ui.wait_for("<zzzz> <zz>");
     editor.ui.keys("q");
-    editor.command(r"GrepReplace z\n");
+    editor.command(r"GrepReplace z\n is:regex");
     editor.ui.keys("\r");
     editor.ui.wait_for("invalid pattern");
 }

@@ -24,7 +24,7 @@ const INCLUDED: [(&str, &str); 4] = [
     ("in:./src/*.md", "-g /src/*.md"),
 ];
 const EXCLUDED: [(&str, &str); 3] = [("", ""), ("not:deep", "-g !deep"), ("not:*.c", "-g !*.c")];
-const CASES: [(&str, &str); 3] = [("", "-S"), ("case:yes", "-s"), ("case:no", "-i")];
+const CASES: [(&str, &str); 3] = [("", "-i"), ("case:yes", "-s"), ("case:no", "-i")];
 const EXTENTS: [(&str, &str); 2] = [("", ""), ("is:word", "-w")];
 
 /// The text of each file as the user sees it, by its path.

@@ -76,7 +76,7 @@ fn a_script_with_an_unsupported_pattern_is_refused_before_its_first_command() {
         world.edit(0, &format!("0a/new/\nw\n{command}"));
 
         assert_eq!(world.text_of("/t/f").unwrap(), "q a{ ab", "{command}");
-        let said = world.status(0).to_owned() + &world.text_of("/t/+Errors").unwrap_or_default();
+        let said = world.status(0) + &world.text_of("/t/+Errors").unwrap_or_default();
         assert!(said.contains(message), "{command}: {said}");
     }
 }
