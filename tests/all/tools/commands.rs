@@ -27,6 +27,8 @@ fn a_command_of_a_tool_is_executed_by_a_click_and_goes_with_the_tool() {
     home.ok(&["tool", "revoke", "sink"]);
     peer.wait(|peer| (!offers(peer)).then_some(()));
     pty.catch_up(&home);
+    // Without a key in between, the two could be a double click.
+    pty.keys("\x1b[H");
     pty.click(Button::B2, cell);
     pty.wait_for("sink needs permission");
     pty.keys("\x1b[27u");

@@ -88,13 +88,16 @@ fn the_tree_follows_the_disk_and_git_and_opens_any_name() {
 }
 
 #[test]
-fn a_click_shows_a_file_and_leaves_the_next_keys_to_the_tree() {
+fn a_click_shows_a_file_and_the_trees_letters_wait_for_a_motion() {
     let mut editor = project(true);
     editor.ui.keys(TREE);
     let row = editor.ui.wait_for("next.txt");
     editor.ui.click(Button::B1, row);
+    editor.ui.keys("import os\r");
+    editor.ui.wait_for("not typed");
+
     // Renaming selects the name without its extension.
-    editor.ui.keys("rlast\r");
+    editor.ui.keys(&format!("\x1b[A{DOWN}rlast\r"));
     wait_text(&editor, "src/last.txt", "the next file\n");
     editor.ui.wait_for("the next file");
 }

@@ -29,6 +29,18 @@ export function setAttribute(target: Element, name: string, value: string | unde
   else if (target.getAttribute(name) !== value) target.setAttribute(name, value);
 }
 
+/** Returns whether a click is the second or a later one of a double or a triple click. */
+export function isRepeated(event: MouseEvent): boolean {
+  return event.detail > 1;
+}
+
+/** Makes a button act once on a double click, and not at all if only its second half hits. */
+export function onPress(button: HTMLElement, act: () => void): void {
+  button.onclick = (event) => {
+    if (!isRepeated(event)) act();
+  };
+}
+
 export function px(length: number): string {
   return `${String(length)}px`;
 }

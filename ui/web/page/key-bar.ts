@@ -1,17 +1,17 @@
 // The row of keys that an on-screen keyboard lacks. style.css shows it only on touch screens.
 
-import { create, element } from "./dom";
+import { create, element, isRepeated } from "./dom";
 import type { Keyboard } from "./keyboard";
 import { NO_MODIFIERS } from "./messages";
 
 export function fillKeyBar(keyboard: Keyboard): void {
   const bar = element("key-bar");
-  const add = (label: string, name: string, press: () => void) => {
+  const add = (label: string, name: string, press: (event: MouseEvent) => void) => {
     const button = bar.appendChild(create("button", label));
     button.ariaLabel = name;
-    button.addEventListener("click", () => {
+    button.addEventListener("click", (event) => {
       keyboard.commit();
-      press();
+      press(event);
     });
     return button;
   };
@@ -20,8 +20,9 @@ export function fillKeyBar(keyboard: Keyboard): void {
       keyboard.send({ key: [name, NO_MODIFIERS] });
     });
   const action = (label: string, name: string) =>
-    add(label, label, () => {
-      keyboard.send({ action: name });
+    add(label, label, (event) => {
+      // Unlike a key, which is tapped quickly to repeat it.
+      if (!isRepeated(event)) keyboard.send({ action: name });
     });
   const modifier = (label: string, name: "ctrl" | "alt") => {
     add(label, label, () => {

@@ -4,7 +4,7 @@
 import type { Button } from "./controls/parts";
 import { pressed } from "./controls/presses";
 import { keyCap } from "./controls/view";
-import { create, element, px } from "./dom";
+import { create, element, isRepeated, onPress, px } from "./dom";
 import type { Keyboard } from "./keyboard";
 import type { Reporter, Run } from "./messages";
 import type { Screen } from "./screen";
@@ -22,19 +22,23 @@ export class Menu {
     private readonly report: Reporter,
   ) {
     addEventListener("keydown", this.onKey, { capture: true });
-    for (const type of ["pointerdown", "wheel", "beforeinput", "blur", "resize"]) {
+    for (const type of ["pointerdown", "mousedown", "wheel", "beforeinput", "blur", "resize"]) {
       const onEvent = (event: Event) => {
         if (this.element.hidden || event.composedPath().includes(this.element)) return;
+        // The click that has opened the menu may be a double one, which only `mousedown` tells.
+        if (event instanceof PointerEvent && event.pointerType === "mouse") return;
+        if (event instanceof MouseEvent && isRepeated(event)) return;
+
         this.close();
         // A finger has no other way to dismiss the menu, so that is all that its tap does.
-        if (event instanceof PointerEvent && event.pointerType !== "mouse") event.preventDefault();
+        if (event instanceof PointerEvent) event.preventDefault();
       };
       addEventListener(type, onEvent, { capture: true });
     }
-    const onPress = ({ clientX, clientY }: PointerEvent) => {
+    const onDown = ({ clientX, clientY }: PointerEvent) => {
       this.pointer = new DOMRect(clientX, clientY, 2, 2);
     };
-    addEventListener("pointerdown", onPress, { capture: true });
+    addEventListener("pointerdown", onDown, { capture: true });
     this.element.onmousedown = (event) => event.preventDefault();
     this.element.oncontextmenu = (event) => event.preventDefault();
     keyboard.input.oncontextmenu = (event) => event.preventDefault();
@@ -77,11 +81,11 @@ export class Menu {
     Object.assign(row, { role: "menuitem", ariaLabel: label, ariaDescription: key });
     row.append(keyCap(key));
     row.onmousemove = () => this.select(row);
-    row.onclick = () => {
+    onPress(row, () => {
       this.close();
       this.keyboard.focus();
       if (control !== null) this.report(pressed(control));
-    };
+    });
     return row;
   }
 

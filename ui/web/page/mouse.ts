@@ -1,6 +1,7 @@
 // Reports the mouse. Pointer events would miss chords, since they report only the first button.
 
 import { contains, type Point } from "./cells";
+import { isRepeated } from "./dom";
 import { IS_MAC, type Keyboard } from "./keyboard";
 import type { Gesture, Modifiers, Reporter } from "./messages";
 import type { Screen } from "./screen";
@@ -36,7 +37,8 @@ export class Mouse {
   ) {
     screen.element.addEventListener("mousedown", this.onDown);
     const onAnyDown = (event: MouseEvent) => {
-      if (event.detail <= 1) this.beganElsewhere = !event.composedPath().includes(screen.element);
+      if (isRepeated(event)) return;
+      this.beganElsewhere = !event.composedPath().includes(screen.element);
     };
     addEventListener("mousedown", onAnyDown, { capture: true });
     // These continue outside the window.

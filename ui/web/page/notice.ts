@@ -1,6 +1,6 @@
 // The page's own messages, for the times when the model cannot show any.
 
-import { create, element, setText } from "./dom";
+import { create, element, onPress, setText } from "./dom";
 import { describe } from "./errors";
 import type { Bytes } from "./messages";
 import { removeSpool } from "./spool-files";
@@ -24,13 +24,13 @@ export function offerForeignSpool(path: string, bytes: Bytes): void {
   const close = () => {
     row.remove();
   };
-  keep.onclick = close;
-  discard.onclick = () => {
+  onPress(keep, close);
+  onPress(discard, () => {
     if (!confirm("Discard these edits? They may exist nowhere else.")) return;
     removeSpool(path).then(close, (error: unknown) => {
       alert(`Cannot discard the edits: ${describe(error)}`);
     });
-  };
+  });
   // The editor keeps the keyboard.
   row.onmousedown = (event) => {
     event.preventDefault();

@@ -3,7 +3,7 @@
 // The frame runs no scripts and inherits the page's content security policy. It has this page's
 // origin only so that the page can change its elements in place, which keeps the scroll position.
 
-import { create, element } from "./dom";
+import { create, element, isRepeated } from "./dom";
 import type { Bytes, Opening, Splice, Step } from "./messages";
 import { pictureUrl } from "./picture";
 
@@ -81,7 +81,7 @@ export class Preview {
     const input = element("input");
     frame.addEventListener("click", (event) => {
       const link = (event.target as Element).closest("a");
-      if (link) this.open(link.title);
+      if (link && !isRepeated(event)) this.open(link.title);
       if (frame.getSelection()?.isCollapsed) input.focus();
     });
     // Files that are dragged over the frame are the page's, which then covers it.

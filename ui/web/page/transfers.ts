@@ -1,7 +1,7 @@
 // Uploads and downloads. Each has a card with its progress, its questions and its result. A card
 // never takes the keyboard, so a key that is meant for a file cannot answer a question.
 
-import { create, element } from "./dom";
+import { create, element, onPress } from "./dom";
 import { describe } from "./errors";
 import type { Sources } from "./file-sources";
 import type { FilePlace } from "./messages";
@@ -75,10 +75,10 @@ class Card {
   /** Shows the work until it ends, and then the text that it returns or its error. */
   async run(work: (card: Card, link: TransferLink) => Promise<string>): Promise<void> {
     const link = new TransferLink();
-    this.cancel.onclick = () => {
+    onPress(this.cancel, () => {
       link.close("cancelled");
       this.element.remove();
-    };
+    });
     this.begin("Connecting…", "the file");
     runningCount++;
     try {
@@ -108,10 +108,9 @@ class Card {
     return new Promise((resolve) => {
       const buttons = answers.map((answer) => {
         const button = create("button", answer);
-        // The second half of a double click would answer for the next file.
-        button.onclick = ({ detail }) => {
-          if (detail < 2) resolve(answer);
-        };
+        onPress(button, () => {
+          resolve(answer);
+        });
         return button;
       });
       this.show(question, ...buttons);

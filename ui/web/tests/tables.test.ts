@@ -63,6 +63,10 @@ scenario("a one-file tool's table works by keys and by mouse", async (user) => {
   await waitForTicks(boxes, "true true false");
   await tab.page.getByRole("option", { name: "WHOLE MILK" }).click({ modifiers: ["Control"] });
   await tab.press("Space");
+  await tab.page.getByText("not typed").last().waitFor();
+  await waitForTicks(boxes, "true true false");
+  await tab.press("Shift+ArrowUp");
+  await tab.press("Space");
   await waitForTicks(boxes, "true false true");
 
   const lefts = await tab.page

@@ -47,7 +47,7 @@ fn fields_and_switches_search_again() {
     editor.ui.keys("\x1bc");
     editor.ui.wait_for("1 result in 1 file");
 
-    editor.ui.keys("/Not\r\ra.*\r");
+    editor.ui.keys("\x1b[B/Not\r\ra.*\r");
     editor.ui.wait_for("No matches");
     editor.ui.keys("f\x15two\rrtoo\r");
     editor.ui.wait_for("1 of 1 change");

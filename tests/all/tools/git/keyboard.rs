@@ -6,6 +6,7 @@ use apex_tests::harness::home::Patience;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Peer};
 
+use super::lines::KEYS;
 use super::staging::{set_identity, write_hook};
 use super::{TO_START, open_trusted, wait_sign};
 use crate::e2e::{PUT, TO_END};
@@ -78,12 +79,12 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
     editor.ui.wait_for("11:1");
     menu(&mut editor, "g");
     editor.ui.wait_gone("11:1");
-    editor.ui.keys("dns");
+    editor.ui.keys(&format!("d{KEYS}n{KEYS}s"));
     wait_status(&editor, "MM a.txt\n");
     assert_eq!(staged(&editor), old.replace("two", "last"));
 
     write_hook(&editor.home, "echo lint failed; exit 1");
-    editor.ui.keys(&format!("c#1 Rename it{PUT}"));
+    editor.ui.keys(&format!("{KEYS}c#1 Rename it{PUT}"));
     editor.ui.wait_for("refused: lint failed");
     editor.ui.wait_for("Commit without hooks");
     editor.ui.keys("\rq");
@@ -164,16 +165,16 @@ fn a_diff_of_an_older_index_stages_nothing() {
     editor.home.file("a.txt", b"same\nold\nmore\n");
     editor.home.git(&["add", "."]);
     editor.home.file("a.txt", b"same\nnewer\nmore\n");
-    editor.ui.keys("s");
+    editor.ui.keys(&format!("{KEYS}s"));
     editor.ui.wait_for("the index changed meanwhile");
     editor.ui.wait_for("newer");
     assert_eq!(
         editor.home.git_output(&["show", ":a.txt"]),
         "same\nold\nmore\n"
     );
-    editor.ui.keys("s");
+    editor.ui.keys(&format!("{KEYS}s"));
     wait_status(&editor, "M  a.txt\n");
-    editor.ui.keys("u");
+    editor.ui.keys(&format!("{KEYS}u"));
     wait_status(&editor, " M a.txt\n");
 }
 
@@ -185,7 +186,7 @@ fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
     menu(&mut editor, "D");
     freeze_diff(&mut editor);
     editor.home.file("a.txt", b"new\nunseen\n");
-    editor.ui.keys("S");
+    editor.ui.keys(&format!("{KEYS}S"));
     editor.ui.wait_for("the file changed meanwhile");
     editor.ui.wait_for("unseen");
     wait_status(&editor, " M a.txt\n");

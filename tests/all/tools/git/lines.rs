@@ -11,6 +11,8 @@ use super::{open_trusted, wait_sign};
 
 pub(super) const DOWN: &str = "\x1b[B";
 const SELECT_LINE: &str = "\x1b[1;2B";
+/// Lists the keys of a comparison, so that the next letter is one of them.
+pub(super) const KEYS: &str = "\x0b.";
 pub(super) const OTHER_SIDE: &str = "\x1bo";
 
 /// Returns all versions of a file that the history has, one after another.
@@ -78,14 +80,18 @@ fn the_comparison_moves_lines_of_either_side_byte_for_byte() {
         );
     };
     menu(&mut editor, "g");
-    editor.ui.keys(&format!("dn{DOWN}{SELECT_LINE}s"));
+    editor
+        .ui
+        .keys(&format!("d{KEYS}n{DOWN}{SELECT_LINE}{KEYS}s"));
     wait(&editor, "git show :a", "cafE, x, y, mid, twO, end");
-    editor.ui.keys("x");
+    editor.ui.keys(&format!("{KEYS}x"));
     choose(&mut editor, "Discard this change", 1);
     wait(&editor, "cat a", "cafE, mid, twO, end");
     assert!(history(&editor, "a").contains("one\r\n"));
     editor.ui.wait_gone("one");
-    editor.ui.keys(&format!("{OTHER_SIDE}n{SELECT_LINE}s"));
+    editor
+        .ui
+        .keys(&format!("{OTHER_SIDE}{KEYS}n{SELECT_LINE}{KEYS}s"));
     wait(&editor, "git show :a", "cafE, y, mid, twO, end");
 }
 
@@ -93,9 +99,11 @@ fn the_comparison_moves_lines_of_either_side_byte_for_byte() {
 fn a_new_file_is_staged_and_unstaged_line_by_line() {
     let mut editor = start(&["seq 3 >'b *'; chmod +x b*"]);
     menu(&mut editor, "g");
-    editor.ui.keys(&format!("d{DOWN}{SELECT_LINE}s"));
+    editor.ui.keys(&format!("d{DOWN}{SELECT_LINE}{KEYS}s"));
     wait_output(&editor, "git cat-file blob ':b *'", "2");
-    editor.ui.keys(&format!("ss{SELECT_LINE}u"));
+    editor
+        .ui
+        .keys(&format!("{KEYS}s{KEYS}s{SELECT_LINE}{KEYS}u"));
     wait_output(
         &editor,
         "git cat-file blob ':b *'; git ls-files -s b* | cut -c-6",
@@ -116,7 +124,7 @@ fn the_comparison_follows_the_row_and_the_file_in_each_ui() {
     second.wait_for("alpha");
     second.keys("\x1bMg");
     second.wait_for("on disk");
-    editor.ui.keys("s");
+    editor.ui.keys(&format!("{KEYS}s"));
     wait_output(&editor, "git diff --cached --name-only", "b");
 }
 
@@ -137,7 +145,7 @@ fn two_uis_that_ask_for_the_comparison_at_once_both_go_on() {
         }
         for ui in &mut uis {
             ui.wait_for(&format!("round{round}"));
-            ui.keys(&format!("\x1b[19~q\x1b[19~back{round}"));
+            ui.keys(&format!("\x1b[19~{KEYS}q\x1b[19~back{round}"));
             ui.wait_for(&format!("back{round}"));
             ui.keys("\x1b[19~");
         }
@@ -185,7 +193,7 @@ fn discarding_a_change_keeps_the_line_endings_that_git_would_convert() {
         let mut editor = open_trusted("a", "a\nb\nc\n", &["A", "b", "C", ""].join(end));
         editor.home.git(&["config", "core.autocrlf", setting]);
         menu(&mut editor, "g");
-        editor.ui.keys("dx");
+        editor.ui.keys(&format!("d{KEYS}x"));
         choose(&mut editor, "Discard this change", 1);
         wait_output(&editor, "cat a", &["a", "b", "C"].join(end));
     }
@@ -197,7 +205,7 @@ fn discarding_a_change_is_refused_where_git_would_unify_mixed_line_endings() {
     let mut editor = open_trusted("a", "a\nb\nc\n", mixed);
     editor.home.git(&["config", "core.autocrlf", "input"]);
     menu(&mut editor, "g");
-    editor.ui.keys("dx");
+    editor.ui.keys(&format!("d{KEYS}x"));
 
     editor.ui.wait_for("a mixes line endings");
     assert_eq!(std::fs::read_to_string(&editor.path).unwrap(), mixed);

@@ -1,6 +1,7 @@
 //! The output of git's commands, and the steps that it offers.
 
 use super::keyboard::menu;
+use super::lines::KEYS;
 use super::staging::{refuse, run, write_hook};
 use super::workflow::{REMOTE, answer, choose, sh, start, wait_output};
 
@@ -84,7 +85,7 @@ fn discarding_keeps_the_mode_and_the_links() {
     ]);
     let state = "stat -c %a a; grep -c x ../link; git status -s";
     menu(&mut editor, "g");
-    answer(&mut editor, "Changed 1", "dx");
+    answer(&mut editor, "Changed 1", &format!("d{KEYS}x"));
     choose(&mut editor, "Discard this change", 1);
     wait_output(&editor, &format!("{state}; grep x a"), "600\n1\n M a\nx20");
     editor.ui.wait_gone("x1");

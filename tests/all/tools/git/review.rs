@@ -1,7 +1,7 @@
 //! Reviews, the log, and the way from a line to its commits.
 
 use super::keyboard::menu;
-use super::lines::{DOWN, OTHER_SIDE};
+use super::lines::{DOWN, KEYS, OTHER_SIDE};
 use super::staging::{open, refuse, run};
 use super::workflow::{answer, sh, start, wait_output};
 use crate::e2e::PUT;
@@ -49,7 +49,7 @@ fn a_branch_is_reviewed_and_edited_and_its_marks_last_until_a_file_changes() {
     editor.command("Git review main...");
     answer(&mut editor, "✓ M a", "\x1b[A\r");
     menu(&mut editor, "h");
-    answer(&mut editor, "Commit message", "qq");
+    answer(&mut editor, "Commit message", &format!("{KEYS}qq"));
     editor.ui.wait_for("work tree since main");
 }
 
@@ -82,7 +82,7 @@ fn blame_leads_to_the_commit_and_to_the_line_before_it() {
     }
     editor.ui.wait_for("uncommitted");
     menu(&mut editor, "h");
-    answer(&mut editor, "R new", &format!("{OTHER_SIDE}b"));
+    answer(&mut editor, "R new", &format!("{OTHER_SIDE}{KEYS}b"));
     editor.ui.wait_for("A é old");
 }
 

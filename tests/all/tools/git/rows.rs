@@ -31,7 +31,7 @@ fn a_click_shows_the_diff_which_closes_with_the_panel() {
     editor.ui.click(Button::B1, row);
     editor.ui.wait_for("old b");
 
-    editor.ui.keys("q");
+    editor.ui.keys("\x0b.q");
     editor.ui.wait_gone("old b");
     editor.ui.wait_for("START");
     assert!(!editor.home.ok(&["window", "ls"]).contains("+Diff"));

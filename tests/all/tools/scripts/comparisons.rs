@@ -43,9 +43,9 @@ fn keys_that_are_typed_ahead_reach_the_comparison() {
     ui.wait_for("[nowhere]");
     ui.keys("\x1bxLive\rX");
     wait_end(&mut peer, &path, "one\nXtwo\nthree\n");
-    ui.keys("\x1bxFixed\rw");
+    ui.keys("\x1bxFixed\r\x0b.w");
     ui.wait_for("[false 1+0]");
-    ui.keys("\x1b[1;2B\x1b[1;2Bw");
+    ui.keys("\x1b[1;2B\x1b[1;2B\x0b.w");
     ui.wait_for("[false 1+2]");
     author.exec("Change this").unwrap();
     ui.wait_for("this is new");

@@ -717,7 +717,8 @@ impl Bindings {
     fn tool_layers(&self, ws: &Workspace, to: Keyboard, is_mapped: bool) -> ToolLayers<'_> {
         let mode = to.vim_mode();
         let mut found = self.tools.layers(ws, mode, is_mapped);
-        found.layers.extend(self.window.layers(ws, mode));
+        let of_window = self.window.layers(ws, mode, self.tools.are_listed);
+        found.layers.extend(of_window);
         found
     }
 

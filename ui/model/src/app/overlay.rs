@@ -78,6 +78,11 @@ pub(super) trait Overlay: Debug {
         false
     }
 
+    /// Returns whether it is the list of the focused window's own keys.
+    fn lists_keys(&self) -> bool {
+        false
+    }
+
     /// Returns what an input means while the overlay has the keyboard, if that overrides the
     /// keymap. A macro records the result.
     fn translate(&self, _ws: &Workspace, _input: &Input) -> Option<Input> {

@@ -1,5 +1,6 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
+mod accidents;
 mod detour;
 mod events;
 mod held;
@@ -69,6 +70,7 @@ use super::windows::panel::Panel;
 use super::windows::recent_files::RecentFiles;
 use super::windows::scroll::AutoScroll;
 use super::workspace::Workspace;
+use super::workspace::double_clicks::Receiver;
 use super::workspace::task::Task;
 use super::{comparison, terminal, tools, windows};
 use crate::input::control::{self, Control, Gesture};
@@ -215,6 +217,7 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
+        self.bindings.tools.are_listed = self.overlays.lists_keys();
         let translated = match self.overlays.focused() {
             Some(overlay) => overlay.translate(ws, input),
             None => Contents::translate(ws, input),
@@ -500,6 +503,7 @@ impl Router {
     }
 
     fn perform(&mut self, ws: &mut Workspace, action: Action) -> Result {
+        accidents::aim(ws, action);
         match self.functions.get(&action).copied() {
             Some(Function::Call(call)) => call(self, ws),
             Some(Function::Ask(ask)) => ask(self, ws).and_then(|next| self.route(ws, next)),
@@ -560,6 +564,9 @@ impl Router {
             return miss(CLICK_MISSED);
         }
         if self.pointer.is_idle() && self.contents.terminal.mouse(ws, raw) {
+            if raw.is_press() {
+                ws.double_clicks.claim(Receiver::Window);
+            }
             return Ok(());
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, raw);
@@ -585,6 +592,10 @@ impl Router {
         {
             self.editor.reset();
             return self.route(ws, intent);
+        }
+        if raw.is_press() {
+            let receiver = accidents::receiver_of(ws, raw);
+            ws.double_clicks.claim(receiver);
         }
         let intent = self.pointer.handle(ws, mouse)?;
         if intent.is_none() && self.pointer.is_idle() {

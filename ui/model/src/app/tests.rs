@@ -1,6 +1,7 @@
 //! The model as a user meets it: a text before, what the hands do, a text after. One authority,
 //! any number of UIs, a disk in memory; no terminal.
 
+mod accidents;
 mod blocks;
 mod browser;
 mod causes;

@@ -25,8 +25,6 @@ use super::intent::Intent;
 use crate::input::{Button, Direction};
 use crate::layout::tree::Axis;
 
-pub(super) const DOUBLE_CLICK_MS: u64 = 500;
-
 /// The body rows that a newly shown window gets, if the column has room.
 const SHOWN_ROWS_MIN: u16 = 5;
 

@@ -7,6 +7,7 @@ pub(super) mod binary;
 pub(super) mod caller;
 pub(super) mod comparisons;
 pub(super) mod delivery;
+pub(super) mod double_clicks;
 pub(super) mod geometry;
 pub(super) mod hierarchy;
 pub(super) mod kind;
@@ -19,6 +20,7 @@ pub(super) mod placement;
 pub(super) mod session;
 pub(super) mod task;
 pub(super) mod titles;
+pub(super) mod typing_guard;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -56,6 +58,7 @@ use self::activity::Activities;
 use self::binary::Permits;
 use self::caller::Caller;
 use self::comparisons::Comparisons;
+use self::double_clicks::DoubleClicks;
 use self::geometry::Geometry;
 use self::geometry::recent::RecentWindows;
 use self::hierarchy::{Hierarchies, Hierarchy};
@@ -66,6 +69,7 @@ use self::peers::Peers;
 use self::placement::History;
 use self::session::Session;
 use self::task::Task;
+use self::typing_guard::{GuardedFocus, TypingGuard};
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
 use super::target::Target;
@@ -128,6 +132,8 @@ pub(super) struct Workspace {
     /// The selections of all views, and the input that waits to act on them.
     pub(super) pending: Pending<Task>,
     pub(super) marked_rows: MarkedRows,
+    pub(super) double_clicks: DoubleClicks,
+    pub(super) typing_guard: TypingGuard,
     /// Terminal views that are scrolled back and do not follow new output.
     pub(super) scrolled_back: BTreeSet<ViewId>,
     /// The first visible column of each view that is scrolled sideways. It is not shared.
@@ -196,6 +202,8 @@ impl Workspace {
             selected: None,
             pending: Pending::default(),
             marked_rows: MarkedRows::default(),
+            double_clicks: DoubleClicks::default(),
+            typing_guard: TypingGuard::default(),
             pointed_tag: None,
             copying: None,
             scrolled_back: BTreeSet::new(),
@@ -649,6 +657,20 @@ impl Workspace {
             return miss("the title is read-only; Esc returns to the text, and Save as renames it");
         }
         Ok(())
+    }
+
+    pub(super) fn guarded_focus(&self) -> GuardedFocus {
+        GuardedFocus {
+            epoch: self.focus_epoch,
+            is_list: self
+                .focus
+                .is_some_and(|view| self.kind(view) == WindowKind::List),
+        }
+    }
+
+    /// Returns whether the focus is in a list whose letters are off after a click.
+    pub(super) fn is_in_clicked_list(&self) -> bool {
+        self.typing_guard.covers_list(self.guarded_focus())
     }
 
     pub(super) fn require_focus(&self) -> Result<ViewId> {

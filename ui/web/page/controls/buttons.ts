@@ -59,7 +59,9 @@ function fill(element: HTMLElement, button: Button, kind: keyof typeof KINDS): v
   const { role, state } = KINDS[kind];
   const isTab = kind === "tab";
   const dragGroup = isTab && canClose ? "tabs" : undefined;
-  bind(element, control === null ? null : { control, hasMenu: isTab, canClose, dragGroup });
+  const awaitsConfirmation = kind === "choice" && isCurrent;
+  const abilities = { hasMenu: isTab, canClose, dragGroup, awaitsConfirmation };
+  bind(element, control === null ? null : { control, ...abilities });
   element.role = role;
   element.ariaLabel = control !== null || role ? nameOf(button) : null;
   element.ariaDescription = key || null;
@@ -87,6 +89,6 @@ function closer({ control, label, canClose }: Button): HTMLElement {
   element.classList.add("closer");
   if (control === null || !canClose) return element;
   element.title = `Close ${label}`;
-  bind(element, { control, gesture: "close", canClose, repeats: "never" });
+  bind(element, { control, gesture: "close", canClose });
   return element;
 }

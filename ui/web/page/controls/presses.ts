@@ -1,5 +1,6 @@
 // Reports clicks, taps and drops on controls. The textarea keeps the focus, so keys go on.
 
+import { isRepeated } from "../dom";
 import type { Keyboard } from "../keyboard";
 import type { Report, Reporter } from "../messages";
 import { LONG_PRESS_MS, SLOP } from "../touch";
@@ -10,10 +11,10 @@ export interface Target {
   gesture?: Gesture;
   hasMenu?: boolean;
   canClose?: boolean;
-  /** Whether the second half of a double click counts. By default, only on the same control. */
-  repeats?: "always" | "never";
-  /** What that half means instead. */
+  /** What the second half of a double click means after this. Without it, that half is dropped. */
   second?: Gesture | undefined;
+  /** Whether it is a selected choice, which the second half of a double click on it confirms. */
+  awaitsConfirmation?: boolean;
   /** Whether a click with Ctrl or Shift selects it together with others. */
   selectsSeveral?: boolean;
   /** A mouse can drag it onto another control of this group. */
@@ -56,7 +57,8 @@ export function pressed(control: Token, gesture: Gesture = "click"): Report {
 export class Presses {
   /** What was under the pointer when it went down. A new frame may have changed that since. */
   private down: { target: Target; event: PointerEvent } | undefined;
-  private lastClick: Target | undefined;
+  /** The target of the first in a run of clicks. */
+  private firstClick: Target | undefined;
   private longPress = 0;
   /** The control that would take a drop now. */
   private hovered: Element | undefined;
@@ -78,8 +80,9 @@ export class Presses {
       if (!target.closest(".words, .field input")) event.preventDefault();
     });
     addEventListener("click", this.onClick);
-    addEventListener("auxclick", ({ button }) => {
-      if (button === 1 && this.down?.target.canClose) this.send(this.down.target, "close");
+    addEventListener("auxclick", (event) => {
+      const closes = event.button === 1 && !isRepeated(event);
+      if (closes && this.down?.target.canClose) this.send(this.down.target, "close");
     });
     addEventListener("contextmenu", this.onContextMenu);
   }
@@ -138,14 +141,19 @@ export class Presses {
   private readonly onClick = (event: MouseEvent) => {
     // A key or a screen reader clicks without a pointer.
     const target = event.detail === 0 ? targetAt(event.target) : this.down?.target;
-    const last = this.lastClick;
-    this.lastClick = target;
-    if (!target || !targetAt(event.target)) return;
-    const hasMoved = last?.control !== target.control;
-    const repeats = target.repeats ? target.repeats === "always" : !hasMoved;
-    if (event.detail <= 1 || repeats) this.send(target, gestureOf(target, event));
-    else if (target.second && event.detail === 2) this.send(last ?? target, target.second);
-    else this.lastClick = last;
+    if (!isRepeated(event)) {
+      this.firstClick = target;
+      if (target && targetAt(event.target)) this.send(target, gestureOf(target, event));
+      return;
+    }
+
+    // The first click may have put anything under the pointer.
+    const first = this.firstClick;
+    this.firstClick = undefined;
+    if (first?.second) this.send(first, first.second);
+    else if (target?.awaitsConfirmation && target.control === first?.control) {
+      this.send(target, "click");
+    }
   };
 
   private readonly onContextMenu = (event: MouseEvent) => {

@@ -17,7 +17,6 @@ export function fill(element: HTMLElement, row: Row, list: List): void {
   bind(element, {
     control,
     hasMenu: list.hasMenu,
-    repeats: "never",
     // Only the rows of a panel have a menu, and are still there after a click.
     second: list.hasMenu ? "enter" : undefined,
     selectsSeveral: list.abilities.selectsSeveral,
@@ -68,14 +67,14 @@ function marks({ control, isExpanded, icon: name, table }: Row, label: string): 
   const elements = [];
   if (isExpanded !== null) {
     const expander = icon(isExpanded ? "chevron-down" : "chevron-right");
-    bind(expander, { control, gesture: "toggle", hasMenu: true, repeats: "always" });
+    bind(expander, { control, gesture: "toggle", hasMenu: true });
     elements.push(expander);
   }
   if (table.check !== null) {
     const box = create("span", "", "check");
     Object.assign(box, { role: "checkbox", ariaChecked: table.check, ariaLabel: label || "blank" });
     box.append(icon(table.check === "mixed" ? "dash" : "check"));
-    bind(box, { control, gesture: "check", hasMenu: true, repeats: "always" });
+    bind(box, { control, gesture: "check", hasMenu: true });
     elements.push(box);
   }
   if (name) elements.push(icon(name));

@@ -40,6 +40,8 @@ pub(crate) struct ToolKeymaps {
     pub(crate) reading: Option<(AttachmentId, String)>,
     /// The tools to skip, while keys that were passed on are pressed again.
     pub(crate) declined: Option<Vec<AttachmentId>>,
+    /// Whether the list of the window's keys is open. Beside a caret, those that type need it.
+    pub(crate) are_listed: bool,
     /// A message for each vim key that hides another.
     clashes: Vec<String>,
     are_clashes_current: bool,
@@ -64,8 +66,8 @@ pub(crate) struct ToolKeymap {
     pub(crate) layer: Layer,
     /// The part of `layer` whose keys neither type nor erase.
     shortcuts: Layer,
-    /// For a bundled tool's window, the parts that leave vim's motions alone in a text and a list.
-    beside_motions: Option<[Layer; 2]>,
+    /// For a bundled tool's window, the part that leaves vim's motions alone in a list.
+    beside_motions: Option<Layer>,
 }
 
 impl ToolKeymaps {
@@ -113,8 +115,7 @@ impl ToolKeymaps {
             let yields = roles::is_standard(state.meta(), &attached.name)
                 && matches!(scope, Scope::Output(_));
             self.all.push(ToolKeymap {
-                beside_motions: yields
-                    .then(|| [false, true].map(|is_list| without_motions(&layer, is_list))),
+                beside_motions: yields.then(|| without_motions(&layer)),
                 tool,
                 published,
                 shortcuts: shortcuts.cloned().collect(),
@@ -222,7 +223,7 @@ impl ToolKeymaps {
     }
 
     /// Returns the keymaps that apply to the next key, each with the part of it that does. Where
-    /// typing keys are vim's commands, a tool has them only in its vim keymaps, modes and windows.
+    /// typing keys are vim's commands, a tool has them only in its vim keymaps, modes and lists.
     fn active(
         &self,
         ws: &Workspace,
@@ -235,23 +236,27 @@ impl ToolKeymaps {
         found.retain(|map| !self.declined.iter().flatten().any(|tool| *tool == map.tool));
         let is_modal = found.iter().any(|map| map.mode().is_some());
         let has_commands = vim.is_some_and(|mode| mode != Mode::Insert);
+        let view = ws.command_view();
+        let is_list = ws.kind(view) == WindowKind::List;
+        let is_read_only = || ws.require_writable(view).is_err();
         let parts = found.into_iter().filter_map(|map| {
             let is_hung = self.hung.contains(&map.tool);
             let has_all_keys = match map.published.scope {
                 Scope::Vim(_) if is_modal => return None,
                 Scope::Vim(_) => has_commands || !is_hung,
                 _ if vim == Some(Mode::Operator) => return None,
-                Scope::Output(_) if ws.state().is_field(ws.command_view()) => false,
-                Scope::Everywhere => {
-                    !(has_commands || is_hung || is_modal)
-                        && ws.kind(ws.command_view()) != WindowKind::List
+                // Beside a caret, a key that types is a tool's only where it can edit with it.
+                Scope::Output(_) => is_list || self.are_listed,
+                Scope::Window(_) if !map.is_for_users_text(ws) || is_read_only() => {
+                    is_list || self.are_listed
                 }
+                Scope::Everywhere => !(has_commands || is_hung || is_modal || is_list),
                 _ => {
                     !(matches!(vim, Some(Mode::Normal | Mode::Visual)) && map.is_for_users_text(ws))
                 }
             };
             let layer = if has_all_keys {
-                map.keys_in(ws, ws.command_view())
+                map.keys_in(ws, view)
             } else {
                 &map.shortcuts
             };
@@ -440,9 +445,7 @@ impl ToolKeymap {
     /// Returns the bindings that this UI's keys leave to it in a view.
     pub(crate) fn keys_in(&self, ws: &Workspace, view: ViewId) -> &Layer {
         match &self.beside_motions {
-            Some(parts) if ws.has_vim_keys() => {
-                &parts[usize::from(ws.kind(view) == WindowKind::List)]
-            }
+            Some(part) if ws.has_vim_keys() && ws.kind(view) == WindowKind::List => part,
             _ => &self.layer,
         }
     }
@@ -517,7 +520,7 @@ fn with_leader(binding: &Binding, scope: &Scope, keymap: &Keymap) -> Option<Bind
     })
 }
 
-fn without_motions(layer: &Layer, is_in_list: bool) -> Layer {
+fn without_motions(layer: &Layer) -> Layer {
     // A binding has a capital letter as the small one with Shift.
     let character = |key: &Key| {
         let text = key.text()?;
@@ -529,7 +532,7 @@ fn without_motions(layer: &Layer, is_in_list: bool) -> Layer {
     };
     let is_free = |binding: &&Binding| {
         let typed: Option<String> = binding.keys.iter().map(character).collect();
-        typed.is_none_or(|keys| !table::hides_motion(&keys, is_in_list))
+        typed.is_none_or(|keys| !table::hides_motion(&keys))
     };
     layer.iter().filter(is_free).cloned().collect()
 }

@@ -19,6 +19,8 @@ pub(crate) const FILTER_ROWS: &str = "filter-rows";
 pub(crate) struct WindowKeys {
     view: Option<ViewId>,
     standard: Layer,
+    /// The letters of a comparison's built-in list. They apply while the keys are listed.
+    listed: Layer,
     vim: Layer,
     /// The keys that follow vim's `d`.
     operator: Layer,
@@ -32,6 +34,12 @@ impl WindowKeys {
             view: Some(view),
             ..Self::default()
         };
+        let is_list = ws.kind(view) == WindowKind::List;
+        let letters = if is_list {
+            &mut new.standard
+        } else {
+            &mut new.listed
+        };
         for (key, line) in state
             .buffer_of(view)
             .into_iter()
@@ -41,16 +49,14 @@ impl WindowKeys {
                 tool: String::new(),
                 line: line.into(),
             };
-            new.standard
-                .extend(Sequence::parse(key).map(|keys| Binding::new(keys, input)));
+            letters.extend(Sequence::parse(key).map(|keys| Binding::new(keys, input)));
         }
         let is_side = ws.comparisons.side_of(view).is_some();
-        let is_list = ws.kind(view) == WindowKind::List;
         let is_read_only = is_list || is_side && ws.require_writable(view).is_err();
         if is_read_only && ws.has_vim_keys() {
             // `?` searches backwards.
             new.add_vim_keys("g?", SHOW_KEYS, "list the keys");
-        } else if is_read_only {
+        } else if is_list {
             let keys = Sequence::parse("?");
             new.standard
                 .extend(keys.map(|keys| Binding::new(keys, Input::action(SHOW_KEYS))));
@@ -118,13 +124,15 @@ impl WindowKeys {
         &self,
         ws: &Workspace,
         mode: Option<Mode>,
+        are_listed: bool,
     ) -> impl Iterator<Item = &Layer> + use<'_> {
+        let listed = are_listed.then_some(&self.listed);
         let layers = match mode {
-            _ if ws.focus != self.view => [None, None],
-            None | Some(Mode::Insert) => [Some(&self.standard), None],
-            Some(Mode::Operator) => [Some(&self.operator), None],
+            _ if ws.focus != self.view => [None; 3],
+            None | Some(Mode::Insert) => [listed, Some(&self.standard), None],
+            Some(Mode::Operator) => [Some(&self.operator), None, None],
             Some(Mode::Normal | Mode::Visual | Mode::Panel) => {
-                [Some(&self.standard), Some(&self.vim)]
+                [listed, Some(&self.standard), Some(&self.vim)]
             }
         };
         layers

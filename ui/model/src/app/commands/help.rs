@@ -26,6 +26,7 @@ use crate::app::failure::{Result, fail, miss};
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::double_clicks::Receiver;
 use crate::app::workspace::geometry::catalog::{HELP_WINDOW, is_help};
 use crate::input::keymap::Binding;
 use crate::input::{Button, Edit, Erase, Input, Mouse, MouseKind};
@@ -231,7 +232,9 @@ impl Help {
             && dot.is_empty()
             && area.is_some_and(|area| mouse.is_in(area))
             && !ws.session.is_acme()
+            && self.has_link(view, dot.q0)
         {
+            ws.double_clicks.claim(Receiver::Button);
             self.follow(ws, bindings, view, dot.q0)?;
         }
         Ok(())

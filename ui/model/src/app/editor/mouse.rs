@@ -16,7 +16,7 @@ use apex_replica::text::Span;
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::intent::{self, Intent};
-use crate::app::windows::DOUBLE_CLICK_MS;
+use crate::app::workspace::double_clicks::DOUBLE_CLICK_MS;
 use crate::app::workspace::kind::WindowKind;
 
 use crate::app::part::Part;

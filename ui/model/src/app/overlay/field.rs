@@ -24,6 +24,7 @@ use self::undo::{FieldState, UndoStack};
 use super::Context;
 use crate::app::editor::Run;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::double_clicks::Receiver;
 use crate::input::{Edit, Erase, Input, Motion};
 use crate::view::floating::field::FieldView;
 
@@ -149,6 +150,9 @@ impl Field {
                     return false;
                 };
                 self.select(anchor, cursor);
+                if input.is_click() {
+                    ws.double_clicks.claim(Receiver::Overlay);
+                }
             }
         }
         true

@@ -27,13 +27,18 @@ impl Overlay for Popup {
     }
 }
 
-/// The keys of the focused window. It leaves the keyboard to that window, so that they work.
+/// The keys of the focused window. It leaves the keyboard to that window, so that they work, even
+/// those that would otherwise be taken for typing.
 #[derive(Debug)]
 pub(crate) struct KeyList(pub(crate) KeyHints<Key>);
 
 impl Overlay for KeyList {
     fn presence(&self) -> Presence {
         Presence::Passive
+    }
+
+    fn lists_keys(&self) -> bool {
+        true
     }
 
     fn handle(&mut self, _cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {

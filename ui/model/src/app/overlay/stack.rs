@@ -108,6 +108,15 @@ impl Overlays {
         !self.pushed.is_empty() || self.dialogs.is_open() || self.protected.choice.is_open()
     }
 
+    /// Returns whether a question, a menu or a dialog is shown.
+    pub(crate) fn is_asking(&self) -> bool {
+        self.is_modal() || self.protected.presence() != Presence::Hidden
+    }
+
+    pub(crate) fn lists_keys(&self) -> bool {
+        self.pushed.iter().any(|overlay| overlay.lists_keys())
+    }
+
     pub(crate) fn handle(
         &mut self,
         cx: &mut Context<'_>,

@@ -103,6 +103,10 @@ impl Router {
 
     /// Presses a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
+        if self.is_spare_press(ws, &input) {
+            return Ok(());
+        }
+
         ws.unseen = None;
         let (protected, mut cx) = self.protected(ws);
         let input = match protected.on_arrival(ws, &mut cx, input)? {
@@ -244,6 +248,9 @@ impl Router {
         self.running.release_binding();
         if let Some(keys) = self.keys().split(ws, &input) {
             self.gate.queue.retype(keys);
+            return None;
+        }
+        if !self.is_deliberate(ws, &input) {
             return None;
         }
         let input = self.gate.screen(ws, &self.bindings.keymap, input)?;

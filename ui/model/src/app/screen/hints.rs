@@ -8,11 +8,13 @@ use apex_replica::model::keymap::Scope;
 use apex_replica::sort::Sort;
 
 use super::hotspots::{Hotspot, Hotspots, width};
+use crate::app::bindings::tool_keymaps::is_typing_key;
 use crate::app::bindings::window_keys::{CLOSE_PANEL, FILTER_ROWS, WindowKeys};
 use crate::app::bindings::{Bindings, is_plain, menu};
 use crate::app::table::{self, Row, capitalized};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::names::words_of;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::Input;
 use crate::input::key::{Code, Key};
 use crate::input::keymap::{Binding, Layer};
@@ -49,6 +51,8 @@ struct Inputs {
 #[derive(Debug)]
 pub(crate) struct Offer {
     pub(crate) key: String,
+    /// The key that types in this window, and does this only while the keys are listed.
+    listed_key: Option<String>,
     pub(crate) label: String,
     pub(crate) heading: String,
     pub(crate) hint: String,
@@ -97,9 +101,13 @@ impl Hints {
         let grid = Rc::make_mut(grid);
         let plain = Role::plain(Surface::Tag);
         grid.fill(row, plain);
+        // Keys that are off keep their room, so that no button moves when it is clicked.
+        let shows_keys = !ws.is_in_clicked_list();
         for (offer, at) in self.placed(row) {
             let at = at.indented(1);
-            grid.words(at, &offer.key, Role::plain(Surface::Status));
+            if shows_keys {
+                grid.words(at, &offer.key, Role::plain(Surface::Status));
+            }
             grid.words(at.indented(offer.key_width()), &offer.hint, plain);
         }
     }
@@ -159,12 +167,14 @@ impl Offer {
 
 /// Returns the list of all the focused window's own keys.
 pub(crate) fn list(ws: &Workspace, bindings: &Bindings) -> KeyHints<Key> {
-    let hint = |offer: Offer| Hint {
-        heading: offer.heading,
-        ..Hint::new(offer.key, offer.label, None)
+    let hint = |offer: Offer| {
+        let key = offer.listed_key.unwrap_or(offer.key);
+        (!key.is_empty()).then(|| Hint {
+            heading: offer.heading,
+            ..Hint::new(key, offer.label, None)
+        })
     };
-    let offers = offers(ws, bindings).into_iter();
-    let hints = offers.filter(|offer| !offer.key.is_empty()).map(hint);
+    let hints = offers(ws, bindings).into_iter().filter_map(hint);
     KeyHints::new("Keys here".into(), hints.collect())
 }
 
@@ -182,14 +192,22 @@ pub(crate) fn area(ws: &Workspace) -> Option<Rect> {
     (below.height > 0).then_some(below)
 }
 
-fn more(ws: &Workspace, bindings: &Bindings) -> Offer {
-    let key = if ws.require_writable(ws.command_view()).is_ok() {
-        bindings.key_for(ws, &SHOW_KEYS)
+/// Names the keys that list the focused window's own.
+fn list_key(ws: &Workspace, bindings: &Bindings) -> Option<String> {
+    let view = ws.command_view();
+    if ws.has_vim_keys() && ws.require_writable(view).is_err() {
+        Some("g?".into())
+    } else if ws.kind(view) == WindowKind::List {
+        Some("?".into())
     } else {
-        Some(if ws.has_vim_keys() { "g?" } else { "?" }.into())
-    };
+        bindings.key_for(ws, &SHOW_KEYS)
+    }
+}
+
+fn more(ws: &Workspace, bindings: &Bindings) -> Offer {
     Offer {
-        key: key.unwrap_or_default(),
+        key: list_key(ws, bindings).unwrap_or_default(),
+        listed_key: None,
         label: String::new(),
         heading: String::new(),
         hint: "more".into(),
@@ -204,13 +222,27 @@ pub(crate) fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
     let table = bindings.table(ws);
     let general = bindings.in_editor(ws);
     let local = local_bindings(ws, bindings);
+    let has_caret = ws.kind(view) != WindowKind::List;
     let offer = |input: &Input| {
         let row = table.row_for(ws, input);
         let own = local
             .iter()
             .find(|own| own.target.inputs.first() == Some(input));
-        let key = key_for(ws, bindings, &general, row, own);
-        new_offer(input, row, key, table.rows())
+        let Some(typed) = own.filter(|own| has_caret && is_typing_key(own.keys[0])) else {
+            let key = key_for(ws, bindings, &general, row, own);
+            return new_offer(input, row, key, table.rows());
+        };
+
+        let mut key = key_for(ws, bindings, &general, row, None);
+        if key.is_empty()
+            && let Some(list_key) = list_key(ws, bindings)
+        {
+            key = format!("{list_key} {}", name_of(typed));
+        }
+        Offer {
+            listed_key: Some(name_of(typed)),
+            ..new_offer(input, row, key, table.rows())
+        }
     };
     let mut offers = Vec::new();
     let is_side = ws.comparisons.side_of(view).is_some();
@@ -262,7 +294,7 @@ fn local_bindings(ws: &Workspace, bindings: &Bindings) -> Vec<Binding> {
     // The focus may have moved since the last update.
     let own = WindowKeys::new(ws, &bindings.keymap);
     let is_free = |all: &[Binding], new: &Binding| all.iter().all(|known| known.keys != new.keys);
-    for binding in own.layers(ws, None).flat_map(Layer::iter) {
+    for binding in own.layers(ws, None, true).flat_map(Layer::iter) {
         if is_free(&all, binding) {
             all.push(binding.clone());
         }
@@ -297,13 +329,17 @@ fn key_for(
     {
         return notation::label(&notation::parse(keys));
     }
-    let name = |binding: &Binding| {
-        Vec::from_iter(binding.keys.iter().map(|key| menu::key_name(*key))).join(" ")
-    };
     let plain = own.filter(|binding| binding.keys.iter().all(|key| is_plain(*key)));
     let usual = || bindings.keys_of(ws, general, row?).into_iter().next();
-    let key = plain.map(name).or_else(usual).or_else(|| own.map(name));
+    let key = plain
+        .map(name_of)
+        .or_else(usual)
+        .or_else(|| own.map(name_of));
     key.unwrap_or_default()
+}
+
+fn name_of(binding: &Binding) -> String {
+    Vec::from_iter(binding.keys.iter().map(|key| menu::key_name(*key))).join(" ")
 }
 
 /// A command without a row, or whose tool gives no hints, is named by its words.
@@ -318,6 +354,7 @@ fn new_offer(input: &Input, row: Option<&Row>, key: String, all: &[Row]) -> Offe
     let heading = row.map(|row| row.listing.group.clone());
     Offer {
         key,
+        listed_key: None,
         label: row.map_or_else(|| capitalized(&words), |row| row.label().into()),
         heading: match input {
             Input::Tool { .. } => heading.filter(|heading| !heading.is_empty()),

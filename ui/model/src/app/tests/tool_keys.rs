@@ -317,7 +317,7 @@ fn an_output_keymap_does_not_apply_to_files_or_to_other_tools_windows() {
     let view = rig.show_output("+t");
     rig.tool = attach(&mut rig.world, TOOL.next(), "thief");
     rig.bind("output", Scope::Output("+t".into()), &["x=cursor-down"]);
-    rig.keys("x");
+    rig.keys("Ctrl-K . x");
     assert!(rig.world.shown(0, view).starts_with("x|"));
 }
 
@@ -436,8 +436,12 @@ fn text_for_a_file_that_a_tool_fails_to_open_is_recovered() {
 #[test]
 fn keys_typed_ahead_of_an_output_window_use_its_keymap() {
     let mut rig = Rig::new("|");
-    rig.bind("output", Scope::Output("+t".into()), &["j=cursor-down"]);
-    rig.keys("F12 j");
+    rig.bind(
+        "output",
+        Scope::Output("+t".into()),
+        &["Ctrl-T=cursor-down"],
+    );
+    rig.keys("F12 Ctrl-T");
     let view = rig.show_output("+t");
     assert_eq!(rig.finish(), "|");
     assert_eq!(rig.world.shown(0, view), "one\n|two\n");
@@ -617,12 +621,29 @@ fn in_normal_mode_a_tool_keeps_its_shortcuts_modes_and_output_windows() {
     rig.keys("Ctrl-T x");
     rig.finish();
     rig.show_output("+t");
-    rig.keys("x");
+    rig.keys("Space . x");
     rig.finish();
     rig.window = rig.show_output("/t/+t.txt").window().unwrap();
     rig.bind_here(&["x=Go window"]);
-    rig.keys("x");
+    rig.keys("Space . x");
     assert_eq!(rig.commands(), ["Go mode", "Go output", "Go window"]);
+}
+
+#[test]
+fn keys_that_type_edit_a_tools_output() {
+    for is_for_window in [false, true] {
+        let mut rig = Rig::new("|");
+        let view = rig.show_output("/t/+t.txt");
+        let scope = match is_for_window {
+            true => Scope::Window(view.window().unwrap()),
+            false => Scope::Output("/t/+t.txt".into()),
+        };
+        rig.bind("keys", scope, &["x=Go", "Enter=Go", "Ctrl-T=Go on"]);
+
+        rig.keys("x Enter Ctrl-T");
+        assert_eq!(rig.world.shown(0, view), "x\n|one\ntwo\n");
+        assert_eq!(rig.commands(), ["Go on"]);
+    }
 }
 
 #[test]

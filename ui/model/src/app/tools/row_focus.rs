@@ -1,7 +1,7 @@
 //! Keeps the focus in a list whose row was clicked, and only previews the row's file.
 //!
-//! 1. The row's command may show a file, often with a match selected. The next keys are still meant
-//!    for the list, and would replace that match. Enter or a double click goes to the file.
+//! 1. The row's command may show a file, often with a match selected. A key that went there would
+//!    replace that match. Enter or a double click goes to the file.
 //! 2. A file that a click has opened closes when a click opens the next one, unless the user has
 //!    been in it. Looking through a list therefore leaves one tab.
 

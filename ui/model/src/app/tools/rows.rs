@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_replica::ids::{Millis, Version, ViewId, WindowId};
+use apex_replica::ids::{Version, ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::panel::{self, Check, Expander, INDENT_WIDTH};
 use apex_replica::replica::anchor::{Anchor, Gravity};
@@ -15,9 +15,10 @@ use super::row_marks;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, Outcome};
 use crate::app::part::Part;
+use crate::app::windows::panes;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
-use crate::app::windows::{DOUBLE_CLICK_MS, panes};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::double_clicks::Receiver;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::{Button, Edit, Motion, Mouse, MouseKind};
 use crate::layout::Target;
@@ -26,10 +27,8 @@ const GONE: &str = "the row that you clicked is gone";
 
 #[derive(Debug, Default)]
 pub(crate) struct Rows {
-    /// The last click that ran a command.
-    last_click: Option<Click>,
-    /// Whether that click has yet to act, when its button is released.
-    awaits_release: bool,
+    /// The click that acts when its button is released.
+    pressed: Option<Click>,
     pub(crate) focus: RowFocus,
     /// The visible panels at the last update.
     shown: BTreeMap<ViewId, Shown>,
@@ -42,8 +41,8 @@ pub(crate) struct Rows {
 /// A press on a row. It may be held while the rows change, so its target is found on arrival.
 #[derive(Debug)]
 pub(crate) struct Click {
-    cell: (u16, u16),
-    time: Millis,
+    /// The row of the screen.
+    y: u16,
     view: ViewId,
     /// The row's first character, which exists as long as the row does.
     row: Anchor<Span>,
@@ -115,28 +114,12 @@ impl Rows {
         click: Click,
         mouse: Mouse,
     ) -> Result<Option<Intent>> {
-        self.awaits_release = false;
+        self.pressed = None;
         let (view, aim) = (click.view, click.aim);
         let Some(row) = click.row(ws) else {
             ws.info(GONE);
             return Ok(None);
         };
-
-        // The second half of a double click would undo the first, or hit a row that has moved
-        // under the pointer. Only the row's own controls take quick clicks.
-        let is_second = self.last_click.take().is_some_and(|last| {
-            let is_same_row = (last.view, last.row(ws)) == (view, Some(row));
-            let is_repeat = if is_same_row {
-                aim == Aim::Activate
-            } else {
-                last.cell == click.cell
-            };
-            is_repeat && click.time < last.time.after(DOUBLE_CLICK_MS)
-        });
-        if is_second {
-            self.focus.on_second_click(ws);
-            return Ok(None);
-        }
 
         let is_other_button = mouse.kind != MouseKind::Down(Button::First);
         let may_begin_drag = aim == Aim::Activate
@@ -147,12 +130,14 @@ impl Rows {
             return Ok(None);
         }
 
-        self.last_click = Some(click);
+        if aim == Aim::Activate {
+            ws.double_clicks.claim(Receiver::Row);
+        }
 
         // If a press expanded a branch, the targets of a drag would move away from the pointer.
         let may_expand = matches!(aim, Aim::Activate | Aim::Toggle) && is_branch(ws, view, row);
         if may_expand && can_drag(ws, view) {
-            self.awaits_release = true;
+            self.pressed = Some(click);
             row_marks::clear(ws);
             select(ws, view, row);
             return Ok(None);
@@ -162,9 +147,8 @@ impl Rows {
 
     /// Takes a release of the first button, which completes a click unless it has left its row.
     pub(crate) fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
-        let is_awaited = std::mem::take(&mut self.awaits_release);
-        match &self.last_click {
-            Some(click) if is_awaited && click.cell.1 == mouse.y => match click.row(ws) {
+        match self.pressed.take() {
+            Some(click) if click.y == mouse.y => match click.row(ws) {
                 Some(row) => self.act(ws, click.view, row, click.aim),
                 None => miss(GONE),
             },
@@ -253,8 +237,7 @@ impl Click {
         };
 
         Some(Self {
-            cell: (x, y),
-            time: ws.now,
+            y,
             view,
             row: ws.anchor(view, Span::new(start, start + 1), Gravity::Inward)?,
             aim,
@@ -479,7 +462,7 @@ pub(crate) fn focused_list(ws: &Workspace) -> Result<ViewId> {
 }
 
 /// Returns the focus to the text that had it last.
-pub(super) fn leave(ws: &mut Workspace) -> Result {
+pub(crate) fn leave(ws: &mut Workspace) -> Result {
     let is_text = |window| {
         let view = ViewId::Body(window);
         ws.text(view).is_some() && !ws.kind(view).is_docked()

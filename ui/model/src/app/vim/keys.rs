@@ -27,7 +27,9 @@ use crate::app::overlay::prompt::Prompt;
 use crate::app::overlay::stack::Overlays;
 use crate::app::terminal::{self, copy};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::task::Task;
+use crate::app::workspace::typing_guard::TypingGuard;
 use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb};
 use crate::input::vim::notation;
@@ -270,6 +272,14 @@ impl Keys<'_> {
         self.check_command(ws, &command)?;
 
         let view = ws.command_view();
+        let inserts = matches!(
+            command.verb,
+            Verb::Act(Act::Insert(_)) | Verb::Operate(Operator::Change, _)
+        );
+        if inserts && ws.kind(view) == WindowKind::Side && ws.require_writable(view).is_err() {
+            ws.typing_guard = TypingGuard::Insertion(ws.focus_epoch);
+        }
+
         let is_postponed = self.await_end(ws, &Token::Command(command.clone()).into());
         if is_postponed {
             return Ok(());

@@ -403,24 +403,12 @@ impl Row {
     }
 }
 
-/// Returns whether a binding for these characters would hide a count, a motion or a search.
-pub(crate) fn hides_motion(keys: &str, is_in_list: bool) -> bool {
+/// Returns whether a list's binding for these characters would hide a count, a motion or a search.
+pub(crate) fn hides_motion(keys: &str) -> bool {
     // A list has no cursor within its row, so motions such as `b` and `f` mean nothing there.
     const BETWEEN_ROWS: &str = "0 1 2 3 4 5 6 7 8 9 h j k l gg G H M L n N / ?";
-    let clashes = |motions: &str| {
-        let mut typed = motions.split(' ').filter(|motion| !motion.starts_with('<'));
-        typed.any(|motion| motion.starts_with(keys) || keys.starts_with(motion))
-    };
-    if is_in_list {
-        return clashes(BETWEEN_ROWS);
-    }
-    rows().any(|row| {
-        let moves = matches!(
-            row.meaning,
-            Meaning::Digits | Meaning::Word(Word::Move(_) | Word::Search(_))
-        );
-        moves && clashes(row.keys)
-    })
+    let mut motions = BETWEEN_ROWS.split(' ');
+    motions.any(|motion| motion.starts_with(keys) || keys.starts_with(motion))
 }
 
 /// Returns the motion that one character stands for, without a count or an argument.

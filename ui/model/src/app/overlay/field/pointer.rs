@@ -8,7 +8,7 @@ use apex_replica::word::word_at;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::undo::FieldState;
-use crate::app::windows::DOUBLE_CLICK_MS;
+use crate::app::workspace::double_clicks::DOUBLE_CLICK_MS;
 use crate::input::control::{Control, Gesture};
 use crate::input::{Input, Mouse, MouseKind};
 use crate::layout::wrap::spelled;

@@ -19,6 +19,7 @@ use crate::app::overlay::canvas::{Canvas, add_dialog, answers};
 use crate::app::screen::sheet::Sheet;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::double_clicks::Receiver;
 use crate::browser::parts::{self, Dialog};
 use crate::input::control::{Control, Gesture};
 use crate::input::key::Code;
@@ -258,8 +259,11 @@ impl ChoicePrompt {
         };
         let was_selected = open.selected.replace(choice) == Some(choice);
         if was_selected || open.is_of_command() {
+            // A third click must not reach what the question has covered.
+            ws.double_clicks.claim(Receiver::Button);
             return self.answer(ws);
         }
+        ws.double_clicks.claim(Receiver::Overlay);
         Ok(None)
     }
 

@@ -77,7 +77,11 @@ fn no_kind_of_window_shows_an_internal_name_or_a_cut_hint() {
             assert!(text.contains(title), "{title}\n{text}");
             assert_eq!(text.split_whitespace().find(is_internal), None, "{text}");
             let has_hints = !world.uis[0].app.ws.geometry.options.hinted.is_empty();
-            let more = if keys == "vim" { "g? more" } else { "? more" };
+            let more = match (keys, title) {
+                ("vim", _) => "g? more",
+                (_, "a.rs history diff") => "Ctrl-K . more",
+                _ => "? more",
+            };
             let count = rows.iter().filter(|row| row.contains(more)).count();
             assert_eq!(
                 count,

@@ -89,10 +89,48 @@ fn keys_after_the_last_change_wait_for_the_next_file() {
 fn the_owners_commands_have_keys_and_buttons() {
     let mut rig = Rig::with_list();
     rig.bind("diff", Scope::Output("/t/+Diff".into()), &["s=Go stage"]);
-    rig.keys("Alt-O s");
+    rig.keys("Alt-O Ctrl-K . s");
     rig.finish();
-    rig.world.act(0, "b1 s go stage");
+    rig.world.act(0, "b1 Ctrl-K . s go stage");
     assert_eq!(rig.commands(), ["Go stage", "Go stage"]);
+}
+
+#[test]
+fn typing_in_a_read_only_side_is_refused() {
+    for (keys, start) in [("standard", "End"), ("vim", "Shift-A"), ("vim", "s")] {
+        let mut rig = Rig::with_list();
+        rig.world.set("keys", keys);
+        let bindings = ["s=Go stage", "Space=Go tick", "Enter=Go open"];
+        rig.bind("diff", Scope::Output("/t/+Diff".into()), &bindings);
+        rig.world.act(0, "b1 end");
+
+        rig.keys(start);
+        for key in [
+            "Space",
+            "Space",
+            "?",
+            "s",
+            "Backspace",
+            "Enter",
+            "Left",
+            ":",
+            "s",
+        ] {
+            rig.keys(key);
+            assert!(
+                rig.world.status(0).contains("read-only") || key == "Left",
+                "{keys} {key}"
+            );
+        }
+        assert_eq!(rig.commands(), [""; 0]);
+
+        rig.keys(if keys == "vim" {
+            "Esc g ? s"
+        } else {
+            "Ctrl-K . s"
+        });
+        assert_eq!(rig.commands(), ["Go stage"], "{keys} {start}");
+    }
 }
 
 #[test]
@@ -105,9 +143,9 @@ fn vims_motions_win_over_the_keys_of_a_bundled_tool_only() {
         (true, true, "gl", &["Go gl"]),
         (true, false, "n", &[]),
         (true, false, "b", &[]),
-        (true, false, "s", &["Go s"]),
+        (true, false, "g?b", &["Go b"]),
         (false, true, "n", &["Go n"]),
-        (false, false, "b", &["Go b"]),
+        (false, false, "b", &[]),
     ] {
         let mut rig = Rig::with_list();
         rig.world.set("keys", "vim");
