@@ -296,7 +296,8 @@ declare module "apex" {
 
   /**
    * A part of a buffer. Positions count code points from 0, so they are not string indices: use a
-   * `Snapshot` to convert. With a `version`, apex moves the range through any later edits.
+   * `Snapshot` to convert. apex moves the range through the edits after its `version`. Without
+   * one, that is the version that the handler has read; an edit fails if that is in doubt.
    */
   export interface Range {
     start: number;

@@ -9,6 +9,7 @@ import * as repository from "apex:tool/repository@1.5.0";
 import * as session from "apex:tool/session@1.5.0";
 import * as viewports from "apex:tool/viewports@1.5.0";
 
+import { basisOf, noteReplaced, noteSeen } from "./basis.js";
 import { Code, fail, refusal } from "./errors.js";
 import { checkFields, explainMissing } from "./names.js";
 import { finished, propose } from "./requests.js";
@@ -67,13 +68,57 @@ export function rangeOf({ q0, q1 }, version) {
  * Returns the version that ranges refer to. apex moves them through any later edits.
  * @param {apex.Buffer} buffer
  * @param {apex.Range[]} ranges
+ * @param {"edit" | "selection" | "drawing"} use decides what a doubt about that version leads to
  */
-export function baseOf(buffer, ranges) {
-  const version = ranges.find((range) => range.version !== undefined)?.version ?? buffer.version;
-  if (ranges.some((range) => (range.version ?? version) !== version)) {
+export function baseOf(buffer, ranges, use) {
+  const given = ranges.find((range) => range.version !== undefined)?.version;
+  if (ranges.some((range) => (range.version ?? given) !== given)) {
     throw new RangeError("the ranges are from different versions of the buffer");
   }
-  return BigInt(version);
+
+  const basis = basisOf(buffer.id);
+  if (given !== undefined || !basis) return given ?? buffer.version;
+  if (use === "drawing") return basis.newest;
+  const readAll = () => textOf(buffer.id);
+  return use === "edit" ? basis.forEdit(ranges, readAll) : basis.forSelection(ranges, readAll);
+}
+
+/**
+ * Returns a range as it is in the current text, for the calls that take no version.
+ * @param {apex.Buffer} buffer
+ * @param {apex.Range} range
+ * @returns {apex.Range}
+ */
+function inCurrentText(buffer, range) {
+  const basis = basisOf(buffer.id);
+  if (range.version === undefined && !basis) return range;
+  const version = baseOf(buffer, [range], "selection");
+  if (version === buffer.version) return range;
+
+  const { start, end } = range;
+  const moved = basis?.move({ start, end, version }, buffer.version, () => textOf(buffer.id));
+  if (moved) return moved;
+  if (basis) basis.isSpent = true;
+  throw outdated();
+}
+
+function outdated() {
+  const message = "the buffer has changed since this range was made; read it before an await";
+  return refusal({ code: Code.stale, message, retry: false });
+}
+
+/**
+ * Reads text that the tool is not given.
+ * @param {bigint} id
+ * @param {Span} span
+ */
+function textOf(id, { q0: start, q1: end } = { q0: 0n, q1: session.buffer(id).length }) {
+  const pieces = [];
+  for (let q0 = start; q0 < end; q0 += READ_LENGTH) {
+    const q1 = end - q0 > READ_LENGTH ? q0 + READ_LENGTH : end;
+    pieces.push(session.read(id, { q0, q1 }));
+  }
+  return pieces.join("");
 }
 
 /** @implements {apex.Buffer} */
@@ -92,6 +137,14 @@ export class Buffer {
     return info;
   }
 
+  /** Notes that the task is given positions or text of the current version. */
+  #see() {
+    const info = this.#info();
+    const version = Number(info.version);
+    const length = Number(info.length);
+    return { version, length, basis: noteSeen(this.id, version, length) };
+  }
+
   get name() {
     return this.#info().name;
   }
@@ -105,7 +158,7 @@ export class Buffer {
   }
 
   get length() {
-    return Number(this.#info().length);
+    return this.#see().length;
   }
 
   get lineCount() {
@@ -153,23 +206,32 @@ export class Buffer {
   }
 
   /** @param {apex.Range} [range] */
-  #slice(range = { start: 0, end: this.length }) {
-    if (range.version !== undefined && range.version !== this.version) {
-      const message = "the buffer has changed since this range was made; read it before an await";
-      throw refusal({ code: Code.stale, message, retry: false });
-    }
-    const { q0: start, q1: end } = spanOf(range);
-    const pieces = [];
-    for (let q0 = start; q0 < end; q0 += READ_LENGTH) {
-      const q1 = end - q0 > READ_LENGTH ? q0 + READ_LENGTH : end;
-      pieces.push(session.read(this.id, { q0, q1 }));
-    }
-    return pieces.join("");
+  #slice(range) {
+    if (range?.version !== undefined && range.version !== this.version) throw outdated();
+    const text = textOf(this.id, range && spanOf(range));
+
+    const { version, length, basis } = this.#see();
+    if (!range || range.end - range.start === length) basis.keep(version, text);
+    return text;
+  }
+
+  /**
+   * Moves plain offsets to the current text before they become a range of its version. A range from
+   * the start of the buffer is more likely a constant than a result.
+   * @template {apex.Range | undefined} R
+   * @param {R} range
+   * @returns {R | apex.Range}
+   */
+  #caughtUp(range) {
+    const isPlain = range && range.version === undefined && range.start > 0;
+    const isBehind = isPlain && basisOf(this.id)?.newest !== this.version;
+    return isBehind ? inCurrentText(this, range) : range;
   }
 
   /** @param {apex.Range} [range] */
   snapshot(range) {
-    return new Snapshot(this.read(range), range?.start ?? 0, this.version);
+    const at = this.#caughtUp(range);
+    return new Snapshot(this.read(at), at?.start ?? 0, this.version);
   }
 
   /**
@@ -177,20 +239,22 @@ export class Buffer {
    * @param {apex.Range} [range]
    */
   matches(pattern, range) {
-    return new Snapshot(this.#slice(range), range?.start ?? 0, this.version).matches(pattern);
+    const at = this.#caughtUp(range);
+    return new Snapshot(this.#slice(at), at?.start ?? 0, this.version).matches(pattern);
   }
 
   /** @param {number} number */
   line(number) {
     const start = positions.fromLineColumn(this.id, { line: BigInt(number), column: 0n }, 0);
     const [line = ""] = session.lines(this.id, BigInt(number), 1n);
-    const snapshot = new Snapshot(line.replace(/\r?\n$/, ""), Number(start), this.version);
+    const snapshot = new Snapshot(line.replace(/\r?\n$/, ""), Number(start), this.#see().version);
     return Object.assign(snapshot, { number });
   }
 
   /** @param {number} position */
   lineAt(position) {
-    return this.line(Number(positions.toLineColumn(this.id, BigInt(position), 0).line));
+    const { start } = this.#caughtUp({ start: position, end: position });
+    return this.line(Number(positions.toLineColumn(this.id, BigInt(start), 0).line));
   }
 
   /**
@@ -198,12 +262,12 @@ export class Buffer {
    * @returns {apex.TrackedRange}
    */
   track(range) {
-    return track(this, range);
+    return track(this, range.version === undefined ? inCurrentText(this, range) : range);
   }
 
   visible() {
     const own = viewports.visible().filter(({ buffer }) => buffer === this.id);
-    return own.map(({ at }) => rangeOf(at, this.version));
+    return own.map(({ at }) => rangeOf(at, this.#see().version));
   }
 
   /** @param {apex.Edit[]} edits */
@@ -213,12 +277,22 @@ export class Buffer {
     if (effective.length === 0) return;
     const sorted = effective.toSorted((a, b) => a.start - b.start || a.end - b.end);
     const splices = sorted.map((edit) => ({ at: spanOf(edit), text: edit.text }));
-    const base = baseOf(this, edits);
-    await this.#change({ tag: "edit", val: { buffer: this.id, base, splices } });
+    const base = baseOf(this, edits, "edit");
+
+    // Even after a refusal, the task's next read is for its next attempt.
+    const basis = basisOf(this.id);
+    const edit = { buffer: this.id, base: BigInt(base), splices };
+    try {
+      const version = await this.#change({ tag: "edit", val: edit });
+      basis?.noteEdit(base, sorted, version);
+    } finally {
+      if (basis) basis.isSpent = true;
+    }
   }
 
   /**
-   * Makes one edit. The task then works from its result, unless another edit came between.
+   * Makes one edit and returns its version. The task then works from that, unless another edit
+   * came between.
    * @param {import("apex:tool/proposals@1.5.0").Change} change
    */
   async #change(change) {
@@ -227,6 +301,7 @@ export class Buffer {
     const version = Number(landed.version);
     if (task.versions.get(this.id) === version - 1) task.versions.set(this.id, version);
     if (task.lastRead?.id === this.id) task.lastRead = undefined;
+    return version;
   }
 
   /**
@@ -247,7 +322,8 @@ export class Buffer {
     const old = version === undefined && lastRead?.id === this.id ? lastRead.text : undefined;
     if (text === old) return;
     if (version !== undefined || base === this.version) {
-      return this.#change({ tag: "replace", val: { buffer: this.id, base: BigInt(base), text } });
+      const val = { buffer: this.id, base: BigInt(base), text };
+      return noteReplaced(this.id, await this.#change({ tag: "replace", val }));
     }
 
     const snapshot = old === undefined ? undefined : new Snapshot(old, 0, base);
@@ -269,7 +345,7 @@ export class Buffer {
     const removed = old.text.slice(old.index(start), old.index(end));
     if (!removed.includes("\n")) return false;
 
-    const now = this.#slice();
+    const now = textOf(this.id);
     const endsInLastLine = end === old.end && !removed.endsWith("\n");
     return (start === 0 && !now.startsWith(removed)) || (endsInLastLine && !now.endsWith(removed));
   }
@@ -280,7 +356,21 @@ export class Buffer {
 
   /** @param {string} address */
   async show(address) {
-    await propose({ tag: "show", val: [this.id, address] });
+    await propose({ tag: "show", val: [this.id, this.#movedAddress(address)] });
+  }
+
+  /**
+   * Returns an address of offsets as it is in the current text, if that is known.
+   * @param {string} address
+   */
+  #movedAddress(address) {
+    const [, start, end = start] = /^#(\d+)(?:,#(\d+))?$/.exec(address) ?? [];
+    const basis = basisOf(this.id);
+    if (start === undefined || !basis || basis.newest === this.version) return address;
+
+    const range = { start: Number(start), end: Number(end), version: basis.newest };
+    const moved = basis.move(range, this.version, () => textOf(this.id));
+    return moved ? `#${moved.start},#${moved.end}` : address;
   }
 
   /**
@@ -312,7 +402,7 @@ export class Buffer {
       const style = styles.indexOf(styleOf(item));
       return { at: spanOf(item), kind, style, text: item.text ?? "" };
     });
-    const base = baseOf(this, within ? [within, ...items] : items);
+    const base = BigInt(baseOf(this, within ? [within, ...items] : items, "drawing"));
     const range = within ? spanOf(within) : null;
     drawing.set(this.id, base, layer, { within: range, ui, priority }, styles, converted);
   }
@@ -347,19 +437,24 @@ export class Window {
   }
 
   get selection() {
-    return rangeOf(session.selectionOf(this.id, 0).at, this.buffer.version);
+    const { at } = session.selectionOf(this.id, 0);
+    const { id, version } = this.buffer;
+    noteSeen(id, version);
+    return rangeOf(at, version);
   }
 
   /** @param {apex.Range} range */
   async select(range) {
-    await propose({ tag: "select", val: [this.id, spanOf(range)] });
+    const at = this.body ? inCurrentText(this.body, range) : range;
+    await propose({ tag: "select", val: [this.id, spanOf(at)] });
   }
 
   /** @param {string} text */
   popup(text) {
-    const at = this.selection;
-    const [version, emphasis] = [baseOf(this.buffer, [at]), { q0: 0n, q1: 0n }];
-    overlays.showPopup({ window: this.id, version, at: spanOf(at), text, emphasis, sticky: false });
+    const { at } = session.selectionOf(this.id, 0);
+    const version = BigInt(this.buffer.version);
+    const emphasis = { q0: 0n, q1: 0n };
+    overlays.showPopup({ window: this.id, version, at, text, emphasis, sticky: false });
   }
 
   /** @param {string} command */

@@ -3,6 +3,7 @@ import * as process from "apex:tool/process@1.5.0";
 import * as streams from "apex:tool/streams@1.5.0";
 
 import { Code, guarded, refusal } from "./errors.js";
+import { inheriting } from "./tasks.js";
 import { encode, streamDecoder } from "./text.js";
 
 /** @import * as apex from "apex" */
@@ -35,8 +36,10 @@ export class Channel {
    */
   constructor(id, { onBytes, onStdout, onStderr = (text) => (this.#message += text) }) {
     this.id = id;
-    this.#onBytes = onBytes;
-    this.#outputs = [onStdout, onStderr].map((listener) => ({ listener, decode: streamDecoder() }));
+    this.#onBytes = onBytes && inheriting(onBytes);
+    this.#outputs = [onStdout, onStderr].map((listener) => {
+      return { listener: listener && inheriting(listener), decode: streamDecoder() };
+    });
     /** @type {Promise<apex.Exit>} */
     this.exited = this.#until(() => false).then(() => /** @type {apex.Exit} */ (this.#exit));
     running.set(id, this);

@@ -9,12 +9,14 @@ import * as panels from "apex:tool/panels@1.5.0";
 import * as selections from "apex:tool/selections@1.5.0";
 import * as viewports from "apex:tool/viewports@1.5.0";
 
+import { noteSeen } from "./basis.js";
 import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
 import { guarded, report, throwingRecord, toRecord } from "./errors.js";
 import { giveKey, readKey } from "./input.js";
 import { advice, checkFields, codeOf, explainMissing } from "./names.js";
 import { askSecret, offer, pick, prompt } from "./overlays.js";
 import { whenStarted } from "./requests.js";
+import { currentTask } from "./tasks.js";
 
 /** @import * as apex from "apex" */
 /** @import { Executed } from "apex:tool/types@1.5.0" */
@@ -30,6 +32,8 @@ const lookups = [];
 /** @implements {apex.Call} */
 class Call {
   #executed;
+  #body;
+  #selection;
 
   /** @param {Executed} executed */
   constructor(executed) {
@@ -38,8 +42,19 @@ class Call {
     this.ui = executed.askedBy;
     this.args = executed.text.trim().replace(/^\S+\s*/, "") || executed.argument.trim();
     this.window = new Window(executed.window);
-    this.selection = rangeOf(executed.bodySelection, versionIn(this.window));
+    this.#body = this.window.body;
+    this.#selection = rangeOf(executed.bodySelection, versionIn(this.window));
     this.at = rangeOf(executed.at, Number(executed.version));
+  }
+
+  get selection() {
+    this.#noteSeen(this.#selection.version);
+    return this.#selection;
+  }
+
+  /** @param {number | undefined} version */
+  #noteSeen(version) {
+    if (this.#body && version !== undefined) noteSeen(this.#body.id, version);
   }
 
   get buffer() {
@@ -98,6 +113,7 @@ class Call {
 
   selections() {
     const { version, ranges, primary } = selections.current(this.id);
+    this.#noteSeen(Number(version));
     return ranges.map(({ anchor, head }, index) => {
       const isBackward = head < anchor;
       const span = isBackward ? { q0: head, q1: anchor } : { q0: anchor, q1: head };
@@ -112,7 +128,8 @@ class Call {
       return range.isBackward ? { anchor: q1, head: q0 } : { anchor: q0, head: q1 };
     });
     const primary = ranges.findIndex((range) => range.isPrimary);
-    selections.select(this.id, baseOf(this.buffer, ranges), directed, Math.max(primary, 0));
+    const base = BigInt(baseOf(this.buffer, ranges, "selection"));
+    selections.select(this.id, base, directed, Math.max(primary, 0));
   }
 
   /** @param {string} name */
@@ -141,13 +158,15 @@ class Call {
   /** @param {apex.Range} target */
   moveTo(target, reach = "exclusive") {
     const code = codeOf("the reach", reach, ["exclusive", "inclusive", "lines"]);
-    input.moveTo(this.id, baseOf(this.buffer, [target]), spanOf(target), code);
+    const base = BigInt(baseOf(this.buffer, [target], "selection"));
+    input.moveTo(this.id, base, spanOf(target), code);
   }
 
   visible() {
     const own = viewports.visible().filter(({ ui, window }) => {
       return ui === this.ui && window === this.window.id;
     });
+    if (own.length > 0) this.#noteSeen(this.buffer.version);
     return own.map(({ at }) => rangeOf(at, this.buffer.version));
   }
 }
@@ -218,7 +237,10 @@ export const commands = {
     return Array.from(declared, ([name, { summary }]) => ({ name, summary }));
   },
   run(name, executed) {
-    const result = throwingRecord(() => declared.get(name)?.run(new Call(executed)));
+    const result = throwingRecord(() => {
+      currentTask().isCommand = true;
+      return declared.get(name)?.run(new Call(executed));
+    });
     if (!(result instanceof Promise)) return true;
     const ended = result.finally(() => giveKey(executed.call));
     ended.then(

@@ -4,12 +4,13 @@ import * as editor from "apex:tool/editor@1.5.0";
 import * as session from "apex:tool/session@1.5.0";
 import * as viewports from "apex:tool/viewports@1.5.0";
 
+import { noteSeen } from "./basis.js";
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
 import { guarded, report, throwingRecord } from "./errors.js";
 import { runDeferred, whenStarted } from "./requests.js";
 import { BUFFERS, followed, needSource } from "./sources.js";
-import { runTask } from "./tasks.js";
+import { currentTask, inheriting, runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
@@ -57,11 +58,27 @@ export function on(name, handler) {
   if (source === undefined) {
     throw new RangeError(`the event must be one of: ${[...SOURCES.keys()].join(" ")}`);
   }
-  handlers.set(name, [...(handlers.get(name) ?? []), handler]);
+  const takesChanges = name === "edit" && handler.length > 1;
+  /** @type {(...values: any[]) => unknown} */
+  const run = takesChanges ? seeingChanges(handler) : handler;
+  // Any other handler lasts as long as the tool, and has no use for what was read at its start.
+  const own = currentTask().isCommand ? inheriting(run) : run;
+  handlers.set(name, [...(handlers.get(name) ?? []), own]);
   // The first call subscribes.
   if (name === "scroll") whenStarted(() => viewports.visible());
   if (name === "diagnostics") whenStarted(() => diagnostics.watch());
   if (source) needSource(source, `the ${name} event`);
+}
+
+/**
+ * Returns a handler of edits whose offsets refer to the version that they have made.
+ * @param {(...values: any[]) => unknown} handler
+ */
+function seeingChanges(handler) {
+  return (/** @type {apex.Buffer} */ buffer, /** @type {apex.Change[]} */ changes) => {
+    noteSeen(buffer.id, buffer.version);
+    return handler(buffer, changes);
+  };
 }
 
 /**

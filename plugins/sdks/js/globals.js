@@ -1,9 +1,9 @@
-// Defines `console` and the timer functions, which the engine does not have, and wraps `Promise`.
+// Defines `console` and the timer functions, which the engine does not have, and adapts `Promise`.
 import * as desk from "apex:tool/desk@1.5.0";
 import * as timers from "apex:tool/timers@1.5.0";
 
 import { Level, format, guarded } from "./errors.js";
-import { resuming, withTasks } from "./tasks.js";
+import { inheriting, resuming, withTasks } from "./tasks.js";
 
 /** @type {Map<number, {run(): unknown, interval?: bigint}>} */
 const pending = new Map();
@@ -16,7 +16,7 @@ function timerFunction(repeats) {
     if (typeof handler !== "function") throw new TypeError("a timer needs a function");
     const delay = BigInt(Math.min(Math.ceil(ms > 0 ? ms : 0), Number.MAX_SAFE_INTEGER));
     timers.set(delay, BigInt(++lastTimer));
-    const run = resuming(() => handler(...values));
+    const run = (repeats ? inheriting : resuming)(() => handler(...values));
     pending.set(lastTimer, { run, interval: repeats ? delay : undefined });
     return lastTimer;
   };

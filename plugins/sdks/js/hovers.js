@@ -4,6 +4,7 @@ import * as hovers from "apex:tool/hovers@1.5.0";
 import { bufferOf, spanOf } from "./buffers.js";
 import { Code, payloadOf } from "./errors.js";
 import { whenStarted } from "./requests.js";
+import { runTask } from "./tasks.js";
 
 /** @import * as apex from "apex" */
 
@@ -22,7 +23,7 @@ export function onHover(handler) {
  * @param {bigint} position
  */
 export async function answerHover(request, buffer, position) {
-  const found = await describer?.(bufferOf(buffer), Number(position));
+  const found = await runTask(() => describer?.(bufferOf(buffer), Number(position)));
   if (!found) return;
 
   /** @type {apex.Hover} */

@@ -9,6 +9,7 @@ import * as proposals from "apex:tool/proposals@1.5.0";
 import * as session from "apex:tool/session@1.5.0";
 import * as status from "apex:tool/status@1.5.0";
 
+import { noteReplaced } from "./basis.js";
 import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";
 import { changedLines, comparison } from "./comparisons.js";
@@ -57,7 +58,8 @@ const apex = {
   },
   async output(name, text, column = 0) {
     const board = { name, text, column: BigInt(column) };
-    const [{ window }] = await propose({ tag: "board", val: board });
+    const [{ window, buffer, version }] = await propose({ tag: "board", val: board });
+    noteReplaced(buffer, Number(version));
     return new Window(window);
   },
   notify(text, level = "info") {

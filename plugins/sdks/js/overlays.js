@@ -6,6 +6,7 @@ import * as questions from "apex:tool/questions@1.5.0";
 import { Window, bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, toRecord } from "./errors.js";
 import { whenStarted } from "./requests.js";
+import { runTask } from "./tasks.js";
 
 /** @import * as apex from "apex" */
 
@@ -164,7 +165,8 @@ function answer(request, items) {
 /** @type {import("apex:tool/overlay-events@1.5.0").Exports} */
 export const overlayEvents = {
   queryChanged(id, generation, query) {
-    fill(id, generation, query).catch((error) => overlays.setStatus(id, toRecord(error).message));
+    const filled = runTask(() => fill(id, generation, query));
+    filled.catch((error) => overlays.setStatus(id, toRecord(error).message));
   },
   picked(id, { generation, index }) {
     close(id, dialogs.get(id)?.items.get(generation)?.[index ?? -1]);

@@ -3,6 +3,7 @@ import * as files from "apex:tool/files@1.5.0";
 import * as proposals from "apex:tool/proposals@1.5.0";
 
 import { guarded, refusal } from "./errors.js";
+import { inheriting } from "./tasks.js";
 
 /** @import { ErrorRecord } from "./errors.js" */
 /** @import { Landed } from "apex:tool/outcomes@1.5.0" */
@@ -60,7 +61,7 @@ export function decided(proposal) {
  * @param {(items: any[]) => unknown} [onItems] receives its paths, matches or changes
  */
 export function finished(request, onItems) {
-  if (onItems) listeners.set(request, onItems);
+  if (onItems) listeners.set(request, inheriting(onItems));
   return unfinished.wait(request);
 }
 

@@ -1,12 +1,20 @@
 // Remembers what each run of a handler has seen of buffers, across its awaits.
 //
-// The engine has no async context. Instead, a promise or timer resumes the task that has made it.
+// The engine has no async context. Instead, a task is resumed by the promises that it waits for,
+// and by the timers that it has set.
+
+/** @import { Basis } from "./basis.js" */
 
 class Task {
   /** @type {Map<bigint, number>} The version of each buffer that the task works from. */
   versions = new Map();
   /** @type {{id: bigint, text: string} | undefined} Only the last whole text, to limit memory. */
   lastRead;
+  /** @type {Map<bigint, Basis>} What its offsets into each buffer refer to. */
+  bases = new Map();
+  /** @type {Map<bigint, Basis> | undefined} Those of the task that has registered its handler. */
+  inherited;
+  isCommand = false;
 }
 
 let current = new Task();
@@ -46,21 +54,60 @@ export function resuming(callback) {
 }
 
 /**
- * Returns a `Promise` whose instances resume their task just before their continuations run.
- * @param {PromiseConstructor} Plain
+ * Returns a handler that can use the offsets of the current task, until it reads for itself.
+ * @template {unknown[]} Values
+ * @param {(...values: Values) => unknown} handler
+ * @returns {(...values: Values) => unknown}
  */
-export function withTasks(Plain) {
-  return new Proxy(Plain, {
-    construct(_, [executor], subclass) {
+export function inheriting(handler) {
+  const { bases } = current;
+  return (...values) => {
+    current.inherited = bases;
+    return handler(...values);
+  };
+}
+
+/**
+ * Makes promises resume the task that waits for them, just before it continues.
+ *
+ * `await` does not call `then`, but both get the promise's `constructor` before they subscribe. So
+ * that getter runs in the waiting task, even if another one has made the promise.
+ * @param {PromiseConstructor} Class
+ */
+export function withTasks(Class) {
+  const { then } = Class.prototype;
+  const settled = Class.resolve();
+  let isSubscribing = false;
+
+  /**
+   * @param {Promise<unknown>} promise
+   * @param {() => void} callback
+   */
+  const subscribe = (promise, callback) => {
+    isSubscribing = true;
+    try {
+      then.call(promise, callback, callback);
+    } finally {
+      isSubscribing = false;
+    }
+  };
+
+  Object.defineProperty(Class.prototype, "constructor", {
+    configurable: true,
+    get() {
+      if (isSubscribing || !(this instanceof Class)) return Class;
+
       const resume = resuming(() => {});
-      /** @param {(value: unknown) => void} settle */
-      const wrap = (settle) => (/** @type {unknown} */ value) => {
-        Plain.resolve().then(resume);
-        settle(value);
-      };
-      /** @type {ConstructorParameters<PromiseConstructor>[0]} */
-      const start = (resolve, reject) => executor(wrap(resolve), wrap(reject));
-      return Reflect.construct(Plain, [start], subclass);
+      subscribe(this, () => {
+        resume();
+        // The task may next await a value that is not a promise, which no getter sees.
+        subscribe(settled, resume);
+      });
+      return Class;
+    },
+    set(value) {
+      Object.defineProperty(this, "constructor", { value, writable: true, configurable: true });
     },
   });
+  return Class;
 }

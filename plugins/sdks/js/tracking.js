@@ -1,16 +1,19 @@
 // Ranges that follow their text through edits.
+import { noteSeen } from "./basis.js";
 import { BUFFERS, needSource } from "./sources.js";
 import { Snapshot } from "./text.js";
 
 /** @import * as apex from "apex" */
 /** @import { Edited } from "apex:tool/types@1.5.0" */
 
+/** @typedef {{start: number, end: number, version: number}} Place */
+
 /** The longest range whose text is remembered. */
 const REMEMBERED_LENGTH_MAX = 4096;
 
 /**
  * Each buffer's ranges, with the last text that each had before it became empty.
- * @type {Map<apex.Buffer, Map<apex.TrackedRange, string>>}
+ * @type {Map<apex.Buffer, Map<Place, string>>}
  */
 const tracked = new Map();
 
@@ -25,10 +28,26 @@ export function track(buffer, initial) {
   // Reading rejects a range that is invalid or outdated.
   const text = buffer.read(initial);
   const ranges = tracked.get(buffer) ?? new Map();
-  /** @type {apex.TrackedRange} */
-  const range = { start, end, version: buffer.version, release: () => ranges.delete(range) };
+  const range = { start, end, version: buffer.version };
   tracked.set(buffer, ranges.set(range, end - start > REMEMBERED_LENGTH_MAX ? "" : text));
-  return range;
+
+  // Its numbers are always current, unlike those that the task may have computed before.
+  const seen = () => {
+    noteSeen(buffer.id, range.version);
+    return range;
+  };
+  return {
+    get start() {
+      return seen().start;
+    },
+    get end() {
+      return seen().end;
+    },
+    get version() {
+      return range.version;
+    },
+    release: () => void ranges.delete(range),
+  };
 }
 
 /** @param {apex.Buffer} buffer */

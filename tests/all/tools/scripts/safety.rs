@@ -46,24 +46,25 @@ fn no_call_reaches_the_window_of_permission_requests() {
     }
 }
 
+/// In `typing`, an event handler plays the user and reads the result.
+const TYPING: &str = "let wanted;
+    apex.on('edit', async () => {
+        if (!wanted) return;
+        const { b, at, done } = wanted;
+        wanted = undefined;
+        await b.replace({ start: at, end: at }, '!');
+        done(b.read());
+    });
+    const typing = (b, at) => new Promise((done) => {
+        wanted = { b, at, done };
+        apex.output('+tick', String(b.version));
+    });
+    apex.command('Reset', '', (call) => call.buffer.setText('a😀 b\\r\\nc'));
+    apex.command('Show', '', (call) => call.print(call.buffer.read()));";
+
 #[test]
 fn set_text_keeps_the_edits_that_its_handler_has_not_read() {
     let author = Author::new("");
-    // In `typing`, an event handler plays the user and reads the result.
-    let prelude = "let wanted;
-        apex.on('edit', async () => {
-            if (!wanted) return;
-            const { b, at, done } = wanted;
-            wanted = undefined;
-            await b.replace({ start: at, end: at }, '!');
-            done(b.read());
-        });
-        const typing = (b, at) => new Promise((done) => {
-            wanted = { b, at, done };
-            apex.output('+tick', String(b.version));
-        });
-        apex.command('Reset', '', (call) => call.buffer.setText('a😀 b\\r\\nc'));
-        apex.command('Show', '', (call) => call.print(call.buffer.read()));";
     let cases = [
         (
             "const t = b.read(); await typing(b, 0)",
@@ -126,7 +127,7 @@ fn set_text_keeps_the_edits_that_its_handler_has_not_read() {
         .map(|(before, text, ..)| format!("async (b) => {{ {before}; await b.setText({text}); }}"))
         .join(", ");
     author.write(&format!(
-        "{prelude} apex.command('Try', '', (call) => [{bodies}][call.args](call.buffer));"
+        "{TYPING} apex.command('Try', '', (call) => [{bodies}][call.args](call.buffer));"
     ));
     author.start("Try");
     for (index, (_, text, expected, succeeds)) in cases.into_iter().enumerate() {
@@ -135,4 +136,123 @@ fn set_text_keeps_the_edits_that_its_handler_has_not_read() {
         assert_eq!(result.is_ok(), succeeds, "{text}: {result:?}");
         assert_eq!(author.exec("Show").unwrap().trim_end(), expected);
     }
+}
+
+#[test]
+fn plain_offsets_refer_to_the_version_that_their_handler_has_read() {
+    // Each handler has read the text, in which `b` is at 3 and `c` at 6.
+    let cases = [
+        ("await typing(b, 0); await put(3, 4)", "!a😀 X\r\nc", true),
+        (
+            "await typing(b, 0); await later(() => put(3, 4))",
+            "!a😀 X\r\nc",
+            true,
+        ),
+        (
+            "await typing(b, 0); await each(() => put(3, 4))",
+            "!a😀 X\r\nc",
+            true,
+        ),
+        (
+            "await typing(b, 0); await b.replace(b.snapshot(at(3, 4)), 'X')",
+            "!a😀 X\r\nc",
+            true,
+        ),
+        (
+            "await typing(b, 0); await b.replace(b.track(at(3, 4)), 'X')",
+            "!a😀 X\r\nc",
+            true,
+        ),
+        (
+            "await typing(b, 0); await w.select(at(3, 4)); await b.replace(w.selection, 'X')",
+            "!a😀 X\r\nc",
+            true,
+        ),
+        (
+            "await typing(b, 0); b.read(); await put(3, 4)",
+            "!a😀 b\r\nc",
+            false,
+        ),
+        (
+            "await typing(b, 7); b.read(); await put(3, 4)",
+            "a😀 X\r\nc!",
+            true,
+        ),
+        (
+            "await typing(b, 0); await put(b.length, b.length)",
+            "!a😀 b\r\ncX",
+            true,
+        ),
+        (
+            "await put(6, 7); await put(0, 2); await put(0, 1)",
+            "X b\r\nX",
+            true,
+        ),
+        ("await put(0, 2); await put(3, 4)", "X b\r\nc", false),
+        (
+            "await put(0, 2); b.read(); await put(2, 3)",
+            "X X\r\nc",
+            true,
+        ),
+        ("await put(3, 3); await put(4, 4)", "a😀 XXb\r\nc", true),
+        (
+            "await Promise.all([put(0, 2), put(3, 4)])",
+            "X X\r\nc",
+            true,
+        ),
+    ];
+    let helpers = "let b, w;
+        const at = (start, end) => ({ start, end });
+        const put = (start, end) => b.replace({ start, end }, 'X');
+        const later = (run) => new Promise((done) => setTimeout(() => done(run())));
+        const each = (run) => new Promise((done) => {
+            const timer = setInterval(() => done(run(clearInterval(timer))));
+        });";
+    let bodies = cases.map(|(body, ..)| format!("async () => {{ {body}; }}"));
+
+    let author = Author::new("");
+    author.write(&format!(
+        "{TYPING} {helpers}
+        apex.command('Try', '', (call) => {{
+            ({{ buffer: b, window: w }} = call);
+            b.read();
+            return [{}][call.args]();
+        }});",
+        bodies.join(", ")
+    ));
+    author.start("Try");
+    for (index, (body, expected, succeeds)) in cases.into_iter().enumerate() {
+        author.exec("Reset").unwrap();
+        let result = author.exec(&format!("Try {index}"));
+        assert_eq!(result.is_ok(), succeeds, "{body}: {result:?}");
+        assert_eq!(author.exec("Show").unwrap().trim_end(), expected, "{body}");
+    }
+}
+
+#[test]
+fn handlers_that_wait_for_one_promise_keep_their_own_versions() {
+    let author = Author::new("one two three\n");
+    author.write(
+        "const { promise: gate, resolve: open } = Promise.withResolvers();
+        const wait = async () => { await gate; };
+        const edits = [];
+        async function shout(buffer, word) {
+            const start = buffer.read().indexOf(word);
+            await wait();
+            await buffer.replace({ start, end: start + word.length }, word.toUpperCase());
+        }
+        apex.command('Shout', '', (call) => void edits.push(shout(call.buffer, call.args)));
+        apex.command('Add', '', (call) => call.buffer.replace({ start: 0, end: 0 }, 'and '));
+        apex.command('Open', '', async (call) => {
+            open();
+            await Promise.all(edits);
+            call.print(call.buffer.read());
+        });",
+    );
+    author.start("Open");
+
+    for line in ["Shout two", "Add", "Shout three", "Add"] {
+        author.exec(line).unwrap();
+    }
+    assert_eq!(author.exec("Open").unwrap(), "and and one TWO THREE\n");
 }
