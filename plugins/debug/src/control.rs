@@ -268,7 +268,7 @@ fn select_frame(run: &mut Run) {
 
 /// The debugger's keys do not apply in the test results, so those are left too.
 fn is_in_file(call: &Call) -> bool {
-    (call.body()).is_ok_and(|it| it.is_file() || is_test_results(&it))
+    (call.current_body()).is_ok_and(|it| it.is_file() || is_test_results(&it))
 }
 
 fn refuse(call: Option<Call>, reason: &str) {

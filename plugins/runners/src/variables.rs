@@ -41,7 +41,7 @@ impl Variables {
             platform: if system == "Darwin" { "osx" } else { "linux" },
             ..Self::default()
         };
-        let Some(body) = call.body().ok().filter(BufferInfo::is_file) else {
+        let Some(body) = call.current_body().ok().filter(BufferInfo::is_file) else {
             return Ok(variables);
         };
 

@@ -160,15 +160,19 @@ void apex_log(apex_level_t level, const char *text);
 
 /// Returns the text after the command's name, or else the argument of the mouse chord.
 char *apex_arguments(const apex_call_t *call);
-/// Finds the buffer in the body of the window where the command ran.
+/// Finds the buffer in the body of the window where the command ran. While the command is
+/// deferred, it fails once the text has changed, because `body_selection` would then be other text.
 bool apex_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *error);
+/// Like `apex_body`, even if the text has changed. Do not use it with `body_selection`.
+bool apex_current_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *error);
 /// Leaves the current command or save hook unfinished when it returns. Call `apex_finish` or
 /// `editor_continue_put` later.
 void apex_defer(void);
 /// Ends a deferred command, given its `call` field. The error is NULL if it succeeded.
 void apex_finish(uint64_t call, const apex_error_t *error);
 
-/// Reads a span of any length. A zero byte follows the text.
+/// Reads a span of any length. A zero byte follows the text. It fails once the buffer has a later
+/// version, because offsets into that text would mean other text to `apex_replace`.
 bool apex_read(const apex_buffer_t *buffer, apex_span_t at, apex_string_t *text,
                apex_error_t *error);
 /// Proposes to replace a span of this version of a buffer.

@@ -72,6 +72,68 @@ void apex_defer(void) {
   is_deferred = true;
 }
 
+/// The text to which the selection of an unfinished command refers.
+typedef struct start {
+  struct start *next;
+  uint64_t call, buffer, version;
+} start_t;
+
+static start_t *starts;
+
+/// Returns the link to a command's start, which is NULL if it has none.
+static start_t **start_of(uint64_t call) {
+  start_t **link = &starts;
+  while (*link != NULL && (*link)->call != call) {
+    link = &(*link)->next;
+  }
+  return link;
+}
+
+static void note_start(const apex_call_t *call) {
+  apex_buffer_t body;
+  apex_error_t error;
+  if (!apex_current_body(call, &body, &error)) {
+    return;
+  }
+
+  start_t *start = malloc(sizeof *start);
+  if (start == NULL) {
+    abort();
+  }
+  *start = (start_t){starts, call->call, body.id, body.version};
+  starts = start;
+}
+
+static void forget_start(uint64_t call) {
+  start_t **link = start_of(call), *start = *link;
+  if (start != NULL) {
+    *link = start->next;
+    free(start);
+  }
+}
+
+bool apex_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *error) {
+  if (!apex_current_body(call, buffer, error)) {
+    return false;
+  }
+
+  const start_t *start = *start_of(call->call);
+  if (start != NULL && (start->buffer != buffer->id || start->version != buffer->version)) {
+    return apex_fail(error, APEX_CONFLICT,
+                     "the text has changed since the command started; run it again");
+  }
+  return true;
+}
+
+void apex_finish(uint64_t call, const apex_error_t *error) {
+  desk_result_void_error_t outcome = {.is_err = error != NULL};
+  if (error != NULL) {
+    outcome.val.err = *error;
+  }
+  forget_start(call);
+  desk_done(call, &outcome);
+}
+
 static void end(void) {
   is_stale = true;
 }
@@ -160,6 +222,9 @@ bool exports_commands_run(apex_string_t *name, apex_call_t *call, bool *is_done,
       is_ok = apex_tool.commands[i].run(call, error);
       break;
     }
+  }
+  if (is_ok && is_deferred) {
+    note_start(call);
   }
   *is_done = !is_deferred;
   flush_and_end();

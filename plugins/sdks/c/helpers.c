@@ -55,7 +55,7 @@ char *apex_arguments(const apex_call_t *call) {
   return trim(rest != NULL ? rest : apex_c_string(call->argument));
 }
 
-bool apex_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *error) {
+bool apex_current_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *error) {
   session_list_window_info_t windows;
   session_windows(&windows);
   for (size_t i = 0; i < windows.len; i++) {
@@ -67,16 +67,16 @@ bool apex_body(const apex_call_t *call, apex_buffer_t *buffer, apex_error_t *err
                    "there is no buffer here; run the command in a file's window");
 }
 
-void apex_finish(uint64_t call, const apex_error_t *error) {
-  desk_result_void_error_t outcome = {.is_err = error != NULL};
-  if (error != NULL) {
-    outcome.val.err = *error;
-  }
-  desk_done(call, &outcome);
-}
-
 bool apex_read(const apex_buffer_t *buffer, apex_span_t at, apex_string_t *text,
                apex_error_t *error) {
+  apex_buffer_t now;
+  if (!session_buffer(buffer->id, &now, error)) {
+    return false;
+  }
+  if (now.version != buffer->version) {
+    return apex_fail(error, APEX_STALE,
+                     "the text has changed since the buffer was taken; read it before waiting");
+  }
   if (at.q0 > at.q1 || at.q1 > buffer->length) {
     return apex_fail(error, APEX_OUT_OF_RANGE, "the span is not inside the buffer");
   }

@@ -28,8 +28,14 @@ func BufferOf(id uint64) (Buffer, error) {
 	return Buffer(info), err
 }
 
-// Read reads a span of any length.
+// Read reads a span of any length. It fails with [Stale] once the buffer has a later version,
+// because offsets into that text would mean other text to [Buffer.Replace].
 func (b Buffer) Read(at Span) (string, error) {
+	if now, err := BufferOf(b.Id); err == nil && now.Version != b.Version {
+		const message = "the text has changed since the buffer was taken; read it before waiting"
+		return "", Error{Stale, message}
+	}
+
 	var text strings.Builder
 	for q := at.Q0; q < at.Q1; q += readCount {
 		chunk, err := Value(session.Read(b.Id, Span{Q0: q, Q1: min(q+readCount, at.Q1)}))
@@ -76,8 +82,23 @@ func (c Call) Arguments() string {
 	return strings.TrimSpace(c.Argument)
 }
 
-// Body returns the buffer in the body of the window where the command ran.
+// pendingBodies holds the body at the start of each command that has returned [ErrPending].
+var pendingBodies = map[uint64]Buffer{}
+
+// Body returns the buffer in the body of the window where the command ran. While the command is
+// pending, it fails once the text has changed, because BodySelection would then be other text.
 func (c Call) Body() (Buffer, error) {
+	body, err := c.CurrentBody()
+	start, isPending := pendingBodies[c.Call]
+	if err == nil && isPending && (start.Id != body.Id || start.Version != body.Version) {
+		const message = "the text has changed since the command started; run it again"
+		return Buffer{}, Error{Conflict, message}
+	}
+	return body, err
+}
+
+// CurrentBody is like [Call.Body], even if the text has changed. Do not use it with BodySelection.
+func (c Call) CurrentBody() (Buffer, error) {
 	for _, window := range session.Windows() {
 		if window.Id == c.Window && window.Body != 0 {
 			return BufferOf(window.Body)
@@ -99,5 +120,14 @@ func (c Call) Print(text string) error {
 // Finish ends a command that returned [ErrPending]. The error is nil if it succeeded.
 func (c Call) Finish(err error) {
 	delete(unfinished, c.Call)
+	delete(pendingBodies, c.Call)
 	desk.Done(c.Call, toResult(wit.Unit{}, err))
+}
+
+// noteStart remembers the text to which the selection of a pending command refers.
+func (c Call) noteStart() {
+	_, isUnfinished := unfinished[c.Call]
+	if body, err := c.CurrentBody(); isUnfinished && err == nil {
+		pendingBodies[c.Call] = body
+	}
 }

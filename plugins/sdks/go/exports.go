@@ -142,6 +142,7 @@ func run(name string, call types.Executed) result[bool] {
 			unfinished[call.Call] = Call(call)
 			err := attempt(func() error { return command.Run(Call(call)) })
 			if errors.Is(err, ErrPending) {
+				Call(call).noteStart()
 				return toResult(false, nil)
 			}
 

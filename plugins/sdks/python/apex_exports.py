@@ -192,7 +192,7 @@ class Commands(exports.Commands):
         try:
             progress = _required(method, _tool(), invocation)
             is_task = _spawn(progress, partial(_finish_command, invocation))
-            if is_task:
+            if is_task or progress is Progress.PENDING:
                 note_start(invocation)
         finally:
             if progress is not Progress.PENDING:

@@ -67,6 +67,14 @@ impl Project {
         ));
     }
 
+    /// Checks that a waiting command gets neither its body nor its text once that has changed.
+    fn check_stale_text(&self) {
+        self.run(
+            "allow process.run\nfile a.txt text\ntimeout 60\nopen a.txt\nrun Stale\n\
+             expect log contains stale 8 5\n",
+        );
+    }
+
     fn run(&self, script: &str) {
         self.home.file("script.test", script.as_bytes());
         self.home
@@ -89,6 +97,7 @@ fn check_new_project(language: &str, source: &str) -> Project {
 #[test]
 fn a_new_project_in_c_passes_its_tests_and_its_sdk_delivers_events() {
     let project = check_new_project("c", "src/tool.c");
+    project.check_stale_text();
 
     let component = fs::read(project.directory.join("probe.wasm")).unwrap();
     let component = String::from_utf8_lossy(&component);
@@ -102,7 +111,10 @@ fn new_projects_in_other_languages_pass_their_tests_and_their_sdks_deliver_event
         return;
     }
     check_new_project("js", "src/tool.ts").check_faults("src/tool.ts", "RangeError");
-    check_new_project("go", "main.go").check_faults("main.go", "panic");
+
+    let go = check_new_project("go", "main.go");
+    go.check_faults("main.go", "panic");
+    go.check_stale_text();
 
     let python = check_new_project("python", "src/tool.py");
     python.check_faults("src/tool.py", "ValueError");

@@ -28,6 +28,28 @@ static bool later(const apex_call_t *call, apex_error_t *error) {
   return timers_set(1, 7, error);
 }
 
+static apex_call_t stale_call;
+static apex_buffer_t stale_body;
+
+/// Edits the body, and continues when that edit arrives.
+static bool stale(const apex_call_t *call, apex_error_t *error) {
+  stale_call = *call;
+  apex_defer();
+  return apex_body(call, &stale_body, error) &&
+         apex_replace(&stale_body, (apex_span_t){0, 0}, "first ", error);
+}
+
+static void end_stale(void) {
+  apex_buffer_t body;
+  apex_string_t text;
+  apex_error_t of_body = {0}, of_read = {0};
+  apex_body(&stale_call, &body, &of_body);
+  apex_read(&stale_body, (apex_span_t){0, 1}, &text, &of_read);
+  printf("stale %u %u\n", of_body.code, of_read.code);
+  apex_finish(stale_call.call, NULL);
+  stale_call.call = 0;
+}
+
 static bool missing(const apex_call_t *call, apex_error_t *error) {
   (void)call;
   apex_buffer_t buffer;
@@ -57,6 +79,9 @@ static void entry(const types_entry_t *entry) {
   apex_error_t error;
   if (entry->event.tag == TYPES_EVENT_EDITED &&
       session_buffer(entry->event.val.edited.buffer, &buffer, &error)) {
+    if (stale_call.call != 0) {
+      end_stale();
+    }
     apex_layer_t layer = {0};
     for (int i = 0; i < 5; i++) {
       apex_layer_add(&layer, APEX_KIND_STYLE, (apex_span_t){0, 1}, apex_format("s%d", i), "");
@@ -72,6 +97,7 @@ const apex_tool_t apex_tool = {
     .commands = (const apex_command_t[]){
         {"Shout", "", shout},
         {"Later", "", later},
+        {"Stale", "", stale},
         {"Missing", "", missing},
         {"Churn", "", churn},
         {0},

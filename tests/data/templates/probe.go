@@ -21,6 +21,7 @@ func init() {
 		Commands: []apex.Command{
 			{Name: "Shout", Run: shout},
 			{Name: "Later", Run: later},
+			{Name: "Stale", Run: stale},
 			{Name: "Missing", Run: missing},
 			{Name: "Churn", Run: churn},
 			{Name: "System", Run: system},
@@ -52,6 +53,22 @@ func shout(call apex.Call) error {
 func later(call apex.Call) error {
 	waiting = call
 	timers.Set(1, 7)
+	return apex.ErrPending
+}
+
+// afterEdit is the rest of the command Stale.
+var afterEdit = func() {}
+
+func stale(call apex.Call) error {
+	buffer, _ := call.Body()
+	buffer.Replace(apex.Span{}, "first ")
+	afterEdit = func() {
+		afterEdit = func() {}
+		_, ofBody := call.Body()
+		_, ofRead := buffer.Text()
+		fmt.Printf("stale %d %d\n", apex.KindOf(ofBody), apex.KindOf(ofRead))
+		call.Finish(nil)
+	}
 	return apex.ErrPending
 }
 
@@ -103,6 +120,7 @@ func event(event apex.Event) error {
 		fmt.Println("timer", event.Tag, "for", waiting.Arguments())
 		waiting.Finish(nil)
 	case apex.Edited:
+		afterEdit()
 		buffer, _ := apex.BufferOf(event.Buffer)
 		var layer apex.Layer
 		layer.Add(apex.KindEndOfLine, apex.Span{}, "comment", fmt.Sprint("length ", buffer.Length))

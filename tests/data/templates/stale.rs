@@ -1,6 +1,6 @@
 //! Edits the body, and then asks for it in both ways.
 
-use apex_sdk::{Call, Progress, Result, Span, Tool, tasks};
+use apex_sdk::{Call, ErrorKind, Progress, Result, Span, Tool, tasks};
 
 #[derive(Default)]
 struct Stale;
@@ -15,7 +15,9 @@ impl Tool for Stale {
 
 async fn twice(call: &Call) -> Result {
     let start = Span { q0: 0, q1: 0 };
-    tasks::decided(call.body()?.replace(start, "first ".into())?).await?;
+    let old = call.body()?;
+    tasks::decided(old.replace(start, "first ".into())?).await?;
+    assert_eq!(old.text().unwrap_err().kind(), ErrorKind::Stale);
     tasks::decided(call.current_body()?.replace(start, "second ".into())?).await?;
 
     call.body()?.replace(call.body_selection, "wrong ".into())?;

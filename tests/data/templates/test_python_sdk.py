@@ -219,6 +219,21 @@ class Awaiting(unittest.TestCase):
             exports.Alarms().fired(1)
             desk.done.assert_called_once_with(1, result)
 
+    def test_a_pending_command_cannot_read_later_text_as_if_it_were_earlier(self) -> None:
+        session = tool.apex.session
+        self.enterContext(patch.object(session, "windows", lambda: [SimpleNamespace(id=3, body=4)]))
+        session.buffer.return_value = SimpleNamespace(id=4, version=1, length=0)
+        tool.kept = []
+        run("kept.extend([arguments[0], arguments[0].body()]) or apex.Progress.PENDING")
+        call, buffer = tool.kept
+        self.addCleanup(call.finish)
+
+        session.buffer.return_value = SimpleNamespace(id=4, version=2, length=0)
+        for method, code in [(call.body, 8), (lambda: buffer.read(None), 5)]:
+            with self.assertRaises(Err) as raised:
+                method()
+            self.assertEqual(raised.exception.value.code, code)
+
     def test_results_can_arrive_in_any_order(self) -> None:
         self.start("asyncio.gather(apex.tasks.finished(1), apex.tasks.finished(2))")
         exports.Responses().finished(2, Ok(None))

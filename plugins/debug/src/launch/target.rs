@@ -40,7 +40,7 @@ pub enum Subject {
 /// Handles `Debug` and `DebugTest`. Returns none if the user cancels.
 pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
     let mut variables = Variables::at(call, root).await?;
-    let body = call.body().ok().filter(BufferInfo::is_file);
+    let body = call.current_body().ok().filter(BufferInfo::is_file);
     let mut parts = call.arguments().split("--connect ");
     let arguments = parts.next().unwrap_or_default().trim();
     let consent = Consent {
@@ -50,7 +50,7 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
     let pid = arguments
         .strip_prefix("attach ")
         .and_then(|it| it.trim().parse().ok());
-    let is_in_results = call.body().is_ok_and(|it| is_test_results(&it));
+    let is_in_results = call.current_body().is_ok_and(|it| is_test_results(&it));
     let subject = match arguments {
         _ if call.name() == "DebugTest" && is_in_results => Some(Subject::Result(row(call).await?)),
         _ if call.name() == "DebugTest" => Some(Subject::Test(
@@ -70,7 +70,11 @@ pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
 }
 
 fn tests_tool(call: &Call) -> Option<String> {
-    call.body().ok()?.settings().ok()?.remove("role.tests")
+    call.current_body()
+        .ok()?
+        .settings()
+        .ok()?
+        .remove("role.tests")
 }
 
 pub fn is_test_results(buffer: &BufferInfo) -> bool {

@@ -24,7 +24,15 @@ class Buffer(BufferInfo):
         return Buffer(**vars(session.buffer(buffer)))
 
     def read(self, at: Span) -> str:
-        """Reads a span of any length."""
+        """Reads a span of any length.
+
+        It fails once the buffer has a later version. Offsets into that text would mean other text
+        to `replace`.
+        """
+        if session.buffer(self.id).version != self.version:
+            message = "the text has changed since the buffer was taken; read it before waiting"
+            raise failed(message, ErrorKind.STALE)
+
         starts = range(at.q0, at.q1, _READ_COUNT)
         chunks = (Span(q0, min(q0 + _READ_COUNT, at.q1)) for q0 in starts)
         return "".join(session.read(self.id, chunk) for chunk in chunks)
@@ -47,7 +55,7 @@ class Call(Executed):
     """One invocation of a command."""
 
     _start: tuple[int, int] | None = None
-    """The body and its version at the start of an async command."""
+    """The body and its version at the start of a command that waits."""
 
     def arguments(self) -> str:
         """Returns the text after the command's name, or else the argument of the mouse chord."""
@@ -57,7 +65,7 @@ class Call(Executed):
     def body(self) -> Buffer:
         """Returns the buffer in the body of the window where the command ran.
 
-        In an async command, it fails once the text has changed, because `body_selection` would
+        In a command that waits, it fails once the text has changed, because `body_selection` would
         then be other text.
         """
         body = self.current_body()
@@ -95,7 +103,7 @@ class Call(Executed):
 
 
 def note_start(call: Call) -> None:
-    """Remembers the text to which the selection of an async command refers."""
+    """Remembers the text to which the selection of a command that waits refers."""
     with suppress(Err):
         body = call.current_body()
         call._start = (body.id, body.version)

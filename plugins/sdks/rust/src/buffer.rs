@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::proposals::{self, Board, Change, Edit};
-use crate::{BufferId, BufferInfo, Result, Span, Splice, project, session};
+use crate::{BufferInfo, Error, ErrorKind, Result, Span, Splice, project, session};
 
 /// The most code points that always fit in one read of 1 MiB.
 const READ_COUNT: u64 = 1 << 18;
@@ -55,8 +55,11 @@ impl BufferInfo {
     }
 
     /// Reads a span of any length.
+    ///
+    /// Every read fails with [`ErrorKind::Stale`] once the buffer has a later version. Offsets into
+    /// that text would mean other text to [`Self::replace`].
     pub fn read(&self, at: Span) -> Result<String> {
-        read_chunks(self.id, at).collect()
+        read_chunks(self, at).collect()
     }
 
     /// Reads the whole text.
@@ -67,7 +70,7 @@ impl BufferInfo {
     /// Reads the whole text in chunks of at most 1 MiB.
     pub fn chunks(&self) -> impl Iterator<Item = Result<String>> {
         read_chunks(
-            self.id,
+            self,
             Span {
                 q0: 0,
                 q1: self.length,
@@ -85,10 +88,15 @@ impl BufferInfo {
     }
 }
 
-fn read_chunks(buffer: BufferId, at: Span) -> impl Iterator<Item = Result<String>> {
+fn read_chunks(buffer: &BufferInfo, at: Span) -> impl Iterator<Item = Result<String>> {
     (at.q0..at.q1).step_by(READ_COUNT as usize).map(move |q0| {
+        if session::buffer(buffer.id)?.version != buffer.version {
+            let message = "the text has changed since the buffer was taken; read it before waiting";
+            return Err(Error::new(ErrorKind::Stale, message));
+        }
+
         let q1 = at.q1.min(q0 + READ_COUNT);
-        session::read(buffer, Span { q0, q1 })
+        session::read(buffer.id, Span { q0, q1 })
     })
 }
 

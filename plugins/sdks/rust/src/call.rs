@@ -10,7 +10,7 @@ use crate::{
 };
 
 thread_local! {
-    /// The body and its version at the start of each command that runs as a task.
+    /// The body and its version at the start of each unfinished command.
     static STARTS: RefCell<BTreeMap<u64, (BufferId, u64)>> =
         const { RefCell::new(BTreeMap::new()) };
 }
@@ -32,7 +32,7 @@ impl Call {
 
     /// Returns the buffer in the body of the window where the command ran.
     ///
-    /// In the task of [`Self::spawn`], it fails once the text has changed, because
+    /// Until the command has finished, it fails once the text has changed, because
     /// `body_selection` would then be other text.
     pub fn body(&self) -> Result<BufferInfo> {
         let body = self.current_body()?;
@@ -95,13 +95,9 @@ impl Call {
     /// Runs the rest of the command as a task, whose result ends it. Return this function's result
     /// from [`crate::Tool::command`].
     pub fn spawn(self, task: impl AsyncFnOnce(&Self) -> Result + 'static) -> Progress {
-        if let Ok(body) = self.current_body() {
-            STARTS.with_borrow_mut(|starts| starts.insert(self.call, (body.id, body.version)));
-        }
-
+        self.note_start();
         tasks::spawn(async move {
             let result = task(&self).await;
-            STARTS.with_borrow_mut(|starts| starts.remove(&self.call));
             self.finish(result);
             Ok(())
         });
@@ -110,8 +106,21 @@ impl Call {
 
     /// Ends a command that returned [`crate::Progress::Pending`].
     pub fn finish(&self, result: Result) {
+        forget_start(self.call);
         desk::done(self.call, result.as_ref().copied());
     }
+
+    /// Remembers the text to which `body_selection` refers, unless that is known.
+    pub(crate) fn note_start(&self) {
+        let is_known = STARTS.with_borrow(|starts| starts.contains_key(&self.call));
+        if !is_known && let Ok(body) = self.current_body() {
+            STARTS.with_borrow_mut(|starts| starts.insert(self.call, (body.id, body.version)));
+        }
+    }
+}
+
+pub(crate) fn forget_start(call: u64) {
+    STARTS.with_borrow_mut(|starts| starts.remove(&call));
 }
 
 /// Moves selections so that a command repeated in quick succession continues from its last result,

@@ -8,6 +8,7 @@ use crate::bindings::exports::apex::tool::{
     alarms, children, commands, follower, highlighter, http_responses, lifecycle, outcomes,
     overlay_events, plumber, responses, save_hook, service_provider, transfer,
 };
+use crate::call::forget_start;
 use crate::tasks::logged;
 use crate::types::Entry;
 use crate::{
@@ -122,7 +123,14 @@ impl<I: Instance> commands::Guest for Exports<I> {
     }
 
     fn run(_name: String, call: Call) -> Result<bool> {
-        Ok(Self::call(|tool| tool.command(call))? == Progress::Done)
+        let id = call.call;
+        call.note_start();
+
+        let progress = Self::call(|tool| tool.command(call));
+        if progress != Ok(Progress::Pending) {
+            forget_start(id);
+        }
+        Ok(progress? == Progress::Done)
     }
 }
 
