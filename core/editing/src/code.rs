@@ -15,12 +15,12 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::{Deref, Range};
 
-use apex_replica::text::Span;
+use apex_replica::text::{Span, Text};
 use memchr::{memchr, memmem, memrchr};
 
 use self::finger::Finger;
 use self::lexer::Lexer;
-pub(super) use self::lexer::{Class, Region, is_word_byte};
+pub(super) use self::lexer::{Class, Reading, Region, is_word_byte};
 use self::scan::Scan;
 pub(super) use self::scan::narrow;
 use super::context::Context;
@@ -91,9 +91,7 @@ impl Code {
         let from = span.q0.saturating_sub(LOOKBEHIND_COUNT) / STRIDE_COUNT * STRIDE_COUNT;
         let mut start = floor;
         if from > floor {
-            let mut head = Vec::new();
-            let chunks = cx.text.chunks_of(Span::new(from, from + STRIDE_COUNT));
-            chunks.for_each(|chunk| scan::push_narrow(&mut head, chunk));
+            let head = narrowed(&cx.text, Span::new(from, from + STRIDE_COUNT));
             start = from + item_start(&head) as u64;
         }
         let end = cx.text.line_end(span.q1.min(cx.text.len()));
@@ -228,6 +226,27 @@ impl Code {
             }
         }
     }
+}
+
+/// Returns the strings and comments of the whole text, as indices from the start of `syntax`.
+pub(super) fn all_regions(cx: &Context<'_>, syntax: Syntax<'_>, reading: Reading) -> Vec<Region> {
+    let mut scan = Scan::default();
+    let lexer = Lexer::for_reading(syntax, reading);
+    scan.update(
+        &cx.text,
+        Span::new(syntax.start, cx.text.len()),
+        Some(&lexer),
+    );
+    scan.regions
+}
+
+/// Returns a span with one byte for each character.
+pub(super) fn narrowed(text: &Text, span: Span) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for chunk in text.chunks_of(span) {
+        scan::push_narrow(&mut bytes, chunk);
+    }
+    bytes
 }
 
 /// Returns the span from the first selection to the last.

@@ -53,6 +53,15 @@ pub enum PlanError {
     /// The lines to comment start or end among a tag's attributes.
     #[error("not commented: a comment cannot be inside a tag; select the whole tag")]
     InsideTag,
+    /// The format gives its tabs and spaces a meaning, as a makefile does.
+    #[error("not changed: tabs and spaces have a meaning in this kind of file; edit it by hand")]
+    BlanksAreData,
+    /// The language does not allow tabs as indentation.
+    #[error("not converted: this language cannot be indented with tabs; choose spaces")]
+    NeedsSpaces,
+    /// The string that starts on this line, counted from 1, has no end.
+    #[error("not changed: the string on line {0} does not end; close it first")]
+    UnclosedString(u64),
 }
 
 /// Returns the plan for splices that replace text with its equivalent. A position keeps its

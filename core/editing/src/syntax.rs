@@ -108,6 +108,21 @@ impl<'a> Syntax<'a> {
         Self::find(cx, || Surroundings::new(cx, q), Some(q))
     }
 
+    /// Returns the buffer's own language, whatever is embedded in it.
+    pub(super) fn of_buffer(cx: &'a Context<'a>) -> Option<Self> {
+        let mut outer = Self {
+            languages: cx.settings.languages(),
+            name: cx.language_name()?,
+            start: cx.text.content_start(),
+            is_embedded: false,
+            section: None,
+            template: None,
+            marks: None,
+        };
+        outer.template = outer.lineage().find_map(Template::named);
+        Some(outer)
+    }
+
     /// Returns the language at the primary cursor.
     pub(super) fn of(cx: &'a Context<'a>) -> Option<Self> {
         Self::at(cx, cx.selections.primary().span().q0)
@@ -131,16 +146,7 @@ impl<'a> Syntax<'a> {
         read: impl FnOnce() -> Surroundings<'a>,
         q: Option<u64>,
     ) -> Option<Self> {
-        let mut outer = Self {
-            languages: cx.settings.languages(),
-            name: cx.language_name()?,
-            start: cx.text.content_start(),
-            is_embedded: false,
-            section: None,
-            template: None,
-            marks: None,
-        };
-        outer.template = outer.lineage().find_map(Template::named);
+        let outer = Self::of_buffer(cx)?;
         let has_fences = outer.has(Property::Fences);
         let is_page = has_fences || outer.has(Property::Tags);
         if !is_page && outer.template.is_none() {

@@ -97,6 +97,12 @@ pub(super) fn verbatim(page: &[u8]) -> Vec<Range<usize>> {
             continue;
         }
         let rest = &page[start + 1..];
+        if rest.starts_with(b"![CDATA[") {
+            read_len = memmem::find(rest, b"]]>").map_or(page.len(), |len| start + 1 + len);
+            parts.push(start..read_len);
+            continue;
+        }
+
         let is_name_end = |byte: &u8| byte.is_ascii_whitespace() || b"<>".contains(byte);
         let name = rest.split(is_name_end).next().unwrap_or(rest);
         if !matches!(name, b"pre" | b"textarea" | b"script") {

@@ -12,6 +12,17 @@ use apex_sdk::Settings;
 const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;>~";
 /// The properties that describe a language's strings.
 const STRING_PROPERTIES: [&str; 3] = ["long-strings", "raw-strings", "string-prefixes"];
+/// The opening and closing marks of the text in a page that is shown as it is.
+const PREFORMATTED: [&str; 8] = [
+    "<pre>",
+    "</pre",
+    "<pre ",
+    "</pre",
+    "<textarea",
+    "</textarea",
+    "<![CDATA[",
+    "]]>",
+];
 const REGEX_LEN_MAX: usize = 1024;
 /// Bounds the recursion for templates within templates.
 const NESTING_DEPTH_MAX: usize = 32;
@@ -24,6 +35,7 @@ pub struct Syntax<'a> {
     has_regex_literals: bool,
     has_heredocs: bool,
     has_block_scalars: bool,
+    has_fences: bool,
 }
 
 /// One way to write a string or a comment.
@@ -73,15 +85,21 @@ impl<'a> Syntax<'a> {
         // The scripts in a page have templates.
         if is_on("tags") {
             add(Kind::Long, &["`", "`"]);
+            add(Kind::Raw, &PREFORMATTED);
         }
 
         // In the languages with here-documents, such as Ruby and Perl, every string can span lines.
-        // So may a string in code whose properties do not describe any, as in Lisp or R.
+        // So may a string in code whose properties do not describe any, as in Lisp or R, and
+        // a raw string with a delimiter of its own, as in C++.
         let has_heredocs = is_on("heredocs");
         let is_code = !words("comment").is_empty() && !is_on("prose");
         let is_undescribed = is_code && STRING_PROPERTIES.iter().all(|key| words(key).is_empty());
         let kind = |is_long| if is_long { Kind::Long } else { Kind::Short };
-        add(kind(has_heredocs || is_undescribed), &["\"", "\""]);
+        let has_raw_strings = !words("raw-strings").is_empty();
+        add(
+            kind(has_heredocs || is_undescribed || has_raw_strings),
+            &["\"", "\""],
+        );
 
         let has_char_literals = is_on("char-literals");
         if !has_char_literals {
@@ -90,8 +108,9 @@ impl<'a> Syntax<'a> {
         forms.sort_by_key(|form| Reverse(form.open.len()));
 
         let has_block_scalars = words("statements") == ["entries"];
+        let has_fences = is_on("fences");
         let spans_lines = |form: &Form<'_>| matches!(form.kind, Kind::Long | Kind::Raw);
-        if !has_block_scalars && !forms.iter().any(spans_lines) {
+        if !has_block_scalars && !has_fences && !forms.iter().any(spans_lines) {
             return None;
         }
         Some(Self {
@@ -100,6 +119,7 @@ impl<'a> Syntax<'a> {
             has_regex_literals: is_on("regex-literals"),
             has_heredocs,
             has_block_scalars,
+            has_fences,
         })
     }
 
@@ -107,6 +127,8 @@ impl<'a> Syntax<'a> {
     pub fn long_strings(&self, text: &str) -> Vec<Range<u64>> {
         let strings = if self.has_block_scalars {
             block_scalars(text)
+        } else if self.has_fences {
+            fenced_code(text)
         } else {
             Lexer::new(self, text).run()
         };
@@ -148,6 +170,32 @@ fn block_scalars(text: &str) -> Vec<Range<usize>> {
         }
     }
     scalars
+}
+
+/// Returns the lines between the fences of Markdown, which can be in a quotation or a list.
+fn fenced_code(text: &str) -> Vec<Range<usize>> {
+    let mut blocks = Vec::new();
+    let mut open: Option<(&str, usize)> = None;
+    let mut end = 0;
+    for line in text.split_inclusive('\n') {
+        let start = end;
+        end += line.len();
+
+        let rest = line.trim_start_matches(|c: char| " \t>-+*.)".contains(c) || c.is_ascii_digit());
+        let info = rest.trim_start_matches(if rest.starts_with('~') { '~' } else { '`' });
+        let fence = &rest[..rest.len() - info.len()];
+        let is_bare = line.trim_start_matches([' ', '\t', '>']).trim_end() == fence;
+        match open {
+            Some((opening, from)) if is_bare && fence.starts_with(opening) => {
+                blocks.push(from..start);
+                open = None;
+            }
+            None if fence.len() >= 3 && !info.contains('`') => open = Some((fence, end)),
+            _ => {}
+        }
+    }
+    blocks.extend(open.map(|(_, from)| from..text.len()));
+    blocks
 }
 
 /// One pass over a text. Its positions are in bytes.

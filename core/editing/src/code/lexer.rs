@@ -14,6 +14,18 @@ const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;";
 const HEREDOC_LEN_MAX: usize = 16_384;
 /// How far the end of `${` is looked for.
 const INTERPOLATION_LEN_MAX: usize = 256;
+/// How far both are looked for when a whole text is read.
+const WHOLE_LEN_MAX: usize = 1 << 20;
+
+/// How much of a text is read, which decides how far the lexer looks ahead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reading {
+    /// The surroundings of a key, where the text may be unfinished.
+    Local,
+    Whole,
+    /// Ordinary quotes can span lines too, unless the language's properties rule that out.
+    WholeWithLongQuotes,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Class {
@@ -50,6 +62,7 @@ pub(super) struct Lexer<'a> {
     has_char_literals: bool,
     has_regex_literals: bool,
     has_heredocs: bool,
+    reading: Reading,
 }
 
 pub(crate) const fn is_word_byte(byte: u8) -> bool {
@@ -58,6 +71,10 @@ pub(crate) const fn is_word_byte(byte: u8) -> bool {
 
 impl<'a> Lexer<'a> {
     pub(super) fn new(syntax: Syntax<'a>) -> Self {
+        Self::for_reading(syntax, Reading::Local)
+    }
+
+    pub(super) fn for_reading(syntax: Syntax<'a>, reading: Reading) -> Self {
         let mut forms = Vec::new();
         let mut add = |class, open: &'a str, close: &'a str, spans_lines, has_escapes| {
             forms.push(Form {
@@ -83,11 +100,14 @@ impl<'a> Lexer<'a> {
         for mark in syntax.get(Property::LongStrings).split_whitespace() {
             add(Class::String, mark, mark, true, true);
         }
-        for mark in ["\"", "'"]
-            .into_iter()
-            .filter(|_| !syntax.has(Property::Prose))
-        {
-            add(Class::String, mark, mark, false, true);
+        if !syntax.has(Property::Prose) {
+            for mark in ["\"", "'"] {
+                let is_long = reading == Reading::WholeWithLongQuotes && may_span(syntax, mark);
+                add(Class::String, mark, mark, is_long, true);
+            }
+        }
+        if reading != Reading::Local && syntax.lineage().any(|name| name == "zig") {
+            add(Class::String, "\\\\", "", false, false);
         }
         forms.order_by_key(|form| core::cmp::Reverse(form.open.len()));
         let has_regex_literals = syntax.has(Property::RegexLiterals);
@@ -107,6 +127,7 @@ impl<'a> Lexer<'a> {
             has_char_literals: syntax.has(Property::CharLiterals),
             has_regex_literals,
             has_heredocs,
+            reading,
         }
     }
 
@@ -149,7 +170,7 @@ impl<'a> Lexer<'a> {
         let Some(form) = self.forms.iter().find(opens) else {
             return match rest {
                 [b'/', ..] if self.has_regex_literals => regex(text, start),
-                [b'<', b'<', ..] if self.has_heredocs => heredoc(text, start + 2),
+                [b'<', b'<', ..] if self.has_heredocs => heredoc(text, start + 2, self.reading),
                 _ => None,
             };
         };
@@ -163,7 +184,7 @@ impl<'a> Lexer<'a> {
                 break;
             }
             if byte == b'$' && form.has_escapes && form.open == b"`" {
-                at += interpolation_len(&text[at + 1..]).unwrap_or(0);
+                at += interpolation_len(&text[at + 1..], self.reading).unwrap_or(0);
             }
             let is_escape = form.has_escapes && byte == b'\\';
             at += 1
@@ -197,24 +218,50 @@ impl<'a> Lexer<'a> {
     }
 }
 
+/// Returns whether a quote's strings may span lines although the properties do not say so. They do
+/// in Ruby and Perl, in a raw string with its own delimiter, and in many undescribed languages.
+fn may_span(syntax: Syntax<'_>, quote: &str) -> bool {
+    let lacks = |property| syntax.get(property).is_empty();
+    let described_by = [
+        Property::LongStrings,
+        Property::RawStrings,
+        Property::StringPrefixes,
+    ];
+    let is_undescribed = described_by.into_iter().all(lacks);
+
+    let may_be_raw = quote == "\"" && !lacks(Property::RawStrings);
+    syntax.has(Property::Heredocs) || is_undescribed || may_be_raw
+}
+
 /// Returns the length of the braces at the start of a text, which can contain further strings.
-fn interpolation_len(text: &[u8]) -> Option<usize> {
-    let line = text
-        .strip_prefix(b"{")?
-        .iter()
-        .take_while(|it| **it != b'\n');
+fn interpolation_len(text: &[u8], reading: Reading) -> Option<usize> {
+    let is_local = reading == Reading::Local;
+    let len_max = if is_local {
+        INTERPOLATION_LEN_MAX
+    } else {
+        WHOLE_LEN_MAX
+    };
+    let rest = text.strip_prefix(b"{")?.iter().take(len_max);
+
     let mut depth = 1;
-    let inner = line.take(INTERPOLATION_LEN_MAX).position(|byte| {
-        depth += i32::from(*byte == b'{') - i32::from(*byte == b'}');
-        depth == 0
-    });
+    let inner = rest
+        .take_while(|byte| !is_local || **byte != b'\n')
+        .position(|byte| {
+            depth += i32::from(*byte == b'{') - i32::from(*byte == b'}');
+            depth == 0
+        });
     Some(inner? + 2)
 }
 
 /// Returns the lines of the here-document whose word follows an index. Without a line that has
 /// only that word, `<<` is an operator.
-fn heredoc(text: &[u8], after_mark: usize) -> Option<Region> {
-    let rest = &text[after_mark..text.len().min(after_mark + HEREDOC_LEN_MAX)];
+fn heredoc(text: &[u8], after_mark: usize, reading: Reading) -> Option<Region> {
+    let len_max = if reading == Reading::Local {
+        HEREDOC_LEN_MAX
+    } else {
+        WHOLE_LEN_MAX
+    };
+    let rest = &text[after_mark..text.len().min(after_mark + len_max)];
     let skipped = rest
         .iter()
         .take_while(|it| b"<-~ '\"\\".contains(it))
@@ -228,7 +275,9 @@ fn heredoc(text: &[u8], after_mark: usize) -> Option<Region> {
     let mut end = start;
     for line in rest[start + 1..].split(|it| *it == b'\n') {
         // In PHP, the statement can end on the same line.
-        if let Some(after @ ([] | [b';'])) = line.trim_ascii().strip_prefix(word) {
+        if let Some(after) = line.trim_ascii().strip_prefix(word)
+            && after.iter().all(|byte| b";,)".contains(byte))
+        {
             return Some(Region {
                 class: Class::String,
                 start: after_mark + start,

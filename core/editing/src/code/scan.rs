@@ -102,7 +102,11 @@ impl Scan {
                     at = region.end;
                 }
                 later => {
-                    announced = announced.or(later);
+                    // One line can announce several, which follow each other.
+                    announced = announced
+                        .into_iter()
+                        .chain(later)
+                        .max_by_key(|region| region.end);
                     self.brackets.add(bytes, at);
                     at += 1;
                 }

@@ -118,19 +118,20 @@ pub enum FormatError {
 }
 
 impl Reformat {
-    /// Ends every line with `eol`. A carriage return elsewhere is left alone.
+    /// Ends every line with `eol`. A carriage return elsewhere is left alone, and so is a CRLF
+    /// after one, which as LF would make it a part of the ending.
     #[must_use]
     pub fn eol(text: &Text, eol: Eol) -> Self {
         let mut splices = Vec::new();
-        let mut is_after_cr = false;
+        let mut cr_count = 0_u64;
         for (q, c) in (0..).zip(text.chars_from(0)) {
-            match (c, eol, is_after_cr) {
-                ('\n', Eol::Lf, true) => splices.push(Splice::new(Span::new(q - 1, q), "")),
+            match (c, eol, cr_count) {
+                ('\n', Eol::Lf, 1) => splices.push(Splice::new(Span::new(q - 1, q), "")),
                 // Replacing the LF keeps a cursor at the end of the line before the CR.
-                ('\n', Eol::Crlf, false) => splices.push(Splice::new(Span::new(q, q + 1), "\r\n")),
+                ('\n', Eol::Crlf, 0) => splices.push(Splice::new(Span::new(q, q + 1), "\r\n")),
                 _ => {}
             }
-            is_after_cr = c == '\r';
+            cr_count = if c == '\r' { cr_count + 1 } else { 0 };
         }
         Self {
             is_conversion: !splices.is_empty(),
@@ -226,6 +227,12 @@ pub use crate::compat::records::format::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_carriage_return_that_is_data_does_not_become_a_line_ending() {
+        let change = Reformat::eol(&Text::from("a\r\r\nb\rc\r\n"), Eol::Lf);
+        assert_eq!(change.splices, [Splice::new(Span::new(7, 8), "")]);
+    }
 
     #[test]
     fn the_majority_decides_the_line_ending_wherever_pieces_are_cut() {

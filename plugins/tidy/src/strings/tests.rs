@@ -90,3 +90,16 @@ fn a_language_without_such_strings_needs_no_search() {
         assert!(Syntax::of(&settings(properties)).is_none(), "{properties}");
     }
 }
+
+#[test]
+fn fenced_code_and_preformatted_text_count_as_strings() {
+    check(
+        "fences on",
+        "a×\n- ```sh×\n  b·\n  ~~~·\n  ```×\n`c`×\n~~~\nd·\n",
+    );
+    check(
+        "tags on",
+        "<p>×\n<pre id=a>·\nb·\n</pre>×\n<![CDATA[·\n]]>×\n",
+    );
+    check("comment //; raw-strings R\"( )\"", "R\"x(a·\n)x\";×\n");
+}

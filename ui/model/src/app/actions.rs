@@ -278,7 +278,7 @@ const TABLE: &[(&str, &[Row])] = &[
         change("join-lines", "Alt-H J", "join the lines", |cx| Ok(lines::join(cx)))
             .label("Join lines", "").menu("E j", "Change"),
         change("trim-lines", "", "remove the blanks at the end of every line",
-            |cx| Ok(conversion::trim(cx)))
+            conversion::trim)
             .label("Trim trailing whitespace", "strip trailing spaces"),
         change("sort-lines", "Alt-H Shift-S", "sort the lines, or the file",
             |cx| Ok(lines::sort(cx)))
@@ -286,13 +286,13 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Indentation", &[
         change("convert-to-tabs", "", "indent the whole file with tabs",
-            |cx| Ok(reindent(cx, Indent::Tab)))
+            |cx| reindent(cx, Indent::Tab))
             .label("Convert to tabs", "convert indentation, retab").menu("E t", "Indentation"),
         change("convert-to-2-spaces", "", "indent the whole file with 2 spaces",
-            |cx| Ok(reindent(cx, Indent::Spaces(2))))
+            |cx| reindent(cx, Indent::Spaces(2)))
             .label("Convert to 2 spaces", "convert indentation").menu("E 2", "Indentation"),
         change("convert-to-4-spaces", "", "indent the whole file with 4 spaces",
-            |cx| Ok(reindent(cx, Indent::Spaces(4))))
+            |cx| reindent(cx, Indent::Spaces(4)))
             .label("Convert to 4 spaces", "convert indentation").menu("E 4", "Indentation"),
     ]),
     ("Selections", &[

@@ -2,6 +2,7 @@
 
 use apex_replica::plan::Plan;
 use apex_replica::settings::indent::{self, Indent};
+use apex_replica::settings::language::Property;
 use apex_replica::text::Span;
 use ecow::EcoString;
 
@@ -9,12 +10,16 @@ use super::edits::{Place, Regions, Rule, spaces};
 use crate::cells;
 use crate::clip::Shape;
 use crate::context::Context;
+use crate::conversion::Literals;
 use crate::prefix::Prefixes;
 use crate::reindent::existing::Reindenter;
 use crate::vi::lines;
 
 /// The most levels of indentation that one shift adds or removes.
 const LEVEL_COUNT_MAX: i64 = 1000;
+
+/// In a longer text, `=` reads only the surroundings of its lines for strings.
+const WHOLLY_READ_LEN_MAX: u64 = 4_000_000;
 
 /// Shifts the lines right by some levels of indentation, or left if that is negative. A block moves
 /// only the text from its left edge on.
@@ -52,9 +57,18 @@ pub fn reindent(cx: &Context<'_>, regions: &Regions) -> Option<Plan> {
     let all = Span::new(start(regions.first()?.first), start(regions.last()?.last));
     let selected = cx.clone().with_selections(all.into());
     let mut reindenter = Reindenter::new(&selected)?;
+
+    // The reindenter knows most strings itself, even in a text that is unfinished.
+    let literals = (cx.text.len() <= WHOLLY_READ_LEN_MAX).then(|| Literals::of(cx));
+    let literals = literals.and_then(Result::ok).unwrap_or_default();
+    // Lines within a fence were chosen as code.
+    let is_code = |q| cx.settings.has(Property::Fences) || !literals.continue_at(q);
+
     Some(regions.plan(cx, |edits, region| {
         for q in region.lines().map(start) {
-            if let Some(margin) = reindenter.indent(q) {
+            if let Some(margin) = reindenter.indent(q)
+                && is_code(q)
+            {
                 let new: EcoString = margin.into_iter().map(char::from).collect();
                 edits.replace(cells::margin(&cx.text, q), new);
             }

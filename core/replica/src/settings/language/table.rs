@@ -131,10 +131,12 @@ pub(super) const LANGUAGES: &[Language] = &[
         (ClosesWith, "elseif else endif endforeach endwhile endfunction endmacro endblock"),
     ]),
     Language::new("dockerfile", "dockerfile containerfile", "#").with(&[
+        (Heredocs, "on"),
         (Files, "Dockerfile Containerfile Dockerfile.* Containerfile.*"), (Aliases, "docker"),
         (Servers, "docker-langserver"),
     ]),
     Language::new("ruby", "rb rake gemspec ru podspec", "#").with(&[
+        (RawStrings, "%q( ) %Q( ) %q{ } %Q{ } %q[ ] %Q[ ]"),
         (Files, "Gemfile Rakefile Vagrantfile Podfile Brewfile Guardfile Fastfile \
             .irbrc"),
         (Interpreters, "ruby"), (Aliases, "rb"), (RegexLiterals, "on"), (Heredocs, "on"),
@@ -148,12 +150,14 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Statements, "braces"), (Servers, "intelephense"), (Heredocs, "on"),
     ]),
     Language::new("lua", "lua rockspec", "--").with(&[
+        (RawStrings, "[[ ]] [=[ ]=] [==[ ]==]"),
         (Files, ".luacheckrc"), (Interpreters, "lua luajit"), (BlockComment, "--[[ ]]"),
-        (RawStrings, "[[ ]]"), (OpensWith, "else"), (OpensAfter, "then do repeat function"),
+        (OpensWith, "else"), (OpensAfter, "then do repeat function"),
         (ClosesWith, "end else elseif until"), (Formatter, "stylua"), (FormatOnSave, "off"),
         (Servers, "lua-language-server"),
     ]),
     Language::new("csharp", "cs csx", "//").with(&[
+        (LongStrings, "\"\"\""),
         (Aliases, "c# cs"), (BlockComment, "/* */"), (RawStrings, "@\" \""),
         (Statements, "braces"), (Servers, "csharp-ls"),
     ]),
@@ -253,7 +257,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Like, "lisp"), (Files, ".emacs .spacemacs"), (Aliases, "emacs-lisp"),
     ]),
     Language::new("elixir", "ex exs", "#").with(&[
-        (Files, "mix.lock"), (Interpreters, "elixir"), (LongStrings, "\"\"\""),
+        (LongStrings, "\"\"\" ''' \""),
+        (Files, "mix.lock"), (Interpreters, "elixir"),
         (OpensWith, "else rescue catch after"), (OpensAfter, "do fn ->"),
         (ClosesWith, "end else rescue catch after"),
         (IndentUnit, "2"), (Formatter, "mix"), (FormatOnSave, "off"), (Servers, "elixir-ls"),
@@ -322,7 +327,8 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("jq", "jq", "#").with(&[(Interpreters, "jq")]),
     Language::new("jsp", "jsp", "<%--").closed_by("--%>"),
     Language::new("julia", "jl", "#").with(&[
-        (Interpreters, "julia"), (BlockComment, "#= =#"), (LongStrings, "\"\"\""),
+        (LongStrings, "\"\"\" \""),
+        (Interpreters, "julia"), (BlockComment, "#= =#"),
         (CharLiterals, "on"),
         (OpensWith, "function if for while struct mutable module macro let try else \
             elseif catch finally"),
@@ -375,6 +381,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("objective-c", "m", "//").with(&[(Like, "c"), (Aliases, "objc")]),
     Language::new("objective-cpp", "mm", "//").with(&[(Like, "cpp"), (Aliases, "objcpp")]),
     Language::new("ocaml", "ml mli", "(*").closed_by("*)").with(&[
+        (RawStrings, "{| |}"),
         (Interpreters, "ocaml"), (CharLiterals, "on"), (IndentUnit, "2"),
         (Formatter, "ocamlformat"), (FormatOnSave, "off"), (Servers, "ocamllsp"),
     ]),
@@ -399,6 +406,7 @@ pub(super) const LANGUAGES: &[Language] = &[
             let match new primitive recover return then trait try type use var while"),
     ]),
     Language::new("powershell", "ps1 psm1 psd1", "#").with(&[
+        (RawStrings, "@\" \"@ @' '@"),
         (Interpreters, "pwsh"), (Aliases, "ps1 pwsh"), (BlockComment, "<# #>"),
     ]),
     Language::new("prolog", "prolog", "%").with(&[
@@ -621,6 +629,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     Language::new("graphql", "graphql gql graphqls", "#").with(&[(IndentUnit, "2")]),
     Language::new("group", "", "").with(&[(Files, "/etc/group")]),
     Language::new("hcl", "tf hcl tfvars nomad", "#").with(&[
+        (Heredocs, "on"),
         (Aliases, "terraform"), (BlockComment, "/* */"), (IndentUnit, "2"),
         (Formatter, "terraform"), (FormatOnSave, "off"), (Servers, "terraform-ls"),
     ]),
@@ -630,6 +639,7 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Files, ".editorconfig .npmrc .pylintrc .flake8 .coveragerc .hgrc"), (Aliases, "dosini"),
     ]),
     Language::new("jsonnet", "jsonnet libsonnet", "//").with(&[
+        (RawStrings, "||| |||"),
         (BlockComment, "/* */"), (IndentUnit, "2"),
     ]),
     Language::new("just", "just", "#").with(&[

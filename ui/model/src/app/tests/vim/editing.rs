@@ -364,3 +364,22 @@ fn a_chosen_completion_stays_whichever_key_follows() {
         ("|foobar\n", "ofoo<C-n><C-o>0<Esc>", "foobar\n|foobar\n"),
     ]);
 }
+
+#[test]
+fn indenting_and_retabbing_a_file_leave_its_strings_alone() {
+    let python = "|a\t= '\t'\nb = \"\"\"\n\tc\n\"\"\"\n";
+    let retabbed = python.replacen('\t', "   ", 1);
+    check_in(
+        "/t/f.py",
+        &[(python, ":set et ts=4<CR>:retab<CR>", &retabbed)],
+    );
+
+    for (name, text) in [
+        ("/t/f.js", "|a = `${f(\n     `b\n       c`,\n )}\n   d`;\n"),
+        ("/t/f.rb", "|a = 'b\n   c'\n"),
+        ("/t/f.yml", "|a: >\n  {\n        b\n   \n  }\n"),
+        ("/t/Makefile", "|a:\n\tcat <<B\n\t  c\n\tB\n"),
+    ] {
+        check_in(name, &[(text, "=G", text)]);
+    }
+}

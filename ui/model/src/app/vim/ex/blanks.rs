@@ -1,6 +1,7 @@
 //! The commands that change only blanks: `:left`, `:center`, `:right` and `:retab`.
 
 use apex_editing::Context;
+use apex_editing::conversion::Literals;
 use apex_editing::vi::lines;
 use apex_replica::plan::Plan;
 use apex_replica::settings::BufferSettings;
@@ -51,7 +52,8 @@ fn set_margins(
     stay(scene, line)
 }
 
-/// Rewrites the runs of blanks that have a tab, or with `!` all, in the file's style.
+/// Rewrites the runs of blanks that have a tab, or with `!` all, in the file's style. Those in
+/// strings stay.
 pub(super) fn retab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let cx = scene.cx()?;
     let text = cx.text();
@@ -59,11 +61,14 @@ pub(super) fn retab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> 
     let stop = tab_stop(scene)?.map(|old| new_stop.unwrap_or(old));
     call.or_whole(&cx);
     let span = call.span(&cx);
+    let literals = Literals::of(&cx)?;
+
     let mut start = span.q0;
     let mut splices = Vec::new();
     for run in text.slice(span).split(|c| c != ' ' && c != '\t') {
         let old = Span::new(start, start + run.len() as u64);
-        if run.contains('\t') || call.is_forced && run.len() > 1 {
+        let is_wanted = run.contains('\t') || call.is_forced && run.len() > 1;
+        if is_wanted && !literals.contains(old.q0) {
             splices.extend(refill(&cx, old, lines::column(&cx, old.q1), stop));
         }
         start = old.q1 + 1;
