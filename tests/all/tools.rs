@@ -6,6 +6,7 @@
     reason = "a test that cannot go on fails where it stands"
 )]
 
+mod accidents;
 mod agent;
 mod beside;
 mod catalogue;

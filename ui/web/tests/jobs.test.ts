@@ -54,6 +54,33 @@ scenario("the mouse stages and commits a change", async (user) => {
   await commit(user, tab, (target) => target.click(), check);
 });
 
+scenario("typing after a click stages nothing, and a double click acts once", async (user) => {
+  await changeTwoFiles(user);
+  const tab = await user.open();
+  const { page } = tab;
+  await button(page, "Git status").click();
+  const row = page.getByRole("treeitem", { name: "M notes" });
+  await row.click();
+  await tab.waitFor("on disk");
+  await tab.type("stage and commit");
+  await tab.waitFor("not typed");
+
+  const { x, y } = await find(tab, "newer");
+  await page.mouse.click(x, y);
+  await tab.type("see comment");
+  await tab.press("Enter");
+  await tab.waitFor("read-only");
+  assert.equal(await user.run("git", "status", "--short"), " M notes\n M other\n");
+
+  // The next file's button moves under the pointer.
+  await row.hover();
+  await button(row, "Stage file").dblclick({ delay: 100 });
+  await page.getByRole("treeitem", { name: "Staged" }).waitFor();
+  await button(page.getByRole("toolbar", { name: "Window" }), "Commit").click();
+  await page.getByRole("textbox", { name: "Commit message" }).waitFor({ state: "attached" });
+  assert.equal(await user.run("git", "status", "--short"), "M  notes\n M other\n");
+});
+
 scenario("the button for version control is that of the project's own tool", async (user) => {
   await changeTwoFiles(user);
   await user.apex("tool", "install", "jj");

@@ -112,6 +112,7 @@ pub(super) const AREAS: &[Area] = &[
     Area::integration(
         "tools on the screen",
         &[
+            "tools::accidents::",
             "tools::decorations::",
             "tools::keymaps::",
             "tools::overlays::",
