@@ -1,4 +1,4 @@
-//! Internal: the `actions` and `[titles]` of a manifest, which are a tool's rows in the table of
+//! The `actions` and `[titles]` of a manifest, which are a tool's rows in the table of
 //! what a user can do, and the words for its windows.
 //!
 //! They are published apart from `[commands]`, because a released UI drops a command's whole

@@ -1,4 +1,4 @@
-//! Internal: the `[commands]` table of a manifest, which tells UIs how a tool's commands behave.
+//! The `[commands]` table of a manifest, which tells UIs how a tool's commands behave.
 //!
 //! The daemon publishes each granted tool's table as a record. The table for compatibility stands
 //! in for a bundled tool that is not installed yet, and for a daemon that publishes none.
@@ -154,8 +154,7 @@ fn parse_label(value: &Value) -> Result<String, &'static str> {
         .ok_or("a menu's label must be a few words")
 }
 
-/// Internal: returns whether a word can be the name of a command.
-#[doc(hidden)]
+/// Returns whether a word can be the name of a command.
 #[must_use]
 pub fn is_name(name: &str) -> bool {
     (1..=NAME_LEN_MAX).contains(&name.len())
@@ -220,8 +219,7 @@ pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)>
     })
 }
 
-/// Internal: returns the command that a tool offers for one of the values of `on`.
-#[doc(hidden)]
+/// Returns the command that a tool offers for one of the values of `on`.
 #[must_use]
 pub fn on(meta: &Meta, tool: &str, occasion: &str) -> Option<String> {
     let table: Table = TOOL_COMMANDS.at(tool).get(meta)?.parse().ok()?;

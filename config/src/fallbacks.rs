@@ -1,4 +1,4 @@
-//! Internal: the commands that run, one after another, while tools decline the user's.
+//! The commands that run, one after another, while tools decline the user's.
 
 use std::cmp::Reverse;
 

@@ -1,4 +1,4 @@
-//! Internal: the settings of file history.
+//! The settings of file history.
 
 use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
 

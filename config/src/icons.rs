@@ -1,4 +1,4 @@
-//! Internal: the names of icons, and those that stand for types of files.
+//! The names of icons, and those that stand for types of files.
 
 /// Each icon, with the extensions or whole names that get it.
 const ICONS: [(&str, &str); 15] = [

@@ -59,7 +59,6 @@ pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-
 
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Base {
     /// A character. A letter of ASCII is in lower case.
     Char(char),
@@ -71,7 +70,6 @@ pub enum Base {
 
 /// The meaning of a key's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KeyName {
     /// The key.
     pub base: Base,

@@ -7,26 +7,20 @@ pub mod spelling;
 
 pub mod keys;
 
-#[doc(hidden)]
 pub mod icons;
 
-#[doc(hidden)]
 pub mod actions;
 
-#[doc(hidden)]
 pub mod presets;
 
-#[doc(hidden)]
 pub mod commands;
 
-#[doc(hidden)]
 pub mod fallbacks;
 
 pub mod statements;
 
 pub mod servers;
 
-#[doc(hidden)]
 pub mod history;
 
 pub mod settings;

@@ -1,4 +1,4 @@
-//! Internal: the parts of the key presets that run the standard commands of roles.
+//! The parts of the key presets that run the standard commands of roles.
 //!
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 

@@ -33,7 +33,6 @@ pub const UNSET: &str = "unset";
 
 /// A setting that apex or a bundled tool reads.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Setting {
     /// Its name.
     pub key: &'static str,
@@ -123,8 +122,7 @@ impl Setting {
         self
     }
 
-    /// Internal: returns its values, or none if they cannot be listed.
-    #[doc(hidden)]
+    /// Returns its values, or none if they cannot be listed.
     #[must_use]
     pub const fn listed_choices(&self) -> &'static [&'static str] {
         self.choices

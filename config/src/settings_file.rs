@@ -26,7 +26,6 @@ const TEMPLATE_HEAD: &str = "\
 
 /// The contents of a settings file.
 #[derive(Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SettingsFile {
     /// The values by key. `tool.a.b = 1` and `"tool.a.b" = "1"` mean the same.
     pub values: BTreeMap<String, String>,
@@ -182,9 +181,8 @@ pub fn template() -> String {
     TEMPLATE_HEAD.to_owned() + &entries.collect::<String>()
 }
 
-/// Internal: returns a file's text with one line changed or added, so that a key has a
+/// Returns a file's text with one line changed or added, so that a key has a
 /// value. Returns `None` if that would change anything else.
-#[doc(hidden)]
 #[must_use]
 pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
     let old = SettingsFile::parse(text);

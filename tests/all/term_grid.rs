@@ -1,6 +1,8 @@
 //! A terminal window shows each cell and the cursor where the emulator has them.
 #![expect(clippy::unwrap_used, reason = "a test fails where it cannot continue")]
 
+use apex_core::replica::terminals;
+use apex_core::replica::windows;
 use std::collections::BTreeMap;
 
 use alacritty_terminal::grid::Dimensions as _;
@@ -10,8 +12,8 @@ use apex_core::ids::{TermId, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::model::term::attribute;
 use apex_core::replica::node::Node;
-use apex_core::replica::node::windows::Placement;
-use apex_host::terminal::Screen;
+use apex_core::replica::windows::Placement;
+use apex_daemon::terminal::Screen;
 use apex_tests::harness::of_run;
 use apex_ui_model::layout::{Rect, Size};
 use apex_ui_model::view::grid::{Content, Grid, Looks};
@@ -49,10 +51,10 @@ struct Window {
 impl Window {
     fn new(size: (u16, u16)) -> Self {
         let mut node = Node::authority();
-        let first = node.init_session("/", "").unwrap();
-        let (term, _) = node.new_term(size, "sh".into(), "/".into()).unwrap();
-        let window = node.new_window(term.text(), Placement::Active).unwrap();
-        node.close_window(first).unwrap();
+        let first = windows::init_session(&mut node, "/", "").unwrap();
+        let (term, _) = terminals::new_term(&mut node, size, "sh".into(), "/".into()).unwrap();
+        let window = windows::new_window(&mut node, term.text(), Placement::Active).unwrap();
+        windows::close_window(&mut node, first).unwrap();
         Self {
             emulator: Screen::new(size, 1000),
             node,
@@ -66,7 +68,7 @@ impl Window {
     /// Replicates the emulator's screen and paints it. Returns the UI's cells and the body's area.
     fn paint(&mut self, has_scrollback: bool) -> (Grid, Rect) {
         let frame = self.emulator.frame(has_scrollback);
-        self.node.show_frame(self.term, &frame).unwrap();
+        terminals::show_frame(&mut self.node, self.term, &frame).unwrap();
         let state = self.node.state();
         let screen = view::screen(state, UI_SIZE);
         let at_screen = View {

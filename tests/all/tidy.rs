@@ -313,7 +313,7 @@ fn only_the_registry_spells_the_keys_of_records() {
     .into_iter()
     .flat_map(code)
     .collect();
-    let exempt = ["model/records", "compat", "tests"];
+    let exempt = ["model/records", "tests"];
     code.retain(|source| !exempt.iter().any(|part| source.path.contains(part)));
     hold(&code, |path, text| {
         let product = text.split("\nmod tests {").next().unwrap_or_default();

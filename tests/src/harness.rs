@@ -8,8 +8,6 @@
 #![expect(
     clippy::unwrap_used,
     clippy::panic,
-    clippy::missing_panics_doc,
-    clippy::missing_errors_doc,
     reason = "a test that cannot go on fails where it stands; everything here panics for that alone"
 )]
 

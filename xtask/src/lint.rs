@@ -29,6 +29,17 @@ const PYTHON_TEMPLATE: &str = "plugins/templates/python";
 /// Unlike a tool in Go, it has its bindings without a build.
 const GO_SDK: &str = "plugins/sdks/go";
 
+/// Fails if rustdoc warns of anything in the packages that these arguments select.
+pub(crate) fn check_documentation(packages: &str) -> Result<(), ChoreError> {
+    let rustdoc = Step::new("cargo")
+        .words("doc --no-deps --keep-going")
+        .words(packages)
+        .env("RUSTDOCFLAGS", "-D warnings")
+        .env("CARGO_TARGET_DIR", files::target())
+        .folder(&files::root());
+    Ok(rustdoc.run()?)
+}
+
 /// Runs every checker that has a file to check.
 pub(crate) fn run() -> Result<(), ChoreError> {
     let root = files::root();

@@ -53,8 +53,6 @@ mod quick;
 
 mod simulate;
 
-mod api;
-
 mod checks;
 
 use files::FileError;
@@ -72,7 +70,7 @@ const CHORES: &str = "the tasks are
   test --quick [FILTER]  only some tests; FILTER is a part of their names, after one optional
                          prefix: config: core: history: host: tools: model: ui: misc: all:
                          setup: web:
-  test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
+  test --long [PART...]  slow checks; the parts are docs, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
                          servers, running, agents, recipes, wasmtime, install, static, ssh,
                          portable, macos, costs
@@ -84,7 +82,6 @@ const CHORES: &str = "the tasks are
   plugins [NAME...]      build the named tools in plugins/, or all tools
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts, workflows and page
-  api [--record]         check that the released Rust items are unchanged, or record a release's
   notices                check the licences of dependencies, and write target/LICENSE-THIRD-PARTY
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
@@ -109,8 +106,6 @@ enum ChoreError {
     Guest(GuestError),
     /// These checks failed.
     Failed(Vec<String>),
-    /// The Rust items could not be listed, or differ from the released ones.
-    Api(String),
     /// No area has the tests of the program with this source file.
     NoArea(PathBuf),
     /// A table names tests that start so, and there are none.
@@ -158,8 +153,6 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("web", []) => web::build().map(drop),
         ("web", [flag]) if flag == "--quick" => web::build_quick().map(drop),
         ("lint", []) => lint::run(),
-        ("api", []) => api::run(),
-        ("api", [flag]) if flag == "--record" => api::record(),
         ("notices", []) => notices::run(),
         ("dist", options) => dist::run(options),
         ("release", []) => Err(ChoreError::Words("`release` needs a tag".into())),
@@ -173,9 +166,9 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             say(CHORES);
             Ok(())
         }
-        ("test" | "web" | "lint" | "api" | "notices" | "costs", [extra, ..]) => Err(
-            ChoreError::Words(format!("`{name}` does not accept `{}`", extra.display())),
-        ),
+        ("test" | "web" | "lint" | "notices" | "costs", [extra, ..]) => Err(ChoreError::Words(
+            format!("`{name}` does not accept `{}`", extra.display()),
+        )),
         _ => Err(ChoreError::Words(format!("unknown task `{name}`"))),
     }
 }
@@ -216,9 +209,7 @@ impl fmt::Display for ChoreError {
                 "no test's name starts with `{start}`; correct it in xtask/src/checks/areas.rs or \
                  xtask/src/outside.rs"
             ),
-            Self::Api(problem) | Self::Licence(problem) | Self::Release(problem) => {
-                f.write_str(problem)
-            }
+            Self::Licence(problem) | Self::Release(problem) => f.write_str(problem),
             Self::InTheWay(path) => {
                 write!(
                     f,

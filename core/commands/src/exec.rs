@@ -4,11 +4,9 @@
 //! [`Engine`], carries out the [`Effect`]s that it returns, and passes the replies back.
 //! To add a command, write one function in `builtins` and one row in `table`.
 
-#[doc(hidden)]
 pub mod absence;
 mod builtins;
 mod call;
-#[doc(hidden)]
 pub mod causes;
 mod consent;
 mod context;
@@ -20,7 +18,6 @@ mod error;
 pub mod escapes;
 mod invocation;
 mod job;
-#[doc(hidden)]
 pub mod keyboard;
 mod kind;
 mod location;
@@ -42,11 +39,9 @@ mod walk;
 pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 pub use self::builtins::settings::is_indented;
 pub use self::dispatch::commit_rename;
-#[doc(hidden)]
 pub use self::effect::Step;
 pub use self::effect::{Effect, Ticket, UiCommand};
 pub use self::engine::Engine;
-#[doc(hidden)]
 pub use self::env::is_being_read;
 pub use self::env::{Env, directory};
 pub use self::error::OFFLINE;
@@ -59,6 +54,3 @@ pub use self::table::{
     Command, Completion, absent_tool, commands, completions, directs_keys, find, help, is_reserved,
     is_tool_command, kind_of, sets_variables,
 };
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::*;

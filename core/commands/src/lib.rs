@@ -15,6 +15,3 @@ mod dice;
 pub mod sam;
 
 pub mod exec;
-
-#[cfg(not(apex_without_compat))]
-mod compat;

@@ -298,7 +298,7 @@ impl Command {
     ///
     /// # Errors
     /// The script is malformed; `memory` is then unchanged.
-    pub fn parse_for_user(
+    pub(crate) fn parse_for_user(
         text: &str,
         memory: &mut Memory,
         dialect: Dialect,
@@ -342,7 +342,7 @@ impl Command {
 
     /// Returns the command `e` for a file, whose name may have blanks.
     #[must_use]
-    pub fn edit_file(name: &str) -> Self {
+    pub(crate) fn edit_file(name: &str) -> Self {
         let (address, verb) = (None, Verb::Edit(String::from(name)));
         Self::new(address, verb)
     }
@@ -382,26 +382,6 @@ impl Command {
         memory: &mut Memory,
     ) -> Result<Outcome, CommandError> {
         self.run_with(files, Options::default(), current, memory)
-    }
-
-    /// Like [`Self::run`], but a BOM stays first and inserted text gets the line endings of its
-    /// destination (see [`Text::adapt`]). `endings` gives the fallback for each file, by index; a
-    /// missing one is LF.
-    ///
-    /// # Errors
-    /// The command failed and changes nothing.
-    pub fn run_for_user(
-        &mut self,
-        files: &[File],
-        endings: &[LineEnding],
-        current: Option<usize>,
-        memory: &mut Memory,
-    ) -> Result<Outcome, CommandError> {
-        let options = Options {
-            endings: Some(endings),
-            ..Options::default()
-        };
-        self.run_with(files, options, current, memory)
     }
 
     pub(crate) fn run_with(

@@ -55,7 +55,6 @@ impl Source {
 
 /// The form of a part of a text, which also decides how a copy of it is pasted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Shape {
     /// Any run of characters.
     #[default]

@@ -27,15 +27,13 @@ use apex_replica::text::{Span, Text};
 
 use super::markdown::Parser;
 
-/// Internal: a place where editing functions keep what they have read, for the next key.
-#[doc(hidden)]
+/// A place where editing functions keep what they have read, for the next key.
 pub trait Shelf: Debug + Sync {
     /// Replaces its contents, and returns the old ones.
     fn swap(&self, new: Option<Kept>) -> Option<Kept>;
 }
 
-/// Internal: the contents of a [`Shelf`].
-#[doc(hidden)]
+/// The contents of a [`Shelf`].
 pub type Kept = Arc<dyn Any + Send + Sync>;
 
 /// Everything that an editing function reads.
@@ -57,14 +55,6 @@ pub struct Context<'a> {
     // Detecting it reads the text, so it is done at most once and only on demand.
     indent: OnceCell<Indent>,
 }
-
-// It was so before it had a shelf, which holds only what can be computed again.
-#[expect(
-    single_use_lifetimes,
-    clippy::elidable_lifetime_names,
-    reason = "the released form"
-)]
-impl<'a> core::panic::UnwindSafe for Context<'a> {}
 
 impl<'a> Context<'a> {
     /// Returns the context for selections in one of a session's buffers.
@@ -94,8 +84,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Internal: sets the terminal whose text the buffer is, if there is one.
-    #[doc(hidden)]
+    /// Sets the terminal whose text the buffer is, if there is one.
     #[must_use]
     pub fn with_term(self, term: Option<&'a Term>) -> Self {
         Self { term, ..self }.in_terminal(term.is_some())
@@ -109,32 +98,28 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Internal: sets the view's closed folds, sorted and disjoint. Each extends from the line feed
+    /// Sets the view's closed folds, sorted and disjoint. Each extends from the line feed
     /// of its header to that of its last line.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_folds(self, folds: &'a [Span]) -> Self {
         Self { folds, ..self }
     }
 
-    /// Internal: sets the parser, without which Markdown is reflowed like plain text.
-    #[doc(hidden)]
+    /// Sets the parser, without which Markdown is reflowed like plain text.
     #[must_use]
     pub const fn with_markdown(mut self, parser: Parser) -> Self {
         self.markdown = Some(parser);
         self
     }
 
-    /// Internal: saves reading the same code for every key. It never changes a result.
-    #[doc(hidden)]
+    /// Saves reading the same code for every key. It never changes a result.
     #[must_use]
     pub fn with_shelf(mut self, shelf: &'a dyn Shelf) -> Self {
         self.shelf = Some(shelf);
         self
     }
 
-    /// Internal: reads a text without a language as C.
-    #[doc(hidden)]
+    /// Reads a text without a language as C.
     #[must_use]
     pub fn or_c(mut self) -> Self {
         if self.language_name().is_none() {
@@ -151,8 +136,7 @@ impl<'a> Context<'a> {
         Self { selections, ..self }
     }
 
-    /// Internal: returns the context for a text that is in no buffer, such as a text field's.
-    #[doc(hidden)]
+    /// Returns the context for a text that is in no buffer, such as a text field's.
     #[must_use]
     pub fn with_text(self, text: Text, selections: Selections) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! Internal: rewrites the blanks at the starts or the ends of all lines, except in strings.
+//! Rewrites the blanks at the starts or the ends of all lines, except in strings.
 
 mod entries;
 

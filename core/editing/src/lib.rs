@@ -16,7 +16,6 @@ mod dice;
 
 mod planning;
 
-#[doc(hidden)]
 pub mod markdown;
 
 mod context;
@@ -55,7 +54,6 @@ pub mod cursors;
 
 pub mod case;
 
-#[doc(hidden)]
 pub mod conversion;
 
 pub mod vi;
@@ -64,6 +62,5 @@ pub mod vi;
 mod tests;
 
 pub use self::context::Context;
-#[doc(hidden)]
 pub use self::context::{Kept, Shelf};
 pub use self::planning::PlanError;

@@ -1,4 +1,4 @@
-//! Internal: what editing needs from a Markdown parser. The parser needs `std`, so the UI has it.
+//! What editing needs from a Markdown parser. The parser needs `std`, so the UI has it.
 
 use alloc::vec::Vec;
 use core::ops::Range;

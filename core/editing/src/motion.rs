@@ -15,7 +15,6 @@ use super::planning::PlanError;
 
 /// A destination that does not depend on how the text is wrapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Target {
     /// The previous grapheme cluster.
     Left,

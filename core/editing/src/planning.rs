@@ -10,7 +10,6 @@ use ecow::EcoString;
 
 /// Why an action does nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum PlanError {
     /// The buffer's language is unknown.
     #[error("unknown comment syntax; name the language, as in `Language bash`")]

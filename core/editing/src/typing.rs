@@ -23,7 +23,6 @@ use super::reindent::Indenter;
 
 /// The text that [`erase`] removes beside a cursor. A selection is removed whole instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Extent {
     /// No text, so that only selections are removed, as by Cut.
     Selection,
@@ -179,8 +178,7 @@ pub fn tab(cx: &Context<'_>) -> Plan {
     })
 }
 
-/// Internal: removes a level of indentation, or of nesting at the start of an item of a list.
-#[doc(hidden)]
+/// Removes a level of indentation, or of nesting at the start of an item of a list.
 #[must_use]
 pub fn back_tab(cx: &Context<'_>) -> Plan {
     nest(cx, Direction::Out).unwrap_or_else(|| lines::outdent(cx))

@@ -67,6 +67,26 @@ pub enum Canary {
     TornFollowed,
     /// The next run of the daemon takes what an old disk made of an item for that item.
     DamageTaken,
+    /// A position in retracted text does not return to it.
+    NeverHidden,
+    /// The next step starts where a proposed one started, not where it ended.
+    CursorStays,
+    /// A lease moves to a typist although its holder is active.
+    IdleIgnored,
+    /// A lease never moves to a typist.
+    TypistIgnored,
+    /// A sharing UI gets its turn although an exclusive UI leads.
+    ExclusiveIgnored,
+    /// A silent holder is not suspended when a UI waits for it.
+    NeverSuspended,
+    /// A transfer waits twice as long as it may.
+    DeadlineDoubled,
+    /// One conflict keeps all of a draft out of its buffer.
+    AllOrNothing,
+    /// A merge leaves out the hunks that only delete.
+    DeletionsLost,
+    /// Edits that arrived just before their author's attachment expired are applied again.
+    ArrivalIgnored,
 }
 
 impl Canary {
@@ -102,40 +122,6 @@ impl Canary {
         Self::NamesUnsynced,
         Self::TornFollowed,
         Self::DamageTaken,
-    ];
-}
-
-/// A known bug in anchors, pending input, or the leases that follow input. [`Canary`] is released,
-/// and cannot gain variants.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[repr(u8)]
-#[non_exhaustive]
-pub enum InputCanary {
-    /// A position in retracted text does not return to it.
-    NeverHidden = 128,
-    /// The next step starts where a proposed one started, not where it ended.
-    CursorStays,
-    /// A lease moves to a typist although its holder is active.
-    IdleIgnored,
-    /// A lease never moves to a typist.
-    TypistIgnored,
-    /// A sharing UI gets its turn although an exclusive UI leads.
-    ExclusiveIgnored,
-    /// A silent holder is not suspended when a UI waits for it.
-    NeverSuspended,
-    /// A transfer waits twice as long as it may.
-    DeadlineDoubled,
-    /// One conflict keeps all of a draft out of its buffer.
-    AllOrNothing,
-    /// A merge leaves out the hunks that only delete.
-    DeletionsLost,
-    /// Edits that arrived just before their author's attachment expired are applied again.
-    ArrivalIgnored,
-}
-
-impl InputCanary {
-    /// Every such bug.
-    pub const ALL: &[Self] = &[
         Self::NeverHidden,
         Self::CursorStays,
         Self::IdleIgnored,
@@ -147,23 +133,6 @@ impl InputCanary {
         Self::DeletionsLost,
         Self::ArrivalIgnored,
     ];
-}
-
-#[cfg(not(feature = "canaries"))]
-#[inline]
-pub(crate) const fn is_input_on(_: InputCanary) -> bool {
-    false
-}
-
-#[cfg(feature = "canaries")]
-pub(crate) fn is_input_on(canary: InputCanary) -> bool {
-    ON.load(core::sync::atomic::Ordering::Relaxed) == canary as u8
-}
-
-/// Like [`switch`], for an [`InputCanary`].
-#[cfg(feature = "canaries")]
-pub fn switch_input(canary: InputCanary) {
-    ON.store(canary as u8, core::sync::atomic::Ordering::Relaxed);
 }
 
 /// Returns whether a bug is switched on.

@@ -32,7 +32,3 @@ pub use self::stretch::{Stretch, read_from};
 
 #[cfg(test)]
 mod tests;
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::journal::*;

@@ -12,13 +12,10 @@ mod dice;
 
 pub mod limits;
 
-#[doc(hidden)]
 pub mod timeouts;
 
-#[doc(hidden)]
 pub mod sort;
 
-#[doc(hidden)]
 pub mod small_map;
 
 pub mod canary;
@@ -48,9 +45,6 @@ pub mod log;
 pub mod journal;
 
 pub mod replica;
-
-#[cfg(not(apex_without_compat))]
-mod compat;
 
 #[cfg(test)]
 mod golden_tests;

@@ -18,9 +18,9 @@ pub const APPEND_LEN_MAX: usize = 4 << 20;
 /// Most bytes of entries that one proposal makes: they are one append, whatever else it brings.
 pub const PROPOSAL_LEN_MAX: usize = 3 << 20;
 /// Most bytes of one entry, which is never cut: an append has room for it.
-pub const ENTRY_LEN_MAX: usize = APPEND_LEN_MAX;
+pub(crate) const ENTRY_LEN_MAX: usize = APPEND_LEN_MAX;
 /// Most shards of a session: one frame says where all of them stand, and what they hash to.
-pub const SHARD_COUNT_MAX: usize = 80_000;
+pub(crate) const SHARD_COUNT_MAX: usize = 80_000;
 /// Longest name of a session, buffer, setting or tool, in bytes.
 pub const NAME_LEN_MAX: usize = 4096;
 /// Longest message that a person reads (notice, refusal, error), in bytes.
@@ -32,40 +32,38 @@ pub const CHANGE_COUNT_MAX: usize = 4096;
 pub const NOTICE_COUNT_MAX: usize = 256;
 /// Most executed commands kept in the metalog's state; the oldest goes first. As with notices,
 /// another number is another format.
-pub const EXEC_COUNT_MAX: usize = 64;
+pub(crate) const EXEC_COUNT_MAX: usize = 64;
 /// Most annotation spans in one layer.
 pub const ANNOTATION_COUNT_MAX: usize = 100_000;
 /// Bytes of changes kept per buffer, for carrying proposals forward.
-pub const RECENT_LEN_MAX: usize = 4 << 20;
+pub(crate) const RECENT_LEN_MAX: usize = 4 << 20;
 /// Most of those changes. Typing comes to it long before the bytes: what is kept then lies in the
 /// second cache, and proposals are made on versions of the last seconds.
 pub const RECENT_COUNT_MAX: usize = 16 << 10;
 /// Bytes of entries that a client keeps while it waits for a fresh snapshot.
-pub const MISSED_LEN_MAX: usize = 4 << 20;
+pub(crate) const MISSED_LEN_MAX: usize = 4 << 20;
 /// Entries of a shard that the daemon has in memory behind what it published: more than a user
 /// makes while a connection is away. Who comes back and lacks more gets a snapshot.
 pub const KEPT_COUNT_MAX: usize = 4 << 10;
 /// Bytes of those entries.
-pub const KEPT_LEN_MAX: usize = 1 << 20;
+pub(crate) const KEPT_LEN_MAX: usize = 1 << 20;
 /// Most shards that a client ended and remembers, in case that the daemon forgets it.
 pub const ENDED_COUNT_MAX: usize = 1024;
 /// Chain hashes that a mirror keeps of the entries of a shard that it dropped last: more than come
 /// while a disk syncs once, at the rate of a fast typist with key repeat.
-pub const PASSED_COUNT_MAX: usize = 64;
+pub(crate) const PASSED_COUNT_MAX: usize = 64;
 
 /// Deepest nesting of commands in one text of them: each level takes room on the stack.
 pub const COMMAND_DEPTH_MAX: usize = 64;
 /// Most bytes that a command prints for an edit, or that a file has which is read into a text.
 pub const YIELD_LEN_MAX: usize = 64 << 20;
-/// Internal: the most bytes that one Edit script may insert and print, [`EDIT_CHANGE_LEN`]
+/// The most bytes that one Edit script may insert and print, [`EDIT_CHANGE_LEN`]
 /// included.
-#[doc(hidden)]
 pub const EDIT_LEN_MAX: u64 = 256 << 20;
-/// Internal: the bytes that each change counts in addition to its text.
-#[doc(hidden)]
+/// The bytes that each change counts in addition to its text.
 pub const EDIT_CHANGE_LEN: u64 = 32;
 /// Bytes of one of the steps that a larger edit is cut into.
-pub const STEP_LEN_MAX: usize = APPEND_LEN_MAX / 2;
+pub(crate) const STEP_LEN_MAX: usize = APPEND_LEN_MAX / 2;
 const _: () = assert!(PIECE_LEN_MAX < STEP_LEN_MAX && STEP_LEN_MAX < ENTRY_LEN_MAX);
 
 /// Undo bytes per buffer in a new session.
@@ -77,19 +75,19 @@ pub const SCROLLBACK_COUNT_DEFAULT: u64 = 10_000;
 pub const MARK_LEN_MAX: u64 = 1 << 19;
 /// Fewest entries between two marks of a shard that is worked on. To keep up with them and to hash
 /// what they changed takes 50 ns an entry, where a key costs 4 us or more: under 2 %.
-pub const MARK_COUNT_MIN: u64 = 1024;
+pub(crate) const MARK_COUNT_MIN: u64 = 1024;
 /// Bytes that a mark may read for each entry before it, beside a quarter of the entry's own.
-pub const MARK_EARNED_LEN: u64 = 16;
+pub(crate) const MARK_EARNED_LEN: u64 = 16;
 /// How long a session is quiet before what changed is marked, in milliseconds.
 pub const MARK_QUIET_MS: u64 = 1_000;
 /// How long it rests then between one moment of marking and the next, in milliseconds.
-pub const MARK_REST_MS: u64 = 20;
+pub(crate) const MARK_REST_MS: u64 = 20;
 /// How often a client asks for a fresh snapshot because of one shard, before it gives that up.
-pub const DIVERGED_COUNT_MAX: u32 = 3;
+pub(crate) const DIVERGED_COUNT_MAX: u32 = 3;
 /// Most entries that are told with a divergence.
-pub const DIVERGED_TAIL_COUNT_MAX: usize = 256;
+pub(crate) const DIVERGED_TAIL_COUNT_MAX: usize = 256;
 /// Bytes of entries that are kept for that.
-pub const DIVERGED_TAIL_LEN_MAX: usize = 256 << 10;
+pub(crate) const DIVERGED_TAIL_LEN_MAX: usize = 256 << 10;
 
 /// How long a holder may take to answer a lease request, in milliseconds.
 pub const TRANSFER_MS: u64 = 500;
@@ -98,23 +96,23 @@ pub const TRANSFER_MS: u64 = 500;
 /// lease, in milliseconds.
 pub const IDLE_MS: u64 = 1_000;
 /// How long a tool may lead a buffer at a time, in milliseconds.
-pub const TOOL_LEASE_MS_MAX: u64 = 600_000;
+pub(crate) const TOOL_LEASE_MS_MAX: u64 = 600_000;
 /// How long a dropped UI keeps its attachment, in milliseconds.
 pub const GRACE_UI_MS: u64 = 60_000;
 /// How long a dropped tool keeps its attachment, in milliseconds.
-pub const GRACE_TOOL_MS: u64 = 10_000;
+pub(crate) const GRACE_TOOL_MS: u64 = 10_000;
 /// How long a proposal waits for a leader that is away, in milliseconds.
 pub const PROPOSAL_WAIT_MS: u64 = 5_000;
 /// Most proposals that wait for one leader.
 pub const PROPOSAL_QUEUE_COUNT_MAX: usize = 1024;
 /// How long a UI may be silent before its proposals are answered with `retry`, in milliseconds.
-pub const PROPOSAL_DECIDE_MS: u64 = 5_000;
+pub(crate) const PROPOSAL_DECIDE_MS: u64 = 5_000;
 
 /// How long the daemon waits with a proposal of its own that a leader could not decide on, in
 /// milliseconds.
-pub const PROPOSAL_AGAIN_MS: u64 = 50;
+pub(crate) const PROPOSAL_AGAIN_MS: u64 = 50;
 /// Most outcomes that are kept of one author, for one that asks again.
-pub const TOLD_COUNT_MAX: usize = 256;
+pub(crate) const TOLD_COUNT_MAX: usize = 256;
 /// Attachments that are reserved ahead in a journal: more than join while a disk syncs once. Those
 /// of a run that are not used are lost; [`ATTACHMENT_MAX`] is enough for 32,000 runs.
 pub const RESERVED_ATTACHMENT_COUNT: u64 = 512;
@@ -123,14 +121,14 @@ pub const RESERVED_COUNTER_COUNT: u64 = 1 << 24;
 /// Epochs that are reserved ahead, for all shards. Few, because each entry carries its epoch.
 pub const RESERVED_EPOCH_COUNT: u64 = 1 << 12;
 /// Most runs of a session's authority that a client may come back from.
-pub const INCARNATION_COUNT_MAX: usize = 64;
+pub(crate) const INCARNATION_COUNT_MAX: usize = 64;
 
 /// Bits of an id that count within one attachment.
 pub const COUNTER_BITS: u32 = 40;
 /// Counters that one process of an attachment may use: the next one begins behind them.
-pub const COUNTER_STRIDE: u64 = 1 << 32;
+pub(crate) const COUNTER_STRIDE: u64 = 1 << 32;
 /// Largest attachment id: what the bits above the counter can hold.
-pub const ATTACHMENT_MAX: u64 = (1 << (64 - COUNTER_BITS)) - 1;
+pub(crate) const ATTACHMENT_MAX: u64 = (1 << (64 - COUNTER_BITS)) - 1;
 
 /// Most bytes that a shard takes in such a frame: its name, a seq, two hashes.
 const SHARD_HASH_LEN_MAX: usize = 11 + 10 + 32 + 32;

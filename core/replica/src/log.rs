@@ -228,7 +228,7 @@ impl Log {
 
     /// Turns a mirror that has replayed the journal into the authority. `pinned` is the new epoch
     /// of the shards that the daemon always leads.
-    pub fn become_authority(&mut self, pinned: Epoch) {
+    pub(crate) fn become_authority(&mut self, pinned: Epoch) {
         (self.role, self.pinned) = (Role::Authority, pinned);
         let shards: Vec<Shard> = self.shards().filter(|shard| shard.is_pinned()).collect();
         for shard in shards {
@@ -238,7 +238,7 @@ impl Log {
 
     /// Copies a shard's earlier records from `old`, if this log has none and `old` passes through
     /// its starting point. Returns whether it did.
-    pub fn keep_records(&mut self, shard: Shard, old: &Self) -> bool {
+    pub(crate) fn keep_records(&mut self, shard: Shard, old: &Self) -> bool {
         let Some(log) = self.shards.get_mut(&shard) else {
             return false;
         };
@@ -281,7 +281,7 @@ impl Log {
 
     /// Returns whether an attachment may append to a shard now.
     #[must_use]
-    pub fn is_held_by(&self, shard: Shard, attachment: AttachmentId) -> bool {
+    pub(crate) fn is_held_by(&self, shard: Shard, attachment: AttachmentId) -> bool {
         let log = self.shards.get(&shard);
         log.is_some_and(|log| log.is_held_by(attachment))
     }
@@ -350,7 +350,7 @@ impl Log {
 
     /// Returns the chain hash after entry `seq`, or `None` if it was dropped or has not arrived.
     #[must_use]
-    pub fn chain_at(&self, shard: Shard, seq: Seq) -> Option<ChainHash> {
+    pub(crate) fn chain_at(&self, shard: Shard, seq: Seq) -> Option<ChainHash> {
         self.shards.get(&shard)?.chain_at(seq)
     }
 
@@ -392,7 +392,7 @@ impl Log {
     }
 
     /// Returns every current attachment's last entry in each shard.
-    pub fn lasts(&self) -> impl Iterator<Item = (Shard, AttachmentId, Seq)> + '_ {
+    pub(crate) fn lasts(&self) -> impl Iterator<Item = (Shard, AttachmentId, Seq)> + '_ {
         self.shards.iter().flat_map(|(shard, log)| {
             let last = log.last.iter();
             last.map(|(of, seq)| (*shard, *of, *seq))
@@ -400,7 +400,7 @@ impl Log {
     }
 
     /// Records an attachment's last entry in a shard, which need not be retained.
-    pub fn note_last(&mut self, shard: Shard, attachment: AttachmentId, seq: Seq) {
+    pub(crate) fn note_last(&mut self, shard: Shard, attachment: AttachmentId, seq: Seq) {
         if let Some(log) = self.shards.get_mut(&shard) {
             log.note_last(attachment, seq);
         }
@@ -545,7 +545,7 @@ impl Log {
     }
 
     /// Rolls back the creation of a shard that has not been reported yet.
-    pub fn uncreate_shard(&mut self, shard: Shard) {
+    pub(crate) fn uncreate_shard(&mut self, shard: Shard) {
         self.shards.remove(&shard);
         self.occupied.remove(&shard);
         self.notices
@@ -553,7 +553,7 @@ impl Log {
     }
 
     /// Updates the shards and leases for a metalog entry.
-    pub fn note_meta(&mut self, op: &MetaOp) {
+    pub(crate) fn note_meta(&mut self, op: &MetaOp) {
         match op {
             MetaOp::ShardNew(shard) => {
                 let epoch = if shard.is_pinned() {
@@ -643,7 +643,11 @@ impl Log {
     ///
     /// # Errors
     /// The shard exists.
-    pub fn assume_shard(&mut self, shard: Shard, creator: AttachmentId) -> Result<(), LogError> {
+    pub(crate) fn assume_shard(
+        &mut self,
+        shard: Shard,
+        creator: AttachmentId,
+    ) -> Result<(), LogError> {
         if self.shards.contains_key(&shard) {
             return Err(LogError::ShardExists(shard));
         }
@@ -677,7 +681,7 @@ impl Log {
     }
 
     /// Cancels the local releases that never reached the daemon. `meta` must be up to date.
-    pub fn forget_releases(&mut self, meta: &Meta) {
+    pub(crate) fn forget_releases(&mut self, meta: &Meta) {
         let shards: Vec<Shard> = self.shards().collect();
         for shard in shards {
             if let Some(known) = meta.lease(shard) {
@@ -688,7 +692,7 @@ impl Log {
 
     /// Copies the logs of deleted shards from this attachment's previous mirror, except for shards
     /// that exist here.
-    pub fn keep_ends(&mut self, old: &Self) {
+    pub(crate) fn keep_ends(&mut self, old: &Self) {
         let is_ended = |(shard, _): &(&Shard, _)| !self.shards.contains_key(shard);
         let ended = old.ended.iter().filter(is_ended);
         let ended: Vec<_> = ended.map(|(shard, log)| (*shard, log.clone())).collect();
@@ -697,7 +701,7 @@ impl Log {
 
     /// Returns whether this mirror deleted a shard whose log passed through this mark.
     #[must_use]
-    pub fn has_ended_behind(&self, mark: &Mark) -> bool {
+    pub(crate) fn has_ended_behind(&self, mark: &Mark) -> bool {
         let ended = self.ended.get(&mark.shard);
         ended.is_some_and(|log| log.chain_at(mark.seq) == Some(mark.chain))
     }
@@ -711,7 +715,7 @@ impl Log {
     }
 
     /// Drops the log of a deleted shard once it is no longer needed.
-    pub fn forget_end(&mut self, shard: Shard) {
+    pub(crate) fn forget_end(&mut self, shard: Shard) {
         self.ended.remove(&shard);
     }
 
@@ -722,7 +726,7 @@ impl Log {
 
     /// Replaces the pending notices with those of `notices` that the daemon still needs. `known`
     /// lists the shards that the daemon has.
-    pub fn put_notices(&mut self, notices: Vec<MirrorNotice>, known: &BTreeSet<Shard>) {
+    pub(crate) fn put_notices(&mut self, notices: Vec<MirrorNotice>, known: &BTreeSet<Shard>) {
         let is_news = |notice: &MirrorNotice| match *notice {
             MirrorNotice::Created(shard) => {
                 self.shards.contains_key(&shard) && !known.contains(&shard)
@@ -764,7 +768,7 @@ impl Log {
 
     /// Drops other leaders' entries from the start of a shard's log. A mirror retains its own
     /// entries, and all after them, until they are durable.
-    pub fn drop_others(&mut self, shard: Shard, own: AttachmentId) {
+    pub(crate) fn drop_others(&mut self, shard: Shard, own: AttachmentId) {
         let Some(log) = self.shards.get_mut(&shard) else {
             return;
         };

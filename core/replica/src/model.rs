@@ -6,36 +6,28 @@ pub mod entry;
 
 pub mod role;
 
-#[doc(hidden)]
 pub mod reserved;
 
 pub mod rule;
 
 pub mod panel;
 
-#[doc(hidden)]
 pub mod console;
 
-#[doc(hidden)]
 pub mod comparison;
 
 pub mod keymap;
 
 mod alerts;
 
-#[doc(hidden)]
 pub mod tool;
 
-#[doc(hidden)]
 pub mod released_tools;
 
-#[doc(hidden)]
 pub mod access;
 
-#[doc(hidden)]
 pub mod place;
 
-#[doc(hidden)]
 pub mod panes;
 
 pub mod records;
@@ -50,7 +42,6 @@ pub mod encoding;
 
 pub mod buffer;
 
-#[doc(hidden)]
 pub mod labels;
 
 pub mod format;

@@ -8,15 +8,13 @@ use crate::text::edit::{Bias, Splice};
 
 /// One atomic change, and the selections after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Plan {
     /// Sorted and disjoint, in positions of the text before the change. A motion has none.
     pub splices: Vec<Splice>,
     /// In positions of the text after the change.
     pub selections: Selections,
-    /// Internal: the runs of lines that a line command keeps together, each with the new number of
+    /// The runs of lines that a line command keeps together, each with the new number of
     /// its first line. Folds within them stay closed.
-    #[doc(hidden)]
     pub kept_lines: Vec<(Range<u64>, u64)>,
 }
 
@@ -31,8 +29,7 @@ impl Plan {
         }
     }
 
-    /// Internal: adds runs of lines that the change keeps together.
-    #[doc(hidden)]
+    /// Adds runs of lines that the change keeps together.
     #[must_use]
     pub fn keeping(mut self, lines: impl IntoIterator<Item = (Range<u64>, u64)>) -> Self {
         self.kept_lines.extend(lines);

@@ -6,33 +6,26 @@
 
 pub mod private;
 
-#[doc(hidden)]
 pub mod draft;
 
 pub mod sharing;
 
-#[doc(hidden)]
 pub mod tag_text;
 
 mod trackers;
 
 pub mod node;
 
-#[doc(hidden)]
 pub mod buffers;
 
 pub(crate) mod departures;
 
-#[doc(hidden)]
 pub mod terminals;
 
-#[doc(hidden)]
 pub mod windows;
 
-#[doc(hidden)]
 pub mod undo;
 
-#[doc(hidden)]
 pub mod rewriting;
 
 mod strokes;
@@ -41,7 +34,6 @@ mod transcripts;
 
 mod projection;
 
-#[doc(hidden)]
 pub mod judge;
 
 pub mod viewer;
@@ -50,7 +42,6 @@ pub mod presence;
 
 pub mod authority;
 
-#[doc(hidden)]
 pub mod feed;
 
 pub mod client;

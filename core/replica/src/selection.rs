@@ -11,7 +11,6 @@ use crate::text::{Span, Text};
 
 /// A span with a direction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Selection {
     /// The end that stays in place when the selection is extended.
     pub anchor: u64,
@@ -48,15 +47,13 @@ impl Selection {
         Self { goal, ..self }
     }
 
-    /// Internal: returns how many closing marks after the head can be typed over.
-    #[doc(hidden)]
+    /// Returns how many closing marks after the head can be typed over.
     #[must_use]
     pub const fn closers(self) -> u8 {
         self.closers
     }
 
-    /// Internal: returns the selection with another number of closing marks that can be typed over.
-    #[doc(hidden)]
+    /// Returns the selection with another number of closing marks that can be typed over.
     #[must_use]
     pub const fn with_closers(self, closers: u8) -> Self {
         Self { closers, ..self }

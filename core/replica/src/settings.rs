@@ -6,7 +6,6 @@ pub mod language;
 
 mod buffer;
 
-#[doc(hidden)]
 pub mod roles;
 
 pub mod claims;

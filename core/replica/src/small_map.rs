@@ -1,4 +1,4 @@
-//! Internal: an ordered map for a few entries, which generates far less code than a `BTreeMap`.
+//! An ordered map for a few entries, which generates far less code than a `BTreeMap`.
 //!
 //! Inserting and removing take linear time. Use it for what is counted in connections, attachments
 //! or commands in progress, and never for what grows with the user's data.

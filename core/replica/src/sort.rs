@@ -1,4 +1,4 @@
-//! Internal: stable sorts that share one copy of the algorithm.
+//! Stable sorts that share one copy of the algorithm.
 //!
 //! The compiler generates a slice's own `sort` once for each type and closure. These methods give
 //! the same order with a fraction of the code, but allocate and make an indirect call for each

@@ -10,15 +10,12 @@ mod census;
 pub mod charset;
 pub mod cluster;
 mod code_points;
-#[doc(hidden)]
 pub mod conflict;
-#[doc(hidden)]
 pub mod diff;
 pub mod digest;
 pub mod edit;
 pub mod lines;
 pub mod name;
-#[doc(hidden)]
 pub mod reader;
 pub mod wildcard;
 
@@ -33,9 +30,9 @@ use ropey::Rope;
 use ropey::str_utils::char_to_byte_idx;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-pub use self::builder::{NotUtf8, TextBuilder};
+pub use self::builder::NotUtf8;
+pub(crate) use self::builder::TextBuilder;
 use self::census::Census;
-#[doc(hidden)]
 pub use self::code_points::count;
 pub(crate) use self::code_points::split;
 
@@ -99,7 +96,7 @@ impl Span {
 const ESCAPE_BASE: u32 = 0x10_FE00;
 
 /// The code points that stand for single bytes 0x80 to 0xFF.
-pub const ESCAPES: RangeInclusive<char> = '\u{10FE80}'..='\u{10FEFF}';
+pub(crate) const ESCAPES: RangeInclusive<char> = '\u{10FE80}'..='\u{10FEFF}';
 
 /// Returns the byte that an escape stands for.
 #[must_use]
@@ -353,8 +350,7 @@ impl Text {
         None
     }
 
-    /// Internal: returns the byte at which a position stands; the end for what lies past it.
-    #[doc(hidden)]
+    /// Returns the byte at which a position stands; the end for what lies past it.
     pub fn byte_of(&self, q: u64) -> usize {
         if q >= self.len() {
             return self.len_in_bytes();
@@ -448,8 +444,7 @@ impl Text {
         self.census.escape_count > 0
     }
 
-    /// Internal: returns how many lines end in CRLF.
-    #[doc(hidden)]
+    /// Returns how many lines end in CRLF.
     #[must_use]
     pub const fn crlf_count(&self) -> u64 {
         self.census.crlf_count as u64
@@ -488,7 +483,7 @@ impl TextBuilder {
     ///
     /// # Errors
     /// The last piece ended within a code point.
-    pub fn finish(self) -> Result<Text, NotUtf8> {
+    pub(crate) fn finish(self) -> Result<Text, NotUtf8> {
         if !self.cut.is_empty() {
             return Err(NotUtf8);
         }

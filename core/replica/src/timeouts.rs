@@ -1,4 +1,4 @@
-//! Internal: lets tests lengthen the deadlines that change behaviour, which a busy machine misses.
+//! Lets tests lengthen the deadlines that change behaviour, which a busy machine misses.
 //!
 //! A program installs its [`Timeouts`] once, before it does anything else. Otherwise every deadline
 //! has its real length.

@@ -1,4 +1,4 @@
-//! Internal: the environment variable that names the command or terminal that started a program.
+//! The environment variable that names the command or terminal that started a program.
 
 use apex_replica::ids::{AttachmentId, ExecId, RequestId, SessionId, TermId, WindowId};
 use apex_replica::protocol::v2::extension::cause::Cause;

@@ -37,7 +37,7 @@ impl Clock {
 
     /// Returns the instant at which this clock shows `at`, for timers.
     #[must_use]
-    pub fn instant_of(self, at: Millis) -> Instant {
+    pub(crate) fn instant_of(self, at: Millis) -> Instant {
         let far = Duration::from_secs(365 * 24 * 3600);
         self.start + Duration::from_millis(at.raw()).min(far)
     }
@@ -45,16 +45,15 @@ impl Clock {
 
 /// Returns the wall clock's time in seconds since 1970, for file names.
 #[must_use]
-pub fn unix_seconds() -> u64 {
+pub(crate) fn unix_seconds() -> u64 {
     unix_time().as_secs()
 }
 
-/// Internal: returns the wall clock's time since 1970.
+/// Returns the wall clock's time since 1970.
 #[expect(
     clippy::disallowed_methods,
     reason = "this is the place where time comes in"
 )]
-#[doc(hidden)]
 pub fn unix_time() -> Duration {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)

@@ -2,57 +2,53 @@
 
 mod discovery;
 
-use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use apex_config::settings_file::{self, SettingsFile};
+use apex_config::settings_file::{self};
 use apex_replica::limits;
 use apex_sys::xdg::{self, Base};
 
 /// How long a new connection may take to introduce itself, in milliseconds.
-pub const HANDSHAKE_TIMEOUT_MS: u64 = 5_000;
+pub(crate) const HANDSHAKE_TIMEOUT_MS: u64 = 5_000;
 /// The most bytes queued for one connection. Past that, a snapshot replaces the queued entries.
-pub const OUTLET_LEN_MAX: usize = 4 << 20;
+pub(crate) const OUTLET_LEN_MAX: usize = 4 << 20;
 /// Bytes that one read of a connection takes.
 pub const READ_LEN: usize = 64 << 10;
 /// How often the daemon checks that its socket exists, in case no watch reports a removal.
-pub const SOCKET_CHECK_MS: u64 = 60_000;
+pub(crate) const SOCKET_CHECK_MS: u64 = 60_000;
 /// The delay before another attempt to recreate the socket.
-pub const SOCKET_RETRY_MS: u64 = 1_000;
+pub(crate) const SOCKET_RETRY_MS: u64 = 1_000;
 /// How long a loading file waits for the slowest follower before its next piece, in milliseconds.
-pub const LOAD_PACE_MS: u64 = 250;
+pub(crate) const LOAD_PACE_MS: u64 = 250;
 /// Bytes that wait for a follower at most when the next piece of a file comes.
-pub const LOAD_AHEAD_LEN: usize = 64 << 10;
+pub(crate) const LOAD_AHEAD_LEN: usize = 64 << 10;
 /// How long an attachment may take to answer a hash query, in milliseconds.
-pub const HASH_QUERY_MS: u64 = 5_000;
+pub(crate) const HASH_QUERY_MS: u64 = 5_000;
 /// The most diagnostic dumps of diverged replicas.
-pub const DIVERGED_FILE_COUNT_MAX: usize = 16;
+pub(crate) const DIVERGED_FILE_COUNT_MAX: usize = 16;
 /// How long a put waits for the version that it names, in milliseconds.
-pub const PUT_WAIT_MS: u64 = 10_000;
+pub(crate) const PUT_WAIT_MS: u64 = 10_000;
 /// Largest piece of a command's output that becomes one entry, in bytes.
-pub const OUTPUT_PIECE_LEN_MAX: usize = 64 << 10;
+pub(crate) const OUTPUT_PIECE_LEN_MAX: usize = 64 << 10;
 /// Most bytes of one command's output that are kept.
 pub const OUTPUT_LEN_MAX: usize = 16 << 20;
 /// The time between SIGTERM and SIGKILL for a command, in milliseconds.
-pub const KILL_WAIT_MS: u64 = 1_000;
+pub(crate) const KILL_WAIT_MS: u64 = 1_000;
 /// How long a session may take to report its status, in milliseconds.
-pub const INFO_WAIT_MS: u64 = 2_000;
+pub(crate) const INFO_WAIT_MS: u64 = 2_000;
 /// How long sessions and tools may take to stop when the daemon exits, in milliseconds.
-pub const END_WAIT_MS: u64 = 30_000;
+pub(crate) const END_WAIT_MS: u64 = 30_000;
 /// Most commands of one session that run at once.
 pub const PROCESS_COUNT_MAX: usize = 256;
 /// Most connections at once.
-pub const CONNECTION_COUNT_MAX: usize = 1024;
+pub(crate) const CONNECTION_COUNT_MAX: usize = 1024;
 /// The most read-only connections, in all sessions together.
 pub(crate) const VIEWER_COUNT_MAX: usize = 32;
 /// Most sessions at once.
-pub const SESSION_COUNT_MAX: usize = 1024;
+pub(crate) const SESSION_COUNT_MAX: usize = 1024;
 /// Files up to this length are hashed before they are overwritten. Longer ones trust the stamp.
-pub const HASH_ALWAYS_LEN_MAX: u64 = 16 << 20;
-/// Largest settings file, in bytes.
-pub const SETTINGS_LEN_MAX: u64 = 1 << 20;
+pub(crate) const HASH_ALWAYS_LEN_MAX: u64 = 16 << 20;
 /// Longest socket path that Linux takes, in bytes, less the final zero.
 pub const SOCKET_PATH_LEN_MAX: usize = apex_sys::socket::PATH_LEN_MAX;
 
@@ -76,7 +72,7 @@ pub struct Paths {
     pub home_dir: PathBuf,
 }
 
-/// Why the daemon's directories or settings are unusable.
+/// Why the daemon's directories are unusable.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// `HOME` is unset or relative, and no other variable names the directory.
@@ -88,18 +84,6 @@ pub enum ConfigError {
          shorter directory"
     )]
     SocketPathTooLong(PathBuf),
-    /// The settings file cannot be read.
-    #[error("cannot read {0}: {1}")]
-    Unreadable(PathBuf, io::Error),
-    /// The settings file is larger than [`SETTINGS_LEN_MAX`].
-    #[error("{0} is larger than {SETTINGS_LEN_MAX} bytes")]
-    TooLarge(PathBuf),
-    /// The settings file is not TOML.
-    #[error("{0}: {1}")]
-    Syntax(PathBuf, String),
-    /// A setting has an unsupported type.
-    #[error("{0}: the value of \"{1}\" must be a string, number or boolean")]
-    Value(PathBuf, String),
 }
 
 impl Paths {
@@ -195,36 +179,13 @@ impl Paths {
     }
 }
 
-/// Reads a settings file: a table of strings; `tool.tidy.off = "*.md"` and
-/// `"tool.tidy.off" = "*.md"` mean the same. A missing file has no settings.
-///
-/// # Errors
-/// When it is there and cannot be used; the message says where and why.
-pub fn read_settings(path: &Path) -> Result<BTreeMap<String, String>, ConfigError> {
-    let unreadable = |error| ConfigError::Unreadable(path.to_owned(), error);
-    match std::fs::metadata(path) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(BTreeMap::new()),
-        Err(error) => return Err(unreadable(error)),
-        Ok(metadata) if metadata.len() > SETTINGS_LEN_MAX => {
-            return Err(ConfigError::TooLarge(path.to_owned()));
-        }
-        Ok(_) => {}
-    }
-    let text = std::fs::read_to_string(path).map_err(unreadable)?;
-    let file = SettingsFile::parse(&text);
-    match file.errors.iter().min() {
-        Some((line, cause)) => {
-            let located = format!("line {line}: {cause}");
-            Err(ConfigError::Syntax(path.to_owned(), located))
-        }
-        None => Ok(file.values),
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+    use std::path::Path;
+
     use super::*;
-    use crate::storage::disk::testing::{TempDir, assert_fails};
+    use crate::storage::disk::testing::assert_fails;
 
     fn paths(variables: &[(&str, &str)]) -> Result<Paths, ConfigError> {
         let variables = BTreeMap::from_iter(variables.iter().copied());
@@ -264,18 +225,5 @@ mod tests {
         let long = format!("/{}", "x".repeat(SOCKET_PATH_LEN_MAX));
         let result = paths(&[("HOME", "/h"), ("XDG_RUNTIME_DIR", &long)]);
         assert_fails(result, "APEX_RUNTIME_DIR");
-    }
-
-    #[test]
-    fn settings_read_flat_and_nested_and_say_what_is_wrong() {
-        let dir = TempDir::new();
-        assert_eq!(read_settings(&dir.join("none")).unwrap(), BTreeMap::new());
-        let read = |text: &str| read_settings(&dir.write("settings.toml", text));
-        let settings = read("tab = 8\n\"tool.tidy.off\" = \"*.md\"\n[tool.x]\ny = true\n").unwrap();
-        assert_eq!(settings["tab"], "8");
-        assert_eq!(settings["tool.tidy.off"], "*.md");
-        assert_eq!(settings["tool.x.y"], "true");
-        assert_fails(read("a = 1\nb = \n"), "line 2");
-        assert_fails(read("a = [1]\n"), "a must be a string");
     }
 }

@@ -7,7 +7,7 @@ const BUCKET_COUNT: usize = 124;
 
 /// Counts of durations. What is read from them is too long by a quarter at most, never too short.
 #[derive(Clone, Debug)]
-pub struct Durations {
+pub(crate) struct Durations {
     counts: [u32; BUCKET_COUNT],
 }
 
@@ -21,7 +21,7 @@ impl Default for Durations {
 
 impl Durations {
     /// Counts one, in microseconds.
-    pub fn add(&mut self, us: u64) {
+    pub(crate) fn add(&mut self, us: u64) {
         let bucket = match us.checked_ilog2() {
             Some(power @ 2..) => 4 * u64::from(power - 1) + (us >> (power - 2)) % 4,
             _ => us,
@@ -33,7 +33,7 @@ impl Durations {
 
     /// Returns how many there are, and what most of them took.
     #[must_use]
-    pub fn latencies(&self) -> Latencies {
+    pub(crate) fn latencies(&self) -> Latencies {
         Latencies {
             count: self.count(),
             p50_us: self.longest_of(50),

@@ -1,4 +1,4 @@
-//! Internal: chooses the environment of commands, terminals and tools' programs.
+//! Chooses the environment of commands, terminals and tools' programs.
 //!
 //! Environments hold secrets, so they stay in memory and are never logged.
 

@@ -1,4 +1,4 @@
-//! Internal: locking without poison: what is behind mutexes here is whole after every statement.
+//! Locking without poison: what is behind mutexes here is whole after every statement.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

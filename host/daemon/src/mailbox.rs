@@ -1,4 +1,4 @@
-//! Internal: the sending end of another task's queue.
+//! The sending end of another task's queue.
 
 use std::fmt;
 use std::sync::Arc;

@@ -55,8 +55,7 @@ impl Group {
         self.signal(Signal::TERM);
     }
 
-    /// Internal: sends SIGHUP to every process.
-    #[doc(hidden)]
+    /// Sends SIGHUP to every process.
     pub fn hang_up(self) {
         self.signal(Signal::HUP);
     }
@@ -391,10 +390,6 @@ pub(crate) fn exit_code(status: &io::Result<ExitStatus>) -> i32 {
     let signal = status.signal().map(|signal| 128 + signal);
     status.code().or(signal).unwrap_or(-1)
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::process::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,4 +1,4 @@
-//! Internal: finds the project that a file belongs to and reads its configuration.
+//! Finds the project that a file belongs to and reads its configuration.
 //!
 //! These functions access the disk. Project files are untrusted input, so reads are bounded.
 

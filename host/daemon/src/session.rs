@@ -99,7 +99,6 @@ type Queue = mpsc::UnboundedReceiver<Event>;
 /// Why a session stopped by itself.
 #[derive(Debug)]
 pub(crate) struct Failure {
-    pub(crate) message: String,
     /// The files that hold its unsaved text, if the journal does not.
     pub(crate) rescued: Vec<PathBuf>,
 }
@@ -676,7 +675,6 @@ impl Session {
                 }
                 return;
             }
-            _ => Err(extension::unsupported()),
         };
         reply.send(answer);
     }
@@ -809,11 +807,7 @@ impl Session {
                     .broadcast(except, &ServerMessage::HashMarks(marks));
             }
             Output::Diverged(it) => diverged::dump(&self.config.diverged_dir, ctx.label(), it),
-            Output::Host(_, follow_up) => {
-                if let Some(request) = follow_up.into_file_request() {
-                    self.files.request(ctx, Reply::NOBODY, request);
-                }
-            }
+            Output::File(request) => self.files.request(ctx, Reply::NOBODY, request),
             Output::Decided(id, outcome) => {
                 ctx.decided(id, &outcome);
                 self.files.decided(ctx, id, &outcome);
@@ -882,7 +876,7 @@ impl Session {
         allocator::release_soon();
         let rescued = rescued.unwrap_or_default();
         drop(stop.stopped.send(rescued.clone()));
-        panic.map(|message| Failure { message, rescued })
+        panic.map(|_| Failure { rescued })
     }
 }
 
@@ -960,7 +954,3 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Stop(_) => false,
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::session::*;

@@ -1,4 +1,4 @@
-//! Internal: starts tokio's tasks through one copy of its machinery.
+//! Starts tokio's tasks through one copy of its machinery.
 //!
 //! The compiler generates that machinery once for each type of future, closure and result. These
 //! functions hide the types, at the cost of an allocation or two for each task.

@@ -61,7 +61,6 @@ use self::polling::Polling;
 use self::pty::{Program, Read};
 pub(crate) use self::routes::{Route, Routes};
 // Public only for the test that compares the emulator's cells with what the UI paints.
-#[doc(hidden)]
 pub use self::screen::Screen;
 use self::screen_log::ScreenLog;
 use self::spawn::Handles;

@@ -1,4 +1,4 @@
-//! Internal: the projects whose code tools may run, stored in `trust.toml`, and those whose files
+//! The projects whose code tools may run, stored in `trust.toml`, and those whose files
 //! one tool may access, stored in `file-access.toml` because earlier releases refuse any further
 //! key.
 //!
@@ -232,7 +232,7 @@ impl Decisions {
                 forget(&root);
                 self.trusted.insert(root.clone());
             }
-            _ => {
+            Action::Deny => {
                 forget(&root);
                 self.denied.insert(root.clone());
             }
@@ -269,7 +269,7 @@ fn verb(action: Action, tool: Option<&str>) -> String {
     let (of_code, of_files) = match action {
         Action::Trust => ("trusted", "allowed"),
         Action::Revoke => ("revoked", "revoked"),
-        _ => ("denied", "denied"),
+        Action::Deny => ("denied", "denied"),
     };
     match tool {
         Some(tool) => format!("file access {of_files} for {} in", one_line(tool)),

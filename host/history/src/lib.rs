@@ -8,10 +8,8 @@
 #[cfg(test)]
 mod testing;
 
-#[doc(hidden)]
 pub mod error;
 
-#[doc(hidden)]
 pub mod model;
 
 pub mod names;
@@ -22,11 +20,8 @@ mod clock;
 
 mod store;
 
-#[doc(hidden)]
 pub mod apply;
 
-#[doc(hidden)]
 pub mod service;
 
-#[doc(hidden)]
 pub mod timeline;

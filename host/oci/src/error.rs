@@ -6,7 +6,6 @@ use reqwest::StatusCode;
 
 /// Why a transfer failed. The text may quote the server, so escape it before printing.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// The address is malformed or not allowed.
     #[error("invalid address: {0}")]

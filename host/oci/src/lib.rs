@@ -14,9 +14,6 @@ mod client;
 
 mod registry;
 
-#[cfg(not(apex_without_compat))]
-mod compat;
-
 pub use error::Error;
 pub use http::Transfer;
 pub use source::Source;

@@ -1,4 +1,4 @@
-//! Internal: returns freed memory to the operating system.
+//! Returns freed memory to the operating system.
 //!
 //! mimalloc does so only during a later allocation, so an idle program would keep the memory of a
 //! closed file or of a compilation.

@@ -1,4 +1,4 @@
-//! Internal: the program through which git and ssh ask for passwords.
+//! The program through which git and ssh ask for passwords.
 //!
 //! They run it with the question as its argument, and read the answer from its output. It is a link
 //! to the running program in a private directory, beside a socket. It sends the question there, and

@@ -67,14 +67,12 @@ impl Attributes {
     }
 }
 
-/// Internal: returns one extended attribute, if the file has it.
-#[doc(hidden)]
+/// Returns one extended attribute, if the file has it.
 pub fn read_extended(file: &File, name: &str) -> io::Result<Option<Vec<u8>>> {
     Ok(extended(file)?.remove(name.as_bytes()))
 }
 
-/// Internal: sets one extended attribute.
-#[doc(hidden)]
+/// Sets one extended attribute.
 pub fn write_extended(file: &File, name: &str, value: &[u8]) -> io::Result<()> {
     Ok(fs::fsetxattr(file, name, value, XattrFlags::empty())?)
 }

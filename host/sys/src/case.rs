@@ -1,4 +1,4 @@
-//! Internal: names on file systems that ignore case and the composition of accents, as APFS does.
+//! Names on file systems that ignore case and the composition of accents, as APFS does.
 //!
 //! apex compares paths as bytes, so it gives each the spelling that the disk has. Only the portable
 //! layer does this.

@@ -28,8 +28,7 @@ pub struct Descendants {
 }
 
 impl Descendants {
-    /// Internal: the variable that [`Self::spawn`] sets. It must not reach unrelated processes.
-    #[doc(hidden)]
+    /// The variable that [`Self::spawn`] sets. It must not reach unrelated processes.
     pub const MARK: &str = "APEX_REAPER";
 
     /// Makes this process the parent of orphans, so that none can escape by detaching.
@@ -44,8 +43,7 @@ impl Descendants {
         })
     }
 
-    /// Internal: starts the only child, in such a way that its orphans can be found.
-    #[doc(hidden)]
+    /// Starts the only child, in such a way that its orphans can be found.
     pub fn spawn(&mut self, command: &mut Command) -> io::Result<Pid> {
         if IS_PORTABLE {
             let value = uuid::Uuid::new_v4().to_string();
@@ -57,8 +55,7 @@ impl Descendants {
         Ok(child)
     }
 
-    /// Internal: names a variable that has this value in all descendants, and nowhere else.
-    #[doc(hidden)]
+    /// Names a variable that has this value in all descendants, and nowhere else.
     pub fn recognize_by(&mut self, variable: &str, value: &OsStr) {
         self.variable = Some([variable.as_bytes(), b"=", value.as_bytes()].concat());
     }

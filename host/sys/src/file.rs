@@ -52,21 +52,18 @@ pub(crate) fn read_opened(file: File, len_max: u64) -> io::Result<Vec<u8>> {
     Err(io::Error::other(format!("the file is larger than {limit}")))
 }
 
-/// Internal: returns whether an open file is the memory of a process or of the kernel.
-#[doc(hidden)]
+/// Returns whether an open file is the memory of a process or of the kernel.
 #[must_use]
 pub fn is_process_memory(file: &File) -> bool {
     kernel::is_process_memory(file)
 }
 
-/// Internal: like [`File::sync_all`], but also works on the network volumes of macOS.
-#[doc(hidden)]
+/// Like [`File::sync_all`], but also works on the network volumes of macOS.
 pub fn sync_all(file: &File) -> io::Result<()> {
     file.sync_all().or_else(|error| sync_plainly(file, error))
 }
 
-/// Internal: the same for [`File::sync_data`].
-#[doc(hidden)]
+/// The same for [`File::sync_data`].
 pub fn sync_data(file: &File) -> io::Result<()> {
     file.sync_data().or_else(|error| sync_plainly(file, error))
 }

@@ -15,19 +15,16 @@ mod layer;
 
 mod musl;
 
-#[doc(hidden)]
 pub mod program;
 
 pub mod xdg;
 
 pub mod errors;
 
-#[doc(hidden)]
 pub mod allocator;
 
 pub mod attributes;
 
-#[doc(hidden)]
 pub mod case;
 
 pub mod file;
@@ -38,21 +35,17 @@ mod descendants;
 
 pub mod process;
 
-#[doc(hidden)]
 pub mod listeners;
 
 pub mod project;
 
 pub mod socket;
 
-#[doc(hidden)]
 pub mod askpass;
 
-#[doc(hidden)]
 pub mod terminal;
 
 pub mod watch;
 
-/// Internal: whether this build avoids the calls that only Linux has.
-#[doc(hidden)]
+/// Whether this build avoids the calls that only Linux has.
 pub const IS_PORTABLE: bool = layer::IS_PORTABLE;

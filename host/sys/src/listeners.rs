@@ -1,4 +1,4 @@
-//! Internal: finds out who listens on a local TCP port, from `/proc` or from `lsof`.
+//! Finds out who listens on a local TCP port, from `/proc` or from `lsof`.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::process::Command;

@@ -66,9 +66,8 @@ impl Process {
         self.entry.is_running()
     }
 
-    /// Internal: returns whether one of its threads is known to use a processor or a disk, or to
+    /// Returns whether one of its threads is known to use a processor or a disk, or to
     /// wait for one.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_working(&self) -> bool {
         self.entry.is_working()
@@ -94,8 +93,7 @@ impl Process {
         layer::executable(&self.entry)
     }
 
-    /// Internal: returns whether the process is known to run another file than the one at a path.
-    #[doc(hidden)]
+    /// Returns whether the process is known to run another file than the one at a path.
     #[must_use]
     pub fn runs_other_than(&self, program: &Path) -> bool {
         let inode = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));

@@ -1,4 +1,4 @@
-//! Internal: finds the running program, beside which the rest of apex is installed.
+//! Finds the running program, beside which the rest of apex is installed.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};

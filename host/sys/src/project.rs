@@ -71,8 +71,7 @@ fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
         .or_else(|| Some(directory).filter(is_eligible))
 }
 
-/// Internal: returns the Python virtual environment in a directory.
-#[doc(hidden)]
+/// Returns the Python virtual environment in a directory.
 #[must_use]
 pub fn virtual_environment(directory: &Path) -> Option<PathBuf> {
     let candidates = [".venv", "venv", ".env", "env"].map(|name| directory.join(name));

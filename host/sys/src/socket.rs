@@ -48,8 +48,7 @@ pub fn with_short_path<T>(
     layer::with_short_path(directory, name, open)
 }
 
-/// Internal: returns whether a socket accepts connections.
-#[doc(hidden)]
+/// Returns whether a socket accepts connections.
 pub fn is_listening(socket: impl AsFd) -> bool {
     kernel::is_listening(socket.as_fd())
 }

@@ -4,7 +4,6 @@ use rustix::process::{Pid, Signal};
 
 /// The state of a running process.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Status {
     /// The process's id.
     pub pid: Pid,

@@ -1,4 +1,4 @@
-//! Internal: finds the device behind `/dev/tty`, on which macOS can use neither kqueue nor `poll`.
+//! Finds the device behind `/dev/tty`, on which macOS can use neither kqueue nor `poll`.
 
 use std::fs::{self, File, Metadata};
 use std::os::fd::BorrowedFd;

@@ -231,10 +231,9 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
     }
 }
 
-/// Internal: watches a directory, but not the way to it, for any change of its entries. `report`
+/// Watches a directory, but not the way to it, for any change of its entries. `report`
 /// runs on an event thread and must not block. It gets the entry's name, or none if the watch may
 /// have ended or missed something.
-#[doc(hidden)]
 pub fn entries(directory: &Path, report: impl Fn(Option<&OsStr>) + Send + Sync + 'static) -> Watch {
     let callback: Callback = Arc::new(report);
     let mut watch = Watch::default();
@@ -242,9 +241,8 @@ pub fn entries(directory: &Path, report: impl Fn(Option<&OsStr>) + Send + Sync +
     watch
 }
 
-/// Internal: waits until [`entries`] has reported all the changes so far. Returns false if that
+/// Waits until [`entries`] has reported all the changes so far. Returns false if that
 /// has not happened in time.
-#[doc(hidden)]
 #[must_use]
 pub fn flush(wait_max: Duration) -> bool {
     static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);

@@ -9,7 +9,7 @@ pub(super) fn sha256(bytes: impl AsRef<[u8]>) -> String {
 
 /// Returns bytes in lower-case hex.
 #[must_use]
-pub fn hex(bytes: &[u8]) -> String {
+pub(crate) fn hex(bytes: &[u8]) -> String {
     use std::fmt::Write as _;
     bytes
         .iter()
@@ -22,7 +22,7 @@ pub fn hex(bytes: &[u8]) -> String {
 
 /// Decodes a hash from hex. Missing or invalid digits become zeros.
 #[must_use]
-pub fn digest(hex: &str) -> [u8; 32] {
+pub(crate) fn digest(hex: &str) -> [u8; 32] {
     let mut bytes = [0; 32];
     for (index, byte) in bytes.iter_mut().enumerate() {
         let digits = hex.get(2 * index..2 * index + 2);

@@ -4,8 +4,6 @@
 //! own, it speaks to sessions as any other peer does, and whatever a tool does is an outcome of
 //! that tool.
 //!
-//! This crate is internal. Other programs use its items through `apex-host`.
-//!
 //! Read in this order; a module imports only modules above it.
 
 #[cfg(test)]
@@ -27,10 +25,4 @@ pub mod packages;
 
 pub mod runtime;
 
-#[cfg(not(apex_without_compat))]
-mod compat;
-
 pub use self::runtime::ToolHost;
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::tools::*;

@@ -43,12 +43,12 @@ impl ToolLog {
     }
 
     /// Adds a line of the host about the tool.
-    pub fn push_host(&self, line: &str) {
+    pub(crate) fn push_host(&self, line: &str) {
         lock(&self.inner).push(&format!("apex: {line}"));
     }
 
     /// Adds a line of the tool; a level that is not known counts as an error.
-    pub fn push_tool(&self, level: u32, text: &str) {
+    pub(crate) fn push_tool(&self, level: u32, text: &str) {
         let level = usize::try_from(level)
             .ok()
             .and_then(|level| LEVELS.get(level));

@@ -21,7 +21,6 @@ mod testing;
 
 mod changes;
 
-#[doc(hidden)]
 pub mod reaper;
 
 mod stream;
@@ -80,7 +79,6 @@ pub mod loader;
 
 mod code;
 
-#[doc(hidden)]
 pub mod precompile;
 
 mod call_timer;

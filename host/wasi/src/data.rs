@@ -42,8 +42,7 @@ impl Data {
         }
     }
 
-    /// Internal: returns the last `HOST:PORT` for which `wasi:http` had no permission.
-    #[doc(hidden)]
+    /// Returns the last `HOST:PORT` for which `wasi:http` had no permission.
     pub const fn take_refused_host(&mut self) -> Option<String> {
         self.http.take_refused()
     }

@@ -1,4 +1,4 @@
-//! Internal: keeps a permission for `/` or `/proc` from covering the memory of processes, which
+//! Keeps a permission for `/` or `/proc` from covering the memory of processes, which
 //! holds other tools' secrets and private buffers.
 
 use apex_sys::file::is_process_memory;

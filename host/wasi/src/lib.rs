@@ -6,7 +6,6 @@
 
 pub mod network;
 
-#[doc(hidden)]
 pub mod filesystem;
 
 mod route;

@@ -79,7 +79,7 @@ impl Endpoint {
     }
 
     /// Returns whether it leads to an address. Asks the system for that of a name.
-    pub async fn leads_to(&self, address: SocketAddr) -> bool {
+    pub(crate) async fn leads_to(&self, address: SocketAddr) -> bool {
         let ip = address.ip().to_canonical();
         if self.port != address.port() {
             return false;

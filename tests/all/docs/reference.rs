@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use apex_config::settings::SETTINGS;
-use apex_core::editing::language::Property;
 use apex_core::model::records::TOOLS_UNLISTED;
 use apex_core::model::released_tools;
 use apex_core::replica::private::PATTERNS_DEFAULT;
-use apex_host::tools::packages::manifest::{Manifest, ManifestError};
-use apex_host::tools::permissions::prompt::describe;
+use apex_core::settings::language::Property;
 use apex_tests::harness::home::program;
 use apex_tests::harness::{Ended, Home, Peer};
+use apex_tool_host::packages::manifest::{Manifest, ManifestError};
+use apex_tool_host::permissions::prompt::describe;
 use apex_ui_model::{default_keymap, menu_of};
 
 use super::{check_current, read, root};

@@ -1,5 +1,6 @@
 //! Damaged or removed state is reported and salvaged, and closed files free their space.
 
+use apex_core::replica::buffers;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -49,7 +50,7 @@ impl Scene {
         for word in words {
             let node = ui.client().node_mut().unwrap();
             let group = node.new_group();
-            node.type_text(view, word, group).unwrap();
+            buffers::type_text(node, view, word, group).unwrap();
             ui.flush();
             ui.wait(|ui| (ui.unkept_count() == 0).then_some(()));
             self.typed.push_str(word);

@@ -1,5 +1,9 @@
 //! A session as a file: exported while somebody types, made a session elsewhere, seen as it was.
 
+use apex_core::replica::buffers;
+use apex_core::replica::undo;
+use apex_core::replica::undo::Direction;
+use apex_core::replica::windows::tags;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
@@ -21,9 +25,8 @@ fn type_one(ui: &mut Peer, view: ViewId, typed: &mut String) {
     let node = ui.client().node_mut().unwrap();
     let group = node.new_group();
     let splice = Splice::new(at, c.to_string().as_str());
-    node.replace(view, splice, Span::at(typed.len() as u64), group)
-        .unwrap();
-    node.refresh_tags().unwrap();
+    buffers::replace(node, view, splice, Span::at(typed.len() as u64), group).unwrap();
+    tags::refresh(node).unwrap();
     ui.flush();
 }
 
@@ -95,7 +98,7 @@ fn a_session_exported_under_typing_lives_on_elsewhere_with_its_undo_and_its_past
     let mut ui = Peer::join(&other, AttachmentKind::Ui, Takeover::Transfer);
     assert_eq!(text_of(&ui, buffer), typed);
     ui.wait(|ui| (ui.leader(shard) == Some(ui.attachment())).then_some(()));
-    ui.client().node_mut().unwrap().undo(view).unwrap();
+    undo::step(ui.client().node_mut().unwrap(), view, Direction::Back).unwrap();
     assert_eq!(text_of(&ui, buffer), typed[..typed.len() - 1]);
 }
 

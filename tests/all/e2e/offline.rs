@@ -1,5 +1,6 @@
 //! A screen whose connection ends goes on, and comes back by itself.
 
+use apex_core::replica::buffers;
 use std::fs;
 use std::path::Path;
 
@@ -290,7 +291,7 @@ fn what_another_screen_typed_and_the_daemon_has_lost_is_kept_by_the_one_that_sho
     let (_, view) = open(&mut other, text(&path));
     let node = other.client().node_mut().unwrap();
     let group = node.new_group();
-    node.type_text(view, "typed by another\n", group).unwrap();
+    buffers::type_text(node, view, "typed by another\n", group).unwrap();
     other.flush();
     pty.wait_for("typed by another");
     drop(daemon);

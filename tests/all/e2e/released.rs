@@ -4,6 +4,9 @@ mod fourth;
 mod second;
 mod third;
 
+use apex_core::replica::undo;
+use apex_core::replica::undo::Direction;
+use apex_core::replica::windows;
 use std::fs;
 use std::path::Path;
 
@@ -61,9 +64,9 @@ fn check_main(home: &Home) {
     let id = ui.buffer(&notes).unwrap().0;
     ui.wait(|ui| (ui.leader(Shard::Buffer(id)) == Some(ui.attachment())).then_some(()));
     let node = ui.client().node_mut().unwrap();
-    let view = ViewId::Body(node.window_of_buffer(id).unwrap());
+    let view = ViewId::Body(windows::window_of_buffer(node, id).unwrap());
     while node.state().buffer(id).unwrap().undo_group().is_some() {
-        node.undo(view).unwrap();
+        undo::step(node, view, Direction::Back).unwrap();
     }
     assert_eq!(
         node.state().buffer(id).unwrap().text().to_string(),

@@ -3,6 +3,8 @@
 use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{Answer, ClientMessage, Query, Takeover};
+use apex_core::replica::buffers;
+use apex_core::replica::judge;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_tests::harness::home::{Patience, text};
@@ -25,7 +27,7 @@ pub(crate) fn open(ui: &mut Peer, path: &str) -> (BufferId, ViewId) {
     };
     ui.wait(|ui| (ui.leader(Shard::Buffer(buffer)) == Some(ui.attachment())).then_some(()));
     let node = ui.client().node_mut().unwrap();
-    let window = node.show(buffer, "").unwrap().window.unwrap();
+    let window = judge::show(node, buffer, "").unwrap().window.unwrap();
     ui.flush();
     (buffer, ViewId::Body(window))
 }
@@ -47,7 +49,7 @@ impl Typist {
         let group = node.new_group();
         let splice = Splice::new(Span::at(len), c.to_string().as_str());
         let end = Span::at(len + 1);
-        node.replace(self.view, splice, end, group).unwrap();
+        buffers::replace(node, self.view, splice, end, group).unwrap();
         ui.flush();
     }
 
@@ -136,7 +138,7 @@ fn a_daemon_that_takes_the_place_of_another_one_has_its_sessions_and_their_scree
     for word in ["one ", "two "] {
         let node = ui.client().node_mut().unwrap();
         let group = node.new_group();
-        node.type_text(view, word, group).unwrap();
+        buffers::type_text(node, view, word, group).unwrap();
         ui.flush();
         typed.push_str(word);
         ui.wait(|ui| (ui.unkept_count() == 0).then_some(()));

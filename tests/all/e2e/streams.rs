@@ -1,5 +1,9 @@
 //! What clients of each version said, sent again: it means the same, or is refused in words.
 
+use apex_core::replica::buffers;
+use apex_core::replica::judge;
+use apex_core::replica::undo;
+use apex_core::replica::undo::Direction;
 use std::fs;
 use std::path::Path;
 
@@ -38,12 +42,12 @@ fn said_now() -> Vec<u8> {
     said.extend(encode_client(&ui.client().hello()));
     let node = ui.client().node_mut().unwrap();
     let buffer = node.new_buffer(BufferKind::Scratch, NAME).unwrap();
-    let window = node.show(buffer, "").unwrap().window.unwrap();
+    let window = judge::show(node, buffer, "").unwrap().window.unwrap();
     for text in [TYPED, "gone"] {
         let group = node.new_group();
-        node.type_text(ViewId::Body(window), text, group).unwrap();
+        buffers::type_text(node, ViewId::Body(window), text, group).unwrap();
     }
-    node.undo(ViewId::Body(window)).unwrap();
+    undo::step(node, ViewId::Body(window), Direction::Back).unwrap();
     let mut out = Vec::new();
     ui.client().flush(&mut out);
     said.extend(out.iter().flat_map(encode_client));

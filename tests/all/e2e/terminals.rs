@@ -1,12 +1,13 @@
 //! Programs in windows: driven by keys, seen on the screen, alive while nobody looks.
 
+use apex_core::replica::windows;
 use std::fs;
 
 use apex_core::ids::{SERVER, Shard, TermId, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::term::{Term, mode};
 use apex_core::protocol::v2::{Answer, ClientMessage, Run, Takeover};
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::windows::Placement;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::signals;
 use apex_tests::harness::{Home, Peer, Pty};
@@ -180,7 +181,7 @@ fn program(home: &Home, command: &str) -> (Peer, TermId) {
     };
     peer.wait(|peer| peer.state().term(buffer.term()).map(|_| ()));
     let node = peer.client().node_mut().unwrap();
-    let window = node.new_window(buffer, Placement::Active).unwrap();
+    let window = windows::new_window(node, buffer, Placement::Active).unwrap();
     assert_eq!(peer.state().buffer_of(ViewId::Body(window)), Some(buffer));
     peer.flush();
     (peer, buffer.term())

@@ -2,6 +2,7 @@
 
 mod random;
 
+use apex_core::replica::buffers;
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::Path;
@@ -134,7 +135,7 @@ fn text_that_is_discarded_offline_is_kept_after_reconnecting() {
     ui.client().lose_connection();
     let node = ui.client().node_mut().unwrap();
     let group = node.new_group();
-    node.type_text(view, "x", group).unwrap();
+    buffers::type_text(node, view, "x", group).unwrap();
     node.delete_shard(Shard::Buffer(buffer)).unwrap();
     ui.rejoin(&home);
     ui.wait(|ui| ui.leader(Shard::Buffer(buffer)).is_none().then_some(()));

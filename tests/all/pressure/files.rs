@@ -1,5 +1,6 @@
 //! The daemon may open few files.
 
+use apex_core::replica::buffers;
 use std::fs::File;
 
 use apex_core::ids::ProcessId;
@@ -70,7 +71,7 @@ fn with_few_files_those_who_are_served_go_on_and_others_hear_why_they_are_not() 
     wait_end(&mut peer, &other, "other");
     let node = ui.client().node_mut().unwrap();
     let group = node.new_group();
-    node.type_text(view, "typed in a crowd", group).unwrap();
+    buffers::type_text(node, view, "typed in a crowd", group).unwrap();
     ui.flush();
     wait_end(&mut peer, &path, "typed in a crowd");
     ui.wait(|ui| (ui.unkept_count() == 0).then_some(()));

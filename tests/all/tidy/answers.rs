@@ -10,10 +10,7 @@ const UNTYPED: [&str; 2] = ["payload::", "extension::payload"];
 #[test]
 fn only_the_protocol_encodes_and_decodes_payloads_of_any_type() {
     let mut code = Vec::from_iter(["config", "core", "host", "ui"].into_iter().flat_map(code));
-    code.retain(|source| {
-        let is_compat = source.path.contains("/compat");
-        !source.is_test() && !is_compat && !source.path.starts_with(EXTENSION_FOLDER)
-    });
+    code.retain(|source| !source.is_test() && !source.path.starts_with(EXTENSION_FOLDER));
 
     hold(&code, |path, text| {
         rules::banned_names(path, text, &UNTYPED)

@@ -135,7 +135,7 @@ fn a_cycle_through_grouped_imports_and_inline_paths_is_found() {
 #[test]
 fn no_crate_has_an_import_cycle() {
     let mut sources = product_code("");
-    sources.retain(|source| source.path.contains("/src/") && !source.path.contains("/compat"));
+    sources.retain(|source| source.path.contains("/src/"));
     assert_eq!(cyclic(&edges(&sources)), [""; 0]);
 }
 
@@ -156,12 +156,8 @@ fn a_cycle_between_folders_is_found_where_the_files_have_none() {
 
 #[test]
 fn no_crate_has_a_cycle_between_folders() {
-    // The adapter is above both protocols, but its path is released.
-    let exempt = [
-        "/compat",
-        "/testing.rs",
-        "core/replica/src/protocol/v2/adapter.rs",
-    ];
+    // The adapter is above both protocols, although its file is inside one.
+    let exempt = ["/testing.rs", "core/replica/src/protocol/v2/adapter.rs"];
     let mut sources = product_code("");
     sources.retain(|source| {
         source.path.contains("/src/") && !exempt.iter().any(|part| source.path.contains(part))

@@ -110,8 +110,6 @@ pub(crate) fn order(order: &[String], path: &str, text: &str) -> Vec<String> {
     let root = format!("{}::", vec!["super"; parts.len()].join("::"));
     let mut used: BTreeSet<String> = heads(&code, "crate::");
     used.extend(heads(&code, &root));
-    // A module may re-export its released names from there.
-    used.remove("compat");
     let is_below = |name: &&String| place(name).is_some_and(|place| place > own);
     let below = used.iter().filter(is_below);
     below

@@ -8,13 +8,12 @@ use apex_core::model::tool::ToolRole;
 use super::{Source, code, hold, root, without_tests};
 
 /// The table for compatibility, and the installers of tools, their grants and language packages.
-const EXEMPT: [&str; 6] = [
+const EXEMPT: [&str; 5] = [
     "core/replica/src/model/released_tools.rs",
     "host/tools/src/packages/bundled.rs",
     "ui/cli/src/tool/bundled.rs",
     "ui/cli/src/language/",
     "ui/sources/",
-    "/compat/",
 ];
 
 /// The files in which a name is an ordinary word: a language, a program, an action or a label.

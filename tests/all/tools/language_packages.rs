@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::{env, fs};
 
-use apex_core::editing::claims;
+use apex_core::settings::claims;
 use apex_core::text::Span;
 use apex_tests::harness::home::{built, target, text};
 use apex_tests::harness::{Editor, Ended, Home, Peer, Pty, is_left_to_long};

@@ -3,6 +3,10 @@
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{Query, Takeover};
+use apex_core::replica::buffers;
+use apex_core::replica::undo;
+use apex_core::replica::undo::Direction;
+use apex_core::replica::windows;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_tests::harness::home::{Patience, text};
@@ -40,7 +44,7 @@ fn wait_line(home: &Home, tool: &str, end: &str) {
 fn edit(ui: &mut Peer, dice: &mut StdRng, (buffer, view): (BufferId, ViewId)) {
     let node = ui.client().node_mut().unwrap();
     if dice.random_ratio(1, 10) {
-        node.undo(view).unwrap();
+        undo::step(node, view, Direction::Back).unwrap();
         return;
     }
     let len = node.state().buffer(buffer).unwrap().text().len();
@@ -50,7 +54,7 @@ fn edit(ui: &mut Peer, dice: &mut StdRng, (buffer, view): (BufferId, ViewId)) {
     let group = node.new_group();
     let end = Span::at(q0);
     let splice = Splice::new(Span::new(q0, q1), piece);
-    node.replace(view, splice, end, group).unwrap();
+    buffers::replace(node, view, splice, end, group).unwrap();
 }
 
 #[test]
@@ -76,7 +80,7 @@ fn what_a_tool_reads_in_a_call_is_what_it_was_told_until_then() {
             let (_, view) = open(&mut ui, text(&home.file(&name, b"here for a moment\n")));
             let window = view.window().unwrap();
             let node = ui.client().node_mut().unwrap();
-            node.close_window(window).unwrap();
+            windows::close_window(node, window).unwrap();
             ui.flush();
             // What others proposed meanwhile is decided on the way.
             ui.query(Query::Session).unwrap();
@@ -86,7 +90,7 @@ fn what_a_tool_reads_in_a_call_is_what_it_was_told_until_then() {
     let node = ui.client().node_mut().unwrap();
     let group = node.new_group();
     let splice = Splice::new(Span::at(0), ".");
-    node.replace(view, splice, Span::at(1), group).unwrap();
+    buffers::replace(node, view, splice, Span::at(1), group).unwrap();
     ui.flush();
     ui.query(Query::Session).unwrap();
     wait_line(&home, "mirror", " batches read well");

@@ -4,6 +4,9 @@
 //! An entry goes all the way: a key of a UI that leads, its append to the daemon, which fences and
 //! publishes it, and a second UI that follows; with tags, acknowledgements and hash marks.
 
+use apex_core::replica::buffers;
+use apex_core::replica::windows;
+use apex_core::replica::windows::tags;
 use std::collections::VecDeque;
 use std::hint::black_box;
 
@@ -17,7 +20,7 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeove
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::{Client, ui_hello};
 use apex_core::replica::node::Node;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::windows::Placement;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use uuid::Uuid;
@@ -60,7 +63,7 @@ impl Session {
             limits: ApplyLimits::default(),
         };
         let mut authority = Authority::new(genesis);
-        let window = authority.node_mut().init_session("/bench/", "")?;
+        let window = windows::init_session(authority.node_mut(), "/bench/", "")?;
         let hello = |takeover| {
             let name = SessionName::Label("bench".into());
             Client::new(ui_hello(name, "bench".into(), takeover))
@@ -100,7 +103,7 @@ impl Session {
     fn open(&mut self, name: &str) -> Result<(), BenchError> {
         let node = self.leader()?;
         let buffer = node.new_buffer(BufferKind::File, name)?;
-        let window = node.new_window(buffer, Placement::Active)?;
+        let window = windows::new_window(node, buffer, Placement::Active)?;
         self.view = ViewId::Body(window);
         self.flush();
         Ok(())
@@ -114,8 +117,8 @@ impl Session {
         let (view, group) = (self.view, self.group);
         for _ in 0..count {
             let node = self.leader()?;
-            node.type_text(view, "x", group)?;
-            node.refresh_tags()?;
+            buffers::type_text(node, view, "x", group)?;
+            tags::refresh(node)?;
             self.flush();
         }
         self.now = self.now.after(limits::MARK_QUIET_MS);

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-pub use apex_core::canary::{Canary, InputCanary};
-use apex_core::canary::{switch, switch_input};
+pub use apex_core::canary::Canary;
+use apex_core::canary::switch;
 
 use crate::run::{Choice, Failure, run};
 
@@ -11,20 +11,10 @@ use crate::run::{Choice, Failure, run};
 /// found. The switch is one for the whole process: nothing else may run meanwhile.
 #[must_use]
 pub fn find(canary: Canary, seeds: Range<u64>) -> Option<(u64, Failure)> {
-    search(|| switch(Some(canary)), seeds)
-}
-
-/// Like [`find`], for an [`InputCanary`].
-#[must_use]
-pub fn find_input(canary: InputCanary, seeds: Range<u64>) -> Option<(u64, Failure)> {
-    search(|| switch_input(canary), seeds)
-}
-
-fn search(switch_on: impl Fn(), seeds: Range<u64>) -> Option<(u64, Failure)> {
     let choice = Choice::default();
     let first = seeds.start;
     for seed in seeds {
-        switch_on();
+        switch(Some(canary));
         let failure = run(seed, &choice, false).failure;
         switch(None);
         let Some(failure) = failure else { continue };

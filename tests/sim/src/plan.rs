@@ -177,8 +177,7 @@ kinds! {
 
 /// The first seed whose world has sharing UIs. All UIs of the worlds before it are exclusive.
 pub const SHARED_SEED: u64 = 1_000_000_000;
-/// Internal: the first seed whose users only edit the sections of one file.
-#[doc(hidden)]
+/// The first seed whose users only edit the sections of one file.
 pub const MERGING_SEED: u64 = 2_000_000_000;
 
 /// The index of the first key of a run, above all other decisions.

@@ -24,6 +24,7 @@ mod tooling;
 mod typing;
 mod users;
 
+use apex_core::replica::windows;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 
@@ -210,7 +211,7 @@ impl World {
 
     fn begin(&mut self) {
         // The first entries of an empty session apply.
-        let laid_out = self.authority.node_mut().init_session("/w/", "f0\nf1\n");
+        let laid_out = windows::init_session(self.authority.node_mut(), "/w/", "f0\nf1\n");
         let is_laid_out = laid_out.is_ok();
         self.oracles.take(hold(is_laid_out, "a session begins", || {
             format!("{laid_out:?}")

@@ -1,7 +1,7 @@
 //! Each known bug is found within a number of worlds.
 #![cfg(feature = "canaries")]
 
-use apex_sim::canaries::{Canary, InputCanary, find, find_input};
+use apex_sim::canaries::{Canary, find};
 use apex_sim::is_long_run;
 use apex_sim::run::{MERGING_SEED, SHARED_SEED};
 
@@ -15,7 +15,7 @@ const HINTS: [(Canary, u64); 3] = [
     (Canary::CompactedUnsynced, 338),
     (Canary::NamesUnsynced, 794),
 ];
-/// Within how many worlds each is found.
+/// Within how many worlds each is found. The others need UIs that share the session.
 const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochNotCompared, 3000),
     (Canary::AckedEarly, 3),
@@ -51,9 +51,6 @@ const LIMITS: [(Canary, u64); 30] = [
 
 #[test]
 fn every_known_bug_is_found() {
-    let names = |list: &[Canary]| list.iter().map(|c| format!("{c:?}")).collect::<Vec<_>>();
-    let listed: Vec<Canary> = LIMITS.iter().map(|(canary, _)| *canary).collect();
-    assert_eq!(names(&listed), names(Canary::ALL));
     // Not a separate test, because the switch is global to the process.
     assert!(
         find(Canary::EpochNotCompared, EPOCH_SEED..EPOCH_SEED + 1).is_some(),
@@ -61,17 +58,18 @@ fn every_known_bug_is_found() {
          `cargo xtask sim --canaries --seeds 10000` prints for it"
     );
     let shared = || SHARED_SEED..SHARED_SEED + SHORT_COUNT;
-    for canary in InputCanary::ALL {
+    let has_limit = |canary: &Canary| LIMITS.iter().any(|(own, _)| own == canary);
+    for canary in Canary::ALL.iter().filter(|canary| !has_limit(canary)) {
         let seeds = match canary {
             // A draft keeps a user's cursor out of retracted text. The core's tests of anchors
             // cover the positions that do enter it.
-            InputCanary::NeverHidden => continue,
-            InputCanary::AllOrNothing
-            | InputCanary::DeletionsLost
-            | InputCanary::ArrivalIgnored => MERGING_SEED + 1..MERGING_SEED + SHORT_COUNT,
+            Canary::NeverHidden => continue,
+            Canary::AllOrNothing | Canary::DeletionsLost | Canary::ArrivalIgnored => {
+                MERGING_SEED + 1..MERGING_SEED + SHORT_COUNT
+            }
             _ => shared(),
         };
-        let found = find_input(*canary, seeds);
+        let found = find(*canary, seeds);
         assert!(found.is_some(), "{canary:?} was not found");
     }
     for canary in [

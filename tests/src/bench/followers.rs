@@ -1,5 +1,6 @@
 //! What an entry costs the daemon with ever more followers, and how long until they have it.
 
+use apex_core::replica::buffers;
 use std::fs;
 
 use apex_core::bytes::Bytes;
@@ -81,7 +82,7 @@ fn read_to(follower: &mut Raw, wanted: Shard, seq: Seq) -> Result<(), BenchError
 fn type_one(ui: &mut Peer, view: ViewId, shard: Shard) -> Result<Seq, BenchError> {
     let node = ui.client().node_mut().ok_or_else(|| lost("the session"))?;
     let group = node.new_group();
-    node.type_text(view, "x", group)?;
+    buffers::type_text(node, view, "x", group)?;
     let mark = node.log().mark(shard).ok_or_else(|| lost("the text"))?;
     ui.flush();
     Ok(mark.seq)

@@ -14,13 +14,15 @@ use apex_core::log::SharedRecord;
 use apex_core::model::entry::{ApplyLimits, BufferKind, MetaOp};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage, ToolOrder};
 use apex_core::replica::authority::{Authority, Genesis, Output};
-use apex_host::seam::{
-    ConnectionIds, RESTART_WAIT_MS, SessionInput, SessionLink, SessionOpened, SessionRecords,
-    SessionSnapshot, ToolConfig, ToolHandle, ToolHostMessage, Wish,
+use apex_daemon::channels::session::Input;
+use apex_daemon::channels::session_link::SessionLink;
+use apex_daemon::channels::tool_host::{
+    RESTART_WAIT_MS, SessionOpened, SessionRecords, SessionSnapshot, ToolConfig, ToolHandle,
+    ToolHostMessage,
 };
-use apex_host::tools::ToolHost;
-use apex_host::tools::runtime::replica::Replica;
-use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use apex_tool_host::ToolHost;
+use apex_tool_host::runtime::replica::Replica;
+use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::BenchError;
 use super::sink::{self, BATCH_COUNT, Counts, Typist, built};
@@ -31,8 +33,6 @@ const NIL: uuid::Uuid = uuid::Uuid::nil();
 const SESSION: SessionId = SessionId(NIL);
 /// In how many portions entries come; the first is the run-up.
 const PORTIONS: u64 = 4;
-/// Inputs that are taken in one go.
-const INPUT_COUNT_MAX: usize = 256;
 
 /// The tool host with the tool, and the session that it serves.
 #[derive(Debug)]
@@ -41,8 +41,7 @@ pub struct Host {
     authority: Authority,
     buffer: BufferId,
     typist: Typist,
-    inputs: mpsc::Receiver<SessionInput>,
-    wished: watch::Receiver<Wish>,
+    inputs: mpsc::UnboundedReceiver<Input>,
     room: Arc<Semaphore>,
     has_joined: bool,
     /// The tool host has a replica; what was published before is lost on it.
@@ -88,8 +87,7 @@ impl Host {
             data_dir: dir.join("data/tool"),
             restart_wait_ms: RESTART_WAIT_MS,
         });
-        let (sender, inputs) = mpsc::channel(INPUT_COUNT_MAX);
-        let (link, wished) = SessionLink::new(sender, handle.sender(), ConnectionIds::default());
+        let (link, inputs) = SessionLink::detached();
         let mut authority = Authority::new(Genesis {
             session: SESSION,
             incarnation: Incarnation(NIL),
@@ -114,7 +112,6 @@ impl Host {
             buffer,
             typist: Typist::default(),
             inputs,
-            wished,
             room: Arc::new(Semaphore::new(Semaphore::MAX_PERMITS)),
             has_joined: false,
             is_followed: false,
@@ -141,20 +138,13 @@ impl Host {
 
     /// Plays the session for what the tool host says next.
     async fn step(&mut self) -> Result<(), BenchError> {
-        let input = tokio::select! {
-            input = self.inputs.recv() => input,
-            changed = self.wished.changed() => {
-                changed.map_err(|_| BenchError::Wrong("the tool host has ended".into()))?;
-                return self.open().await;
+        match self.inputs.recv().await {
+            Some(Input::Follow(number)) => return self.open(number).await,
+            Some(Input::Messages(connection, messages)) => {
+                for message in messages {
+                    self.hear(connection, message);
+                }
             }
-        };
-        match input {
-            Some(SessionInput::Messages {
-                connection,
-                messages,
-            }) => messages
-                .into_iter()
-                .for_each(|message| self.hear(connection, message)),
             Some(_) => {}
             None => return Err(BenchError::Wrong("the tool host has ended".into())),
         }
@@ -165,8 +155,8 @@ impl Host {
     ///
     /// # Errors
     /// The tool host follows the session no more.
-    async fn open(&mut self) -> Result<(), BenchError> {
-        let Some(wish) = *self.wished.borrow_and_update() else {
+    async fn open(&mut self, number: Option<u64>) -> Result<(), BenchError> {
+        let Some(wish) = number else {
             let (reply, lines) = oneshot::channel();
             let tool = "sink".to_owned();
             self.handle.send(ToolHostMessage::Log { tool, reply });
@@ -215,7 +205,7 @@ impl Host {
             }
             // A tool compares no hashes.
             Output::Marks { .. } | Output::Diverged(_) => {}
-            Output::Host(..) | Output::Decided(..) | Output::Close(_) => {}
+            Output::File(_) | Output::Decided(..) | Output::Close(_) => {}
         }
     }
 

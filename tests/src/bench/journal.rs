@@ -4,6 +4,8 @@
 //! Beside what the machine can do at best, in the same run: a round trip over a socket, and a write
 //! of as many bytes with a sync.
 
+use apex_core::replica::buffers;
+use apex_core::replica::judge;
 use std::fs::File;
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
@@ -57,7 +59,7 @@ pub fn measure(count: usize) -> Result<Figures, BenchError> {
         let node = ui.client().node_mut().ok_or_else(|| lost("the session"))?;
         let group = node.new_group();
         let splice = Splice::new(Span::at(number), "x");
-        node.replace(view, splice, Span::at(number + 1), group)?;
+        buffers::replace(node, view, splice, Span::at(number + 1), group)?;
         let seq = node.log().mark(shard).map(|mark| mark.seq);
         let seq = seq.ok_or_else(|| lost("the text"))?;
         let (_, written) = timed(|| {
@@ -119,7 +121,7 @@ pub(super) fn open(ui: &mut Peer, path: &str) -> Result<ViewId, BenchError> {
     };
     ui.wait(|ui| (ui.leader(Shard::Buffer(buffer)) == Some(ui.attachment())).then_some(()));
     let node = ui.client().node_mut().ok_or_else(|| lost("the session"))?;
-    let shown = node.show(buffer, "");
+    let shown = judge::show(node, buffer, "");
     ui.flush();
     let window = shown.ok().and_then(|landed| landed.window);
     window.map(ViewId::Body).ok_or_else(|| lost("the window"))

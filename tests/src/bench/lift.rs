@@ -6,7 +6,7 @@
 use std::fs;
 use std::sync::Arc;
 
-use apex_host::tools::runtime::engine::ToolEngine;
+use apex_tool_host::runtime::engine::ToolEngine;
 use apex_wasi::data::{self, Data};
 use wasmtime::Store;
 use wasmtime::component::types::ComponentItem;

@@ -5,6 +5,7 @@
 use apex_core::ids::{GroupId, Shard};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::Takeover;
+use apex_core::replica::buffers;
 
 use super::BenchError;
 use super::journal::{lost, open};
@@ -46,7 +47,7 @@ pub fn measure(entries: u64) -> Result<Figures, BenchError> {
             group = node.new_group();
         }
         let c = if number % LINE_LEN == 0 { "\n" } else { "x" };
-        node.type_text(view, c, group)?;
+        buffers::type_text(node, view, c, group)?;
         if number % PORTION == 0 || number == entries {
             ui.flush();
             ui.wait(|ui| (ui.unkept_count() == 0).then_some(()));

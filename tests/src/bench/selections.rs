@@ -2,6 +2,8 @@
 //!
 //! The UI model runs in this process, on a session that it leads, so the figures are its own work.
 
+use apex_core::replica::buffers;
+use apex_core::replica::windows;
 use std::collections::VecDeque;
 
 use apex_core::ids::{ConnectionId, Incarnation, Millis, Secret, SessionId, ViewId};
@@ -10,7 +12,7 @@ use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover};
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::ui_hello;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::windows::Placement;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_ui_model::input::{Edit, Input};
@@ -110,12 +112,12 @@ fn session(text: &str) -> Result<Authority, BenchError> {
         limits: ApplyLimits::default(),
     });
     let node = daemon.node_mut();
-    node.init_session("/bench/", "")?;
+    windows::init_session(node, "/bench/", "")?;
     let buffer = node.new_buffer(BufferKind::File, "/bench/f.rs")?;
-    let view = ViewId::Body(node.new_window(buffer, Placement::Active)?);
+    let view = ViewId::Body(windows::new_window(node, buffer, Placement::Active)?);
     let group = node.new_group();
-    node.replace(view, Splice::new(Span::at(0), text), WORD, group)?;
-    node.focus(Some(view))?;
+    buffers::replace(node, view, Splice::new(Span::at(0), text), WORD, group)?;
+    windows::focus(node, Some(view))?;
     daemon.settle(NOW, &mut Vec::new());
     Ok(daemon)
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 
-use apex_core::sam::address::AddressError;
-use apex_core::sam::command::{
+use apex_core::edit_language::{
     Command, CommandError, File, Memory, Outcome, Print, Request, Source, SyntaxError, WhereForm,
 };
+use apex_core::sam::address::AddressError;
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 

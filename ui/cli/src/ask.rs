@@ -28,7 +28,7 @@ use crate::output::Output;
 use crate::place::Place;
 
 /// How long the daemon may take to answer, in seconds.
-pub const ANSWER_SECONDS: u64 = 10;
+pub(crate) const ANSWER_SECONDS: u64 = 10;
 /// How long the rest of what was sent may take to leave, in seconds.
 const LEAVE_SECONDS: u64 = 1;
 
@@ -316,7 +316,7 @@ impl Asker {
     ///
     /// # Errors
     /// As [`Self::ask`]; the daemon's end is one.
-    pub async fn follow_registry(
+    pub(crate) async fn follow_registry(
         &mut self,
         mut tell: impl FnMut(&RegistryOp, &str) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
@@ -436,7 +436,7 @@ impl Asker {
 
     /// Returns the connection; everything that was asked on it was answered.
     #[must_use]
-    pub fn into_link(self) -> Link {
+    pub(crate) fn into_link(self) -> Link {
         self.link
     }
 
@@ -498,7 +498,7 @@ pub async fn within<T>(
 ///
 /// # Errors
 /// [`CliError::NoBuffer`], and [`CliError::ManyBuffers`] where a name is not enough.
-pub fn find_buffer<'a>(
+pub(crate) fn find_buffer<'a>(
     buffers: &'a [BufferInfo],
     wanted: &str,
     context: &Context,

@@ -13,7 +13,7 @@ use apex_replica::protocol::v2::wording::programs::failure_line;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
 /// Exit codes, as the help text tells them.
-pub const EXIT_CODES: &str = "\
+pub(crate) const EXIT_CODES: &str = "\
 Exit codes:
   0  success
   1  failure; the message says why

@@ -99,7 +99,7 @@ impl Following {
     ///
     /// # Errors
     /// No daemon runs, there is no such session, or why the daemon refused.
-    pub async fn join_existing(context: &Context, command: &str) -> Result<Self, CliError> {
+    pub(crate) async fn join_existing(context: &Context, command: &str) -> Result<Self, CliError> {
         let mut asker = Asker::connect(context, Missing::Fail).await?;
         asker.check_session(context).await?;
         Self::join(asker, context, command).await
@@ -331,7 +331,7 @@ impl Following {
     ///
     /// # Errors
     /// As [`Asker::receive`].
-    pub async fn next_record(&mut self) -> Result<SharedRecord, CliError> {
+    pub(crate) async fn next_record(&mut self) -> Result<SharedRecord, CliError> {
         loop {
             match self.records.pop_front() {
                 Some(record) => return Ok(record),
@@ -341,7 +341,7 @@ impl Following {
     }
 
     /// Returns the next entry that has come already.
-    pub fn take_record(&mut self) -> Option<SharedRecord> {
+    pub(crate) fn take_record(&mut self) -> Option<SharedRecord> {
         self.records.pop_front()
     }
 
@@ -408,7 +408,7 @@ impl Following {
     ///
     /// # Errors
     /// As [`Self::propose`].
-    pub async fn begin_in(&mut self, context: &Context) -> Result<(), CliError> {
+    pub(crate) async fn begin_in(&mut self, context: &Context) -> Result<(), CliError> {
         let directory = absolute(".", &context.directory)?;
         let Some(first) = fresh_window(self.node(), &directory) else {
             return Ok(());

@@ -10,7 +10,7 @@ use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
 use crate::error::CliError;
 
 /// How long a leader and the daemon may take to decide and to write a file, in seconds.
-pub const DECIDE_SECONDS: u64 = 30;
+pub(crate) const DECIDE_SECONDS: u64 = 30;
 
 /// A command in a session.
 #[derive(Debug)]

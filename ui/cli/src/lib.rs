@@ -1,6 +1,4 @@
 //! The command line of `apex`: what it takes, and which file does it.
-//!
-//! This crate is internal. Other programs use its items through `apex-ui`.
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal as _};

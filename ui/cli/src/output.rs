@@ -91,7 +91,7 @@ impl<W: Write> Output<W> {
     ///
     /// # Errors
     /// [`CliError::Output`].
-    pub fn json_line(&mut self, value: &impl Serialize) -> Result<(), CliError> {
+    pub(crate) fn json_line(&mut self, value: &impl Serialize) -> Result<(), CliError> {
         self.json_text(&serde_json::to_string(value).map_err(output_error)?)
     }
 

@@ -81,7 +81,7 @@ pub(super) async fn run(
         Request::set_access(tool, Access { kind, target }, action)
     } else {
         let directory = context.absolute(named.unwrap_or("."))?;
-        Request::set_trust_typed(arguments.files.clone(), action, directory, named.is_some())
+        Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
     };
     let what = "the trust request";
     let mut asker = Asker::connect(context, Missing::Start).await?;

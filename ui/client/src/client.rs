@@ -1,4 +1,4 @@
-//! Internal: runs the UI model on this machine: it carries out the model's effects on the
+//! Runs the UI model on this machine: it carries out the model's effects on the
 //! connection, files, threads and the desktop. The screen and the keyboard are behind `Frontend`.
 
 pub mod browser;

@@ -1,4 +1,4 @@
-//! Internal: reads the user's configuration files, with errors that name the file, line and cause.
+//! Reads the user's configuration files, with errors that name the file, line and cause.
 
 use std::path::{self, PathBuf};
 use std::{env, fs, io};

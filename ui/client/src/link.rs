@@ -26,7 +26,8 @@ use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
 
 use control::Control;
-pub use error::{CONNECT_MS, LinkError};
+pub(crate) use error::CONNECT_MS;
+pub use error::LinkError;
 use heartbeat::Heartbeat;
 use runtime::RuntimeDir;
 
@@ -41,11 +42,9 @@ mod control;
 
 pub mod start;
 
-#[doc(hidden)]
 pub mod login;
 mod masters;
 mod noise;
-#[doc(hidden)]
 pub mod ssh;
 
 pub mod remote;
@@ -55,14 +54,13 @@ pub mod route;
 mod attempt;
 mod forwarder;
 
-#[doc(hidden)]
 pub mod connection;
 
 #[cfg(test)]
 pub(crate) mod scratch;
 
 /// Messages that may wait for the daemon to read them.
-pub const OUT_COUNT_MAX: usize = 1 << 16;
+pub(crate) const OUT_COUNT_MAX: usize = 1 << 16;
 /// Bytes that are encoded ahead, and a message.
 const OUT_LEN_MAX: usize = 4 << 20;
 /// Bytes read at once: what a Unix socket holds by default.
@@ -205,8 +203,7 @@ impl Link {
         }
     }
 
-    /// Internal: takes the warning about the login on another machine.
-    #[doc(hidden)]
+    /// Takes the warning about the login on another machine.
     pub const fn take_warning(&mut self) -> Option<String> {
         self.warning.take()
     }
@@ -237,7 +234,7 @@ impl Link {
     ///
     /// # Errors
     /// As [`Self::receive`].
-    pub fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
+    pub(crate) fn try_receive(&mut self) -> Result<Option<ServerMessage>, LinkError> {
         if let Some(request) = self.unsupported.pop_front() {
             let answer = Err(extension::unsupported());
             return Ok(Some(ServerMessage::Reply { request, answer }));
@@ -288,15 +285,13 @@ impl Link {
         Ok(())
     }
 
-    /// Internal: returns the daemon's features.
-    #[doc(hidden)]
+    /// Returns the daemon's features.
     pub const fn features(&self) -> Features {
         self.features
     }
 
-    /// Internal: sends an extension request. It gets a reply even if the daemon is too old to know
+    /// Sends an extension request. It gets a reply even if the daemon is too old to know
     /// it.
-    #[doc(hidden)]
     pub fn send_extension(&mut self, id: RequestId, request: Request) -> Result<(), LinkError> {
         if !self.features.has(request.feature()) {
             self.unsupported.push_back(id);
@@ -394,9 +389,8 @@ impl fmt::Debug for Link {
     }
 }
 
-/// Internal: fails for a daemon that would ignore [`Request::Restrict`], and give a viewer every
+/// Fails for a daemon that would ignore [`Request::Restrict`], and give a viewer every
 /// right.
-#[doc(hidden)]
 pub fn require_read_only(daemon: Features) -> Result<(), LinkError> {
     if daemon.has(Feature::ReadOnly) {
         return Ok(());
@@ -435,10 +429,6 @@ pub async fn connect_bare(dir: &RuntimeDir) -> Result<UnixStream, LinkError> {
         }
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::line;
 
 #[cfg(test)]
 mod tests {

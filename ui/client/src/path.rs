@@ -1,4 +1,4 @@
-//! Internal: converts between the system's paths and apex's names, which escape bytes that are not
+//! Converts between the system's paths and apex's names, which escape bytes that are not
 //! UTF-8.
 
 use std::ffi::{OsStr, OsString};

@@ -72,10 +72,9 @@ impl From<io::Error> for UiError {
 /// The final message, and the session that the user switched to.
 type Outcome = Result<(String, Option<String>), UiError>;
 
-/// Internal: shows a session until the user leaves it, and restores the terminal.
+/// Shows a session until the user leaves it, and restores the terminal.
 ///
 /// Without `dyn`, the event loop would be compiled in the caller's crate, which is less optimized.
-#[doc(hidden)]
 pub fn run(start: Start) -> Pin<Box<dyn Future<Output = Outcome>>> {
     Box::pin(show(start))
 }

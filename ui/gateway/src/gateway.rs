@@ -1,7 +1,6 @@
 //! The state that all connections share.
 
 use std::cell::RefCell;
-use std::ffi::OsString;
 use std::net::IpAddr;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -17,8 +16,6 @@ use crate::site::Site;
 /// One session's gateway.
 pub(crate) struct Gateway {
     pub(crate) config: Config,
-    /// The command that uploads and downloads files.
-    pub(crate) transfer: Vec<OsString>,
     pub(crate) site: Site,
     pub(crate) assets: Assets,
     credentials: RefCell<Credentials>,
@@ -57,14 +54,12 @@ struct Socket {
 impl Gateway {
     pub(crate) fn new(
         config: Config,
-        transfer: Vec<OsString>,
         site: Site,
         assets: Assets,
         credentials: Credentials,
     ) -> Self {
         Self {
             config,
-            transfer,
             site,
             assets,
             credentials: credentials.into(),

@@ -12,7 +12,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 use std::rc::Rc;
 
-use apex_gateway_control::{Answer, Directory, Reply, Setup, encode};
+use apex_gateway_control::{Answer, Config, Directory, Reply, encode};
 use apex_sys::private;
 use tokio::task::LocalSet;
 
@@ -68,13 +68,13 @@ fn main() -> ExitCode {
     }
 }
 
-fn read_config() -> Option<Setup> {
+fn read_config() -> Option<Config> {
     let input = Some(io::stdin()).filter(|input| !input.is_terminal())?;
     let has_arguments = std::env::args_os().len() > 1;
     (!has_arguments).then(|| serde_json::from_reader(input).ok())?
 }
 
-async fn run(Setup { config, transfer }: Setup) -> Result<(), GatewayError> {
+async fn run(config: Config) -> Result<(), GatewayError> {
     let assets = Assets::find()?;
     let lock = lock(&config.directory)?;
     let mut warnings = Vec::new();
@@ -83,7 +83,6 @@ async fn run(Setup { config, transfer }: Setup) -> Result<(), GatewayError> {
     let control = control::Socket::bind(&config.directory, lock)?;
     let gateway = Rc::new(Gateway::new(
         config,
-        transfer,
         listener.site.clone(),
         assets,
         credentials,

@@ -102,7 +102,7 @@ async fn relay(
         (true, _) => &config.proxies.read_only,
         (false, Purpose::Start) => &config.proxies.starting,
         (false, Purpose::Join) => &config.proxies.joining,
-        (false, Purpose::Transfer) => &gateway.transfer,
+        (false, Purpose::Transfer) => &gateway.config.transfer,
     };
     let mut proxy = match spawn(command) {
         Ok(proxy) => proxy,

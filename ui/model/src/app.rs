@@ -76,17 +76,17 @@ use apex_replica::replica::client::{Client, ClientEvent};
 
 pub use self::actions::default_keymap;
 use self::bindings::Bindings;
-pub use self::commands::help::{menu_of, menu_reference};
-pub use self::commands::key_help::key_table;
+pub use self::commands::help::menu_of;
 use self::connection::Connection;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
-pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
+pub(crate) use self::events::Exit;
+pub use self::events::{Effect, Event, FileArgument, Media, Opening, Picture};
 use self::input::pending;
 use self::router::Router;
+use self::screen::regions;
 pub use self::screen::regions::Region;
 use self::screen::render::{Layers, Renderer};
 use self::screen::sheet::Sheet;
-use self::screen::{regions, themes};
 use self::sync::awaited;
 use self::sync::excerpt::Excerpt;
 use self::sync::exit::Unconfirmed;
@@ -106,8 +106,8 @@ use crate::layout::Size;
 use crate::progress::Progress;
 use crate::remote::LoginEvent;
 use crate::spool::{HeldTexts, Stranded};
+use crate::theme::Role;
 use crate::theme::scheme::Scheme;
-use crate::theme::{Role, Theme};
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
@@ -126,7 +126,7 @@ enum Deferred {
 
 /// The state of the editor.
 #[derive(Debug)]
-pub struct App {
+pub(crate) struct App {
     ws: Workspace,
     router: Router,
     channel: Channel,
@@ -142,7 +142,7 @@ pub struct App {
 impl App {
     /// Creates a UI that attaches with `hello`.
     #[must_use]
-    pub fn new(hello: Hello, mut opening: Opening, size: Size, seed: u64) -> Self {
+    pub(crate) fn new(hello: Hello, mut opening: Opening, size: Size, seed: u64) -> Self {
         let bindings = Bindings::new(default_keymap(), &opening.keys);
         let vim_keys = opening.vim_keys.or(bindings.keymap.has_vim_keys());
         let mut ws = Workspace::new(hello, size);
@@ -166,7 +166,7 @@ impl App {
     }
 
     /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
-    pub const fn use_workers(&mut self) {
+    pub(crate) const fn use_workers(&mut self) {
         self.router.use_workers();
     }
 
@@ -175,7 +175,7 @@ impl App {
     }
 
     /// Handles an event.
-    pub fn update(&mut self, now: Millis, event: Event) {
+    pub(crate) fn update(&mut self, now: Millis, event: Event) {
         self.ws.now = now;
         if let Event::Mouse(report, None) = event {
             if self.router.hover(&mut self.ws, report) {
@@ -266,12 +266,12 @@ impl App {
     }
 
     /// Takes what the front end must do.
-    pub fn take_effects(&mut self) -> Vec<Effect> {
+    pub(crate) fn take_effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.ws.effects)
     }
 
     /// Takes the request to exit.
-    pub const fn take_exit(&mut self) -> Option<Exit> {
+    pub(crate) const fn take_exit(&mut self) -> Option<Exit> {
         self.ws.exit.take()
     }
 
@@ -391,16 +391,8 @@ impl App {
         self.router.with_layers(&self.ws, status, paint)
     }
 
-    /// Paints the screen from scratch.
-    #[must_use]
-    pub fn grid(&self) -> Grid {
-        let mut grid = self.paint(self.status(), false).grid;
-        self.router.paint_over(&self.ws, &mut grid);
-        Rc::unwrap_or_clone(grid)
-    }
-
     /// Paints the screen, reusing what has not changed since the last frame.
-    pub fn frame(&mut self) -> Rc<Grid> {
+    pub(crate) fn frame(&mut self) -> Rc<Grid> {
         if self.excerpt.shown.is_some() {
             return self.paint(self.status(), false).grid;
         }
@@ -465,7 +457,7 @@ impl App {
     }
 
     /// Returns whether deferred work has changed the screen since the last frame.
-    pub const fn take_stale(&mut self) -> bool {
+    pub(crate) const fn take_stale(&mut self) -> bool {
         let is_stale = matches!(self.deferred, Deferred::Repaint);
         if is_stale {
             self.deferred = Deferred::Nothing;
@@ -474,14 +466,8 @@ impl App {
     }
 
     /// Returns whether the predicted terminal echo has changed since the last call.
-    pub fn take_expected(&mut self) -> bool {
+    pub(crate) fn take_expected(&mut self) -> bool {
         self.router.take_expected()
-    }
-
-    /// Returns the session's theme.
-    #[must_use]
-    pub fn theme(&self) -> Theme {
-        themes::built_in(&self.ws)
     }
 
     /// Returns the loaded theme, once the session is attached.
@@ -491,13 +477,13 @@ impl App {
 
     /// Returns whether keys go to a program in a terminal window.
     #[must_use]
-    pub fn has_program(&self) -> bool {
+    pub(crate) fn has_program(&self) -> bool {
         self.router.has_program(&self.ws)
     }
 
     /// Returns whether an event only sends a key to a program, and so needs no repaint.
     #[must_use]
-    pub fn is_for_program(&self, event: &Event) -> bool {
+    pub(crate) fn is_for_program(&self, event: &Event) -> bool {
         matches!(event, Event::Input(Input::Key(_)))
             && self.has_program()
             && self.router.is_typing(&self.ws, event)
@@ -509,29 +495,29 @@ impl App {
 
     /// Returns whether there is idle work for [`Event::Rest`].
     #[must_use]
-    pub fn can_rest(&self) -> bool {
+    pub(crate) fn can_rest(&self) -> bool {
         !self.ws.session.is_offline() && self.client().has_idle_work()
     }
 
     /// Returns when the front end should send [`Event::Due`].
     #[must_use]
-    pub fn deadline(&self) -> Option<Millis> {
+    pub(crate) fn deadline(&self) -> Option<Millis> {
         self.router.deadline(&self.ws)
     }
 
     /// Returns the protocol client.
     #[must_use]
-    pub const fn client(&self) -> &Client {
+    pub(crate) const fn client(&self) -> &Client {
         &self.ws.session.client
     }
 
     /// Returns the first message of a later connection.
-    pub fn rejoin(&mut self) -> ClientMessage {
+    pub(crate) fn rejoin(&mut self) -> ClientMessage {
         self.connection.rejoin(&mut self.ws.session)
     }
 
     /// Takes the messages to send to the daemon.
-    pub fn flush(&mut self) -> Vec<ClientMessage> {
+    pub(crate) fn flush(&mut self) -> Vec<ClientMessage> {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
             self.viewports
@@ -543,12 +529,12 @@ impl App {
     }
 
     /// Takes the extension requests to send after the messages of [`Self::flush`].
-    pub fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
+    pub(crate) fn take_extensions(&mut self) -> Vec<(RequestId, Request)> {
         std::mem::take(&mut self.ws.session.extensions)
     }
 
     /// Takes terminal input that can be sent ahead of [`Self::flush`].
-    pub fn take_keys(&mut self) -> Vec<ClientMessage> {
+    pub(crate) fn take_keys(&mut self) -> Vec<ClientMessage> {
         self.ws.session.take_terminal_input()
     }
 
@@ -557,26 +543,19 @@ impl App {
     }
 
     /// Takes the final messages to the daemon.
-    pub fn leave(&mut self) -> Vec<ClientMessage> {
+    pub(crate) fn leave(&mut self) -> Vec<ClientMessage> {
         let mut messages = self.flush();
         messages.push(ClientMessage::Detach);
         messages
     }
 
     /// Clears the last message, unless it explains why attaching failed.
-    pub fn hush(&mut self) {
+    pub(crate) fn hush(&mut self) {
         if self.ws.session.is_attached() {
             self.ws.unseen = None;
             self.ws.own_error = None;
             self.ws.clear_message();
         }
-    }
-
-    /// Returns an error that the user has not seen, or says that the user has aborted.
-    #[must_use]
-    pub fn complaint(&self) -> Option<String> {
-        let error = self.ws.unseen_error().cloned();
-        error.or_else(|| awaited::failure(&self.ws))
     }
 
     /// Returns why exiting is a failure: the user's work is unconfirmed, has failed or was aborted.
@@ -587,13 +566,13 @@ impl App {
 
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
     #[must_use]
-    pub fn is_owing(&self) -> bool {
+    pub(crate) fn is_owing(&self) -> bool {
         self.unconfirmed().delays_exit()
     }
 
     /// Describes the edits and saves that are not confirmed.
     #[must_use]
-    pub fn owed(&self) -> Option<String> {
+    pub(crate) fn owed(&self) -> Option<String> {
         self.unconfirmed().report(&self.excerpt)
     }
 
@@ -603,7 +582,7 @@ impl App {
 
     /// Returns the queued text by buffer, except private text.
     #[must_use]
-    pub fn held_texts(&self) -> HeldTexts {
+    pub(crate) fn held_texts(&self) -> HeldTexts {
         pending::texts(&self.ws)
     }
 

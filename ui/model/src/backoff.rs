@@ -10,7 +10,6 @@ const DELAY_MAX_MS: u64 = 5_000;
 
 /// An attempt to connect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Retry {
     /// How long to wait first.
     pub delay_ms: u64,
@@ -20,7 +19,7 @@ pub struct Retry {
 
 /// The reconnection policy.
 #[derive(Debug, Default)]
-pub struct Backoff {
+pub(crate) struct Backoff {
     delay_ms: u64,
     connected_at: Option<Millis>,
     /// Whether the daemon was stopped on purpose. Whoever did that starts the next one.
@@ -29,18 +28,18 @@ pub struct Backoff {
 
 impl Backoff {
     /// Notes a new connection.
-    pub const fn on_connected(&mut self, now: Millis) {
+    pub(crate) const fn on_connected(&mut self, now: Millis) {
         (self.connected_at, self.is_stopped) = (Some(now), false);
     }
 
     /// Notes a message from the daemon.
-    pub fn on_message(&mut self, message: &ServerMessage) {
+    pub(crate) fn on_message(&mut self, message: &ServerMessage) {
         self.is_stopped |=
             matches!(message, ServerMessage::Error { error, .. } if error.is_daemon_stop());
     }
 
     /// Returns the next attempt after a connection has closed or an attempt has failed.
-    pub fn on_lost(&mut self, now: Millis) -> Retry {
+    pub(crate) fn on_lost(&mut self, now: Millis) -> Retry {
         let since = self.connected_at.take();
         if since.is_some_and(|since| since.after(DELAY_MAX_MS) <= now) {
             self.delay_ms = 0;

@@ -1,4 +1,4 @@
-//! Internal: the top-level blocks of a preview. After an edit, only those around it are parsed.
+//! The top-level blocks of a preview. After an edit, only those around it are parsed.
 //!
 //! At a top-level block after an empty line, the parser has no state. Parsing therefore starts at
 //! one before the edit, and stops at one after it if that is still there. Otherwise it reads the

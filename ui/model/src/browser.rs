@@ -1,4 +1,4 @@
-//! Internal: the messages about what only a browser has: its controls, menus and file transfers.
+//! The messages about what only a browser has: its controls, menus and file transfers.
 
 pub mod parts;
 

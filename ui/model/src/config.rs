@@ -14,13 +14,13 @@ pub fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
 
 /// Describes a TOML error in one line.
 #[must_use]
-pub fn toml_error(text: &str, error: &toml::de::Error) -> String {
+pub(crate) fn toml_error(text: &str, error: &toml::de::Error) -> String {
     let offset = error.span().map_or(0, |span| span.start);
     error_at(text, offset, &error.message().trim().replace('\n', "; "))
 }
 
 /// Prefixes an error with the line number of a byte offset.
-pub fn error_at(text: &str, offset: usize, cause: &impl Display) -> String {
+pub(crate) fn error_at(text: &str, offset: usize, cause: &impl Display) -> String {
     let line = line_at(text, offset);
     format!("line {line}: {cause}")
 }

@@ -14,7 +14,6 @@ pub struct Handshake {
 
 /// The result of a [`Handshake`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Agreement {
     /// The daemon's preamble.
     pub peer: Preamble,

@@ -1,4 +1,4 @@
-//! Internal: notices a remote link that has died without closing.
+//! Notices a remote link that has died without closing.
 //!
 //! Any byte from the daemon is a sign of life, so a long download is not silence. During a long
 //! upload, the daemon repeats its answer to the first ping. Silence is counted in beats, which

@@ -1,4 +1,4 @@
-//! Internal: splits the HTML in a Markdown file into tags and text, for previews.
+//! Splits the HTML in a Markdown file into tags and text, for previews.
 //!
 //! The result is never given to a browser as markup, so it need not agree with a browser's parser
 //! on malformed input.

@@ -13,7 +13,6 @@ pub(crate) mod vim;
 
 pub use action::{Action, Definition, Direction, Input};
 pub(crate) use action::{Listing, ToolUse};
-#[doc(hidden)]
 pub use control::{Press, Token};
 pub(crate) use edit::ViFunction;
 pub use edit::{Edit, Erase, Motion, TextFunction};

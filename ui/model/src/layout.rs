@@ -19,7 +19,7 @@ pub mod wrap;
 const HIDDEN_PART: u64 = 1000;
 
 /// The weight that hides the others of a column, when they have 1.
-pub const FULL_WEIGHT: u32 = 1_000_000;
+pub(crate) const FULL_WEIGHT: u32 = 1_000_000;
 
 /// A size in cells.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -117,13 +117,13 @@ impl Rect {
 
     /// Returns the rectangle without its first column.
     #[must_use]
-    pub const fn after_first_column(self) -> Self {
+    pub(crate) const fn after_first_column(self) -> Self {
         self.indented(1)
     }
 
     /// Returns its first column.
     #[must_use]
-    pub const fn first_column(self) -> Self {
+    pub(crate) const fn first_column(self) -> Self {
         Self {
             width: if self.width > 0 { 1 } else { 0 },
             ..self
@@ -280,7 +280,7 @@ fn arrange_column(
 /// Tags come first: each window that is not hidden has at least one row as long as there are
 /// rows. Windows of weight 0 have one row; the others share the rest.
 #[must_use]
-pub fn heights(rows: u16, weights: &[u32]) -> Vec<u16> {
+pub(crate) fn heights(rows: u16, weights: &[u32]) -> Vec<u16> {
     let sum: u64 = weights.iter().map(|weight| u64::from(*weight)).sum();
     let is_hidden = |weight: u32| weight > 0 && u64::from(weight) * HIDDEN_PART < sum;
     let mut heights = vec![0; weights.len()];

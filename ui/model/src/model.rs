@@ -79,8 +79,7 @@ impl Model {
         }
     }
 
-    /// Internal: has long work inside [`Self::handle`] report to the front end.
-    #[doc(hidden)]
+    /// Has long work inside [`Self::handle`] report to the front end.
     pub fn report_to(&mut self, progress: Progress) {
         self.app.report_to(progress);
     }
@@ -152,9 +151,8 @@ impl Model {
         self.app.regions()
     }
 
-    /// Internal: describes the elements of a page, for the frame that has just been painted.
+    /// Describes the elements of a page, for the frame that has just been painted.
     /// `number` names the style of a role.
-    #[doc(hidden)]
     #[must_use]
     pub fn controls(&self, grid: &Grid, number: &mut dyn FnMut(Role) -> usize) -> Controls {
         self.app.controls(grid, number)
@@ -173,8 +171,7 @@ impl Model {
         self.app.awaits_clipboard()
     }
 
-    /// Internal: returns whether any input still waits to be interpreted.
-    #[doc(hidden)]
+    /// Returns whether any input still waits to be interpreted.
     #[must_use]
     pub fn holds_input(&self) -> bool {
         self.app.holds_input()
@@ -186,8 +183,7 @@ impl Model {
         self.app.is_settled()
     }
 
-    /// Internal: returns whether closing the front end now could lose edits or a save.
-    #[doc(hidden)]
+    /// Returns whether closing the front end now could lose edits or a save.
     #[must_use]
     pub fn is_at_risk(&self) -> bool {
         self.app.is_at_risk()

@@ -1,4 +1,4 @@
-//! Internal: the pages of the manual, which a front end provides when it starts.
+//! The pages of the manual, which a front end provides when it starts.
 //!
 //! If they were compiled into this crate, every edit of a page would recompile the editor. Programs
 //! other than apex get them through the default feature `manual` instead.

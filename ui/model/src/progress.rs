@@ -1,4 +1,4 @@
-//! Internal: lets the front end show and stop long work that the next key has to wait for.
+//! Lets the front end show and stop long work that the next key has to wait for.
 //!
 //! Such work runs on the model's own thread, so keys keep their order. It reports often, and the
 //! front end decides when it has lasted long enough to be shown.

@@ -1,4 +1,4 @@
-//! Internal: what a UI over ssh knows about its server, its ports, and logging in there again.
+//! What a UI over ssh knows about its server, its ports, and logging in there again.
 
 use std::num::NonZeroU16;
 use std::str::FromStr;

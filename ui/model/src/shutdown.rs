@@ -6,7 +6,6 @@ use apex_replica::model::buffer::Buffer;
 /// What a front end must do before it exits: flush the connection, save the sole copies and close
 /// the spool. It then shows [`Self::message`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Shutdown {
     /// Until when to wait for the connection to take the last messages, if there are any.
     pub flush_until: Option<Millis>,
@@ -21,7 +20,6 @@ pub struct Shutdown {
 
 /// How the steps of a [`Shutdown`] went.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Cleanup {
     /// Whether the connection did not take the last messages in time.
     pub is_stalled: bool,

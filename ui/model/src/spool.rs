@@ -330,8 +330,7 @@ impl Recording {
             .collect()
     }
 
-    /// Internal: returns whether there is nothing to restore or report, not even a deletion.
-    #[doc(hidden)]
+    /// Returns whether there is nothing to restore or report, not even a deletion.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.drafts.is_empty() && self.unplaced().is_empty() && self.waiting_saves().is_empty()

@@ -33,7 +33,6 @@ pub use self::source::{Files, Location};
 
 /// What a front end knows about the user's terminal and theme files.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Surroundings {
     /// How many colours the screen has.
     pub depth: Depth,
@@ -100,10 +99,6 @@ pub struct Colours {
 impl Colours {
     /// Returns the built-in theme.
     #[must_use]
-    #[expect(
-        clippy::missing_panics_doc,
-        reason = "a test loads every built-in theme"
-    )]
     pub fn scheme(self) -> &'static Arc<Scheme> {
         static LOADED: [[OnceLock<Arc<Scheme>>; 3]; 4] =
             [const { [const { OnceLock::new() }; 3] }; 4];

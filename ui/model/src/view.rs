@@ -43,11 +43,13 @@ use grid::Grid;
 pub(crate) use indicators::position;
 pub(crate) use margins::sign;
 use metrics::Options;
-pub use metrics::{TAB_DEFAULT, shape};
+pub use metrics::shape;
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
 pub(crate) use project::{project, relative};
+#[cfg(test)]
+pub(crate) use scene::is_dirty;
 pub(crate) use scene::{Caret, CaretShape, Extras, Modal, shown_view, status_width};
-pub use scene::{Entry, Scene, Status, Sweep, is_dirty, view_of};
+pub use scene::{Entry, Scene, Status, Sweep};
 
 /// Lays the session's windows out.
 #[must_use]
@@ -109,6 +111,6 @@ pub fn next_frame(scene: &Scene<'_>, last: Option<&Frame>) -> Frame {
 
 /// Returns whether a file holds commands to be executed beside a project, as acme has it.
 #[must_use]
-pub fn is_guide(name: &str) -> bool {
+pub(crate) fn is_guide(name: &str) -> bool {
     name.ends_with("/guide")
 }

@@ -48,7 +48,6 @@ pub struct Keys {
 
 impl Keys {
     /// Returns the body of the request.
-    #[expect(clippy::missing_panics_doc, reason = "it always encodes")]
     pub fn encode(&self) -> Bytes {
         postcard::to_allocvec(self)
             .expect("a number and a string always encode")

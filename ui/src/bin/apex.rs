@@ -8,5 +8,7 @@ use mimalloc::MiMalloc;
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
-    apex_ui::cli::main()
+    apex_ui_model::pages::provide(apex_manual::PAGES);
+    apex_cli::sources::provide(apex_sources::FILES);
+    apex_cli::main()
 }

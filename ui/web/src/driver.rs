@@ -308,8 +308,10 @@ impl Driver {
     }
 
     fn shut_down(&mut self, shutdown: Shutdown) {
-        let mut cleanup = Cleanup::default();
-        cleanup.spool = self.has_spool.then(|| "this browser's storage".into());
+        let mut cleanup = Cleanup {
+            spool: self.has_spool.then(|| "this browser's storage".into()),
+            ..Cleanup::default()
+        };
         for buffer in &shutdown.sole_copies {
             let bytes = buffer.text().byte_pieces().flatten().collect();
             let name = buffer.name().to_owned();

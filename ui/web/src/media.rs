@@ -68,7 +68,7 @@ impl Previews {
                 (Change::Markdown(splice), Vec::new())
             }
             Media::Message(text) => (Change::Message(Some(text)), Vec::new()),
-            _ => (Change::Message(None), Vec::new()),
+            Media::Gone => (Change::Message(None), Vec::new()),
         };
         let window = window.raw().to_string();
         MediaChange {

@@ -7,13 +7,13 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use crate::ChoreError;
-use crate::api;
 use crate::bench;
 use crate::browser;
 use crate::cross::{self, Architecture};
 use crate::daily::{self, Suite};
 use crate::dist;
 use crate::guests;
+use crate::lint;
 use crate::parallel::both;
 use crate::process::Step;
 use crate::toolchain;
@@ -52,9 +52,9 @@ enum Work {
 
 const PARTS: &[Part] = &[
     Part {
-        name: "api",
+        name: "docs",
         prepare: || Ok(()),
-        steps: &[Work::Job(api::run), Work::Job(check_documentation)],
+        steps: &[Work::Job(check_documentation)],
     },
     Part {
         name: "models",
@@ -298,7 +298,7 @@ fn test_portable(places: &[&str], skips: &Path) -> Result<(), ChoreError> {
 }
 
 fn check_documentation() -> Result<(), ChoreError> {
-    api::check_documentation("--workspace")?;
+    lint::check_documentation("--workspace")?;
     Ok(daily::cargo("test --workspace --doc").run()?)
 }
 

@@ -11,7 +11,6 @@ use super::places::{self, PROSE, SDK};
 use super::report::Report;
 use super::selection::{self, Test};
 use crate::ChoreError;
-use crate::api;
 use crate::bench;
 use crate::browser;
 use crate::daily::{self, Suite};
@@ -31,7 +30,7 @@ const EXTRAS: [(&str, Job); 5] = [
     ("licences", notices::check),
     // Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
     ("core's documentation", || {
-        api::check_documentation("-p apex-replica -p apex-editing -p apex-commands -p apex-core")
+        lint::check_documentation("-p apex-replica -p apex-editing -p apex-commands -p apex-core")
     }),
     ("lints of tools and scripts", lint::run),
     ("unit tests in C", || Ok(guests::test_c()?)),

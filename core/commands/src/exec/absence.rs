@@ -1,4 +1,4 @@
-//! Internal: recognizes the command of a tool that cannot take it now.
+//! Recognizes the command of a tool that cannot take it now.
 //!
 //! Such a line must wait or fail. The shell would read its arguments as code, in which
 //! `Note x -> plan.txt` empties a file.

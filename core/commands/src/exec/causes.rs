@@ -1,4 +1,4 @@
-//! Internal: a UI's record of the commands that have caused what it receives.
+//! A UI's record of the commands that have caused what it receives.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;

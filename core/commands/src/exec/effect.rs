@@ -19,7 +19,6 @@ pub struct Ticket(pub(super) u64);
 
 /// A command that needs state which only a UI has.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum UiCommand {
     /// Move the selection to the clipboard.
     Cut,
@@ -81,7 +80,6 @@ impl UiCommand {
 
 /// An action for the driver. Effects must be applied in order, before any further input.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Effect {
     /// Send a request or a proposal, after the entries appended so far.
     Send(ClientMessage),
@@ -184,16 +182,14 @@ pub enum Effect {
         /// The result.
         report: Report,
     },
-    /// Internal: ask whether to run text. After a yes, call `approve` and start the invocation.
-    #[doc(hidden)]
+    /// Ask whether to run text. After a yes, call `approve` and start the invocation.
     Confirm {
         line: String,
         /// Completes "it can".
         danger: String,
         invocation: Invocation,
     },
-    /// Internal: a command that the driver watches has ended. Its error has been shown.
-    #[doc(hidden)]
+    /// A command that the driver watches has ended. Its error has been shown.
     Ended {
         ticket: Ticket,
         /// The view that it focused last.
@@ -202,20 +198,15 @@ pub enum Effect {
         /// Whether it has failed because its text changed while it ran.
         has_conflict: bool,
     },
-    /// Internal: ask whether to repeat a failed save through `sudo`.
-    #[doc(hidden)]
+    /// Ask whether to repeat a failed save through `sudo`.
     OfferSudo(SudoSave),
-    /// Internal: a save through `sudo` has ended, with this error if any.
-    #[doc(hidden)]
+    /// A save through `sudo` has ended, with this error if any.
     SudoEnded(BufferId, Option<ErrorMessage>),
-    /// Internal: the output of the command that `Engine::capture` has run.
-    #[doc(hidden)]
+    /// The output of the command that `Engine::capture` has run.
     Captured(String),
-    /// Internal: ask whether to erase the history of a path.
-    #[doc(hidden)]
+    /// Ask whether to erase the history of a path.
     OfferForget(String),
-    /// Internal: offers a choice that typing cannot make.
-    #[doc(hidden)]
+    /// Offers a choice that typing cannot make.
     Choose {
         title: String,
         detail: String,
@@ -223,8 +214,7 @@ pub enum Effect {
     },
 }
 
-/// Internal: an answer to [`Effect::Choose`].
-#[doc(hidden)]
+/// An answer to [`Effect::Choose`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
     pub label: String,

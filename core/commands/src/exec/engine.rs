@@ -57,8 +57,7 @@ impl Engine {
         self.enter(env, |cx| dispatch::start(cx, invocation))
     }
 
-    /// Internal: runs a shell command for the user, and delivers its output as an effect.
-    #[doc(hidden)]
+    /// Runs a shell command for the user, and delivers its output as an effect.
     pub fn capture(
         &mut self,
         env: Env<'_>,
@@ -75,8 +74,7 @@ impl Engine {
         })
     }
 
-    /// Internal: returns whether the last step through a list of locations has found one.
-    #[doc(hidden)]
+    /// Returns whether the last step through a list of locations has found one.
     #[must_use]
     pub fn is_at_location(&self) -> bool {
         self.runtime
@@ -86,16 +84,14 @@ impl Engine {
             .is_some_and(|it| !it.is_exhausted)
     }
 
-    /// Internal: makes the next command or follow-up end with an [`Effect::Ended`].
-    #[doc(hidden)]
+    /// Makes the next command or follow-up end with an [`Effect::Ended`].
     pub const fn watch_next(&mut self) -> Ticket {
         let ticket = Ticket(self.runtime.next_id());
         self.runtime.watched = Some(ticket);
         ticket
     }
 
-    /// Internal: returns whether a watched command may yet move the focus or the cursor.
-    #[doc(hidden)]
+    /// Returns whether a watched command may yet move the focus or the cursor.
     #[must_use]
     pub fn holds_keys(&self, ticket: Ticket) -> bool {
         let task = self.runtime.tasks.get(&ticket.0);
@@ -116,8 +112,7 @@ impl Engine {
             })
     }
 
-    /// Internal: returns whether the program of an [`Invocation::Foreground`] is running.
-    #[doc(hidden)]
+    /// Returns whether the program of an [`Invocation::Foreground`] is running.
     #[must_use]
     pub fn has_foreground(&self) -> bool {
         self.runtime
@@ -126,8 +121,7 @@ impl Engine {
             .any(|task| task.foreground.is_some())
     }
 
-    /// Internal: kills that program.
-    #[doc(hidden)]
+    /// Kills that program.
     pub fn kill_foreground(&mut self, env: Env<'_>) -> Vec<Effect> {
         self.enter(env, |cx| {
             let running = cx.runtime.tasks.values_mut().find_map(|task| {
@@ -141,14 +135,12 @@ impl Engine {
         })
     }
 
-    /// Internal: cancels a watched command.
-    #[doc(hidden)]
+    /// Cancels a watched command.
     pub fn cancel_watched(&mut self, env: Env<'_>, ticket: Ticket) -> Vec<Effect> {
         self.enter(env, |cx| cx.cancel_task(ticket.0, "cancelled"))
     }
 
-    /// Internal: answers the latest [`Effect::Confirm`] with yes.
-    #[doc(hidden)]
+    /// Answers the latest [`Effect::Confirm`] with yes.
     pub const fn approve(&mut self) {
         if let Some(question) = &mut self.runtime.question {
             question.is_approved = true;
@@ -377,8 +369,7 @@ impl Engine {
         })
     }
 
-    /// Internal: returns the placeholders that commands wait for.
-    #[doc(hidden)]
+    /// Returns the placeholders that commands wait for.
     pub fn awaited_shards(&self) -> impl Iterator<Item = Shard> {
         let lists = self
             .runtime
@@ -411,8 +402,7 @@ impl Engine {
         })
     }
 
-    /// Internal: returns the files whose saves wait for a connection.
-    #[doc(hidden)]
+    /// Returns the files whose saves wait for a connection.
     pub fn deferred_saves(&self) -> impl Iterator<Item = &str> {
         self.runtime.deferred_saves.iter().map(Save::target)
     }

@@ -49,16 +49,13 @@ pub struct Env<'a> {
     pub has_extensions: bool,
     /// The width of the last column, in cells.
     pub last_column_width: u16,
-    /// Internal: whether text from a file's body needs the user's consent if it could do harm.
-    #[doc(hidden)]
+    /// Whether text from a file's body needs the user's consent if it could do harm.
     pub asks_first: bool,
     /// A UI's views, which can have more selections than the one in the log.
     pub cursors: Option<&'a Views>,
-    /// Internal: without it, every command may take the keyboard.
-    #[doc(hidden)]
+    /// Without it, every command may take the keyboard.
     pub causes: Option<&'a mut Causes>,
-    /// Internal: the windows of other projects, which the UI does not show.
-    #[doc(hidden)]
+    /// The windows of other projects, which the UI does not show.
     pub elsewhere: Option<&'a BTreeSet<WindowId>>,
 }
 
@@ -317,9 +314,8 @@ pub fn directory(node: &Node, view: ViewId, last_window: Option<WindowId>) -> St
     state.directory_for(named.as_deref().unwrap_or("")).into()
 }
 
-/// Internal: returns whether the daemon has yet to hand a buffer to a UI. The lease is usable only
+/// Returns whether the daemon has yet to hand a buffer to a UI. The lease is usable only
 /// once all entries before its grant have arrived.
-#[doc(hidden)]
 #[must_use]
 pub fn is_being_read(client: &Client, buffer: BufferId) -> bool {
     let shard = Shard::Buffer(buffer);

@@ -52,8 +52,7 @@ impl Stripper {
     }
 }
 
-/// Internal: lets the text after a carriage return replace its line, as a progress bar expects.
-#[doc(hidden)]
+/// Lets the text after a carriage return replace its line, as a progress bar expects.
 #[derive(Debug, Default)]
 pub struct Overwriter {
     /// Whether the earlier pieces have left a line unfinished.

@@ -13,7 +13,6 @@ use super::resolution::Resolution;
 
 /// Something that the user asked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Invocation {
     /// Run a command line, from a key or the prompt.
     Command {
@@ -101,36 +100,29 @@ pub enum Invocation {
         /// A view of the window.
         view: ViewId,
     },
-    /// Internal: like `Command`, for vim's command line. It fails instead of reaching a shell.
-    #[doc(hidden)]
+    /// Like `Command`, for vim's command line. It fails instead of reaching a shell.
     NoShell { view: ViewId, text: String },
-    /// Internal: replace the selection by whole lines. `source` is a shell command after `|` or
+    /// Replace the selection by whole lines. `source` is a shell command after `|` or
     /// `<`, or else the absolute name of a file.
-    #[doc(hidden)]
     ReadLines {
         view: ViewId,
         directory: String,
         source: String,
     },
-    /// Internal: like `Shell`, but in the user's shell, and keys wait until it has exited.
-    #[doc(hidden)]
+    /// Like `Shell`, but in the user's shell, and keys wait until it has exited.
     Foreground {
         view: ViewId,
         directory: String,
         text: String,
     },
-    /// Internal: reload the files that have changed on disk and have no unsaved changes.
-    #[doc(hidden)]
+    /// Reload the files that have changed on disk and have no unsaved changes.
     ReloadChanged,
-    /// Internal: find the file that is named at the cursor, for vim's `gf`. Its path, a NUL and its
+    /// Find the file that is named at the cursor, for vim's `gf`. Its path, a NUL and its
     /// address are captured. `directory` is tried after the window's own.
-    #[doc(hidden)]
     FindFile { view: ViewId, directory: String },
-    /// Internal: give a window's buffer another absolute name, without saving it.
-    #[doc(hidden)]
+    /// Give a window's buffer another absolute name, without saving it.
     Rename { view: ViewId, path: String },
-    /// Internal: give a window's buffer another absolute name, if it can be saved under that.
-    #[doc(hidden)]
+    /// Give a window's buffer another absolute name, if it can be saved under that.
     SaveAs {
         view: ViewId,
         path: String,
@@ -138,16 +130,12 @@ pub enum Invocation {
     },
     /// Save or give up texts as the user has answered, and continue the command that asked.
     Resolve(Resolution),
-    /// Internal: take back a UI's unsaved edits in these bodies.
-    #[doc(hidden)]
+    /// Take back a UI's unsaved edits in these bodies.
     Discard { views: Vec<ViewId>, own: OwnEdits },
-    /// Internal: save through `sudo`. No command line leads here, only the answer to a question.
-    #[doc(hidden)]
+    /// Save through `sudo`. No command line leads here, only the answer to a question.
     SudoSave(SudoSave),
-    /// Internal: start the shell of a project's panel.
-    #[doc(hidden)]
+    /// Start the shell of a project's panel.
     ProjectShell { view: ViewId, root: String },
-    /// Internal: erase the history of a path. Only the answer to a question leads here.
-    #[doc(hidden)]
+    /// Erase the history of a path. Only the answer to a question leads here.
     Forget(String),
 }

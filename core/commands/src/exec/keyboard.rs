@@ -1,4 +1,4 @@
-//! Internal: decides who may take the keyboard, by moving the focus or the focused cursor.
+//! Decides who may take the keyboard, by moving the focus or the focused cursor.
 //!
 //! 1. A built-in command of the user's may, because later keys wait for it.
 //! 2. Whatever the user's latest input has caused may.

@@ -2,7 +2,6 @@
 
 /// The effect of a command, as far as code other than the command needs to know.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Kind {
     /// None of the following, or it is not a built-in command.
     #[default]
@@ -66,8 +65,7 @@ impl Kind {
         )
     }
 
-    /// Internal: returns whether the command writes buffers to their files.
-    #[doc(hidden)]
+    /// Returns whether the command writes buffers to their files.
     #[must_use]
     pub const fn saves(self) -> bool {
         matches!(self, Self::Save | Self::Overwrite | Self::SaveAll)
@@ -93,7 +91,6 @@ pub(super) enum Risk {
 
 /// The capability that a tool needs to execute a command in a window that it can read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ToolAccess {
     /// No tool may execute it.
     Denied,

@@ -33,22 +33,19 @@ pub fn join(directory: &str, name: &str) -> String {
     format!("/{}{slash}", parts.join("/"))
 }
 
-/// Internal: like [`join`], for a name that the user has typed in a session.
-#[doc(hidden)]
+/// Like [`join`], for a name that the user has typed in a session.
 #[must_use]
 pub fn resolve(state: &State, directory: &str, name: &str) -> String {
     join(directory, &expand_home(name, home(state)))
 }
 
-/// Internal: returns the user's home directory on the daemon's machine.
-#[doc(hidden)]
+/// Returns the user's home directory on the daemon's machine.
 #[must_use]
 pub fn home(state: &State) -> Option<&str> {
     HOME_DIRECTORY.get(state.meta())
 }
 
-/// Internal: replaces the first component of a name by the home directory, if it is `~`.
-#[doc(hidden)]
+/// Replaces the first component of a name by the home directory, if it is `~`.
 #[must_use]
 pub fn expand_home(name: &str, home: Option<&str>) -> String {
     match (name.split_once('/').unwrap_or((name, "")), home) {

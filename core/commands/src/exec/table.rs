@@ -25,7 +25,6 @@ use super::kind::{Kind, Risk, ToolAccess};
 
 /// How the arguments of a command are completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Completion {
     /// They are not.
     None,
@@ -56,8 +55,7 @@ pub struct Command {
     pub arguments: &'static str,
     /// A one-line description.
     pub help: &'static str,
-    /// Internal: its name on the screen. It is empty if an action stands for the command.
-    #[doc(hidden)]
+    /// Its name on the screen. It is empty if an action stands for the command.
     pub label: &'static str,
     /// How its arguments are completed.
     pub completion: Completion,
@@ -489,9 +487,8 @@ pub fn kind_of(name: &str) -> Kind {
     find(name).map_or(Kind::Other, |command| command.kind)
 }
 
-/// Internal: returns whether a built-in command, an address or a pipe may move the focus or the
+/// Returns whether a built-in command, an address or a pipe may move the focus or the
 /// cursor, so that later keys must wait for it.
-#[doc(hidden)]
 #[must_use]
 pub fn directs_keys(line: &str) -> bool {
     let command = line.split_whitespace().next().and_then(find);
@@ -515,8 +512,7 @@ pub fn is_tool_command(state: &State, line: &str) -> bool {
     !is_reserved(word) && state.meta().tool_of(word).is_some()
 }
 
-/// Internal: returns the tool that a command line is for, if that cannot take it now.
-#[doc(hidden)]
+/// Returns the tool that a command line is for, if that cannot take it now.
 #[must_use]
 pub fn absent_tool<'a>(state: &'a State, line: &str, view: ViewId) -> Option<Absence<'a>> {
     let word = line.split_whitespace().next()?;
@@ -528,8 +524,7 @@ pub fn absent_tool<'a>(state: &'a State, line: &str, view: ViewId) -> Option<Abs
     }
 }
 
-/// Internal: returns whether a name always means the built-in command.
-#[doc(hidden)]
+/// Returns whether a name always means the built-in command.
 #[must_use]
 pub fn is_reserved(word: &str) -> bool {
     RESERVED.split(' ').any(|name| name == word)

@@ -4,6 +4,8 @@ use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use apex_replica::replica::buffers;
+use apex_replica::replica::windows;
 
 use apex_replica::ids::{Incarnation, Millis, RequestId, SessionId, ViewId, WindowId};
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp};
@@ -13,7 +15,7 @@ use apex_replica::protocol::v2::extension::versions::Contents;
 use apex_replica::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
 use apex_replica::replica::authority::{Authority, Genesis};
 use apex_replica::replica::client::ClientEvent;
-use apex_replica::replica::node::windows::Placement;
+use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -40,11 +42,11 @@ impl Session {
             limits: ApplyLimits::default(),
         });
         let node = authority.node_mut();
-        node.init_session("/t/", "").unwrap();
+        windows::init_session(node, "/t/", "").unwrap();
         let buffer = node.new_buffer(BufferKind::File, "/t/f").unwrap();
         node.append_buffer(buffer, BufferOp::Load { text: text.into() })
             .unwrap();
-        let window = node.new_window(buffer, Placement::Active).unwrap();
+        let window = windows::new_window(node, buffer, Placement::Active).unwrap();
         Self {
             authority,
             engine: Engine::default(),
@@ -80,8 +82,7 @@ impl Session {
     fn type_text(&mut self, text: &str) {
         let node = self.authority.node_mut();
         let group = node.new_group();
-        node.type_text(ViewId::Body(self.window), text, group)
-            .unwrap();
+        buffers::type_text(node, ViewId::Body(self.window), text, group).unwrap();
     }
 
     /// Runs all jobs and returns the resulting text.

@@ -24,7 +24,11 @@ fn run(
         is_warned: false,
     }];
     for mut command in Command::parse_for_user(script, &mut memory, dialect)?.0 {
-        let outcome = command.run_for_user(&files, &[fallback], Some(0), &mut memory)?;
+        let options = Options {
+            endings: Some(&[fallback]),
+            ..Options::default()
+        };
+        let outcome = command.run_with(&files, options, Some(0), &mut memory)?;
         let yields = alloc::vec![String::from("x\ny\n"); outcome.sources.len()];
         let (splices, dot) = outcome.files[0].finish(&yields);
         edit::apply(&mut files[0].text, &splices);

@@ -21,7 +21,6 @@ pub struct Motion {
 
 /// The reason for a motion, which decides whether it can stop at the end of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Purpose {
     /// Moving a cursor, which must stay on a character.
     Move,
@@ -35,7 +34,6 @@ pub enum Purpose {
 
 /// The arguments of a motion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// The number of repetitions, or the line, column or percentage to go to.
     pub count: Option<u64>,
@@ -49,7 +47,6 @@ pub struct Request {
 
 /// The destination of a motion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Landing {
     /// The new position.
     pub at: u64,

@@ -69,11 +69,9 @@ objects! {
     SINGLE_QUOTES: |scope| quotes::select(scope, '\'');
     /// The text between two backticks in a line.
     BACKTICKS: |scope| quotes::select(scope, '`');
-    /// Internal: an argument of a call, or an item of a list.
-    #[doc(hidden)]
+    /// An argument of a call, or an item of a list.
     ARGUMENT: arguments::select;
-    /// Internal: the definition of a function.
-    #[doc(hidden)]
+    /// The definition of a function.
     FUNCTION: functions::select;
 }
 

@@ -17,7 +17,6 @@ pub const END_OF_LINE: u64 = u64::MAX;
 
 /// How much of the text between two positions an operator takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reach {
     /// Everything before the later position.
     Exclusive,

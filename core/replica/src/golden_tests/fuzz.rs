@@ -18,7 +18,9 @@ use crate::protocol::v2::{ClientMessage, ServerMessage, SessionName, Takeover, a
 use crate::protocol::wire::{self, Frames, PreambleReader};
 use crate::replica::authority::{Authority, Genesis, Output};
 use crate::replica::client::{Client, ui_hello};
+use crate::replica::judge;
 use crate::replica::node::Node;
+use crate::replica::windows;
 
 const SEED: u64 = 0x5eed;
 /// Random damages of one value.
@@ -180,7 +182,7 @@ fn pair() -> (Authority, Client) {
         limits: ApplyLimits::default(),
     };
     let mut authority = Authority::new(genesis);
-    authority.node_mut().init_session("/", "").unwrap();
+    windows::init_session(authority.node_mut(), "/", "").unwrap();
     let name = SessionName::Label("main".into());
     let mut client = Client::new(ui_hello(name, "ui".into(), Takeover::Transfer));
     let mut out = Vec::new();
@@ -255,7 +257,7 @@ fn damaged_proposals_are_decided_whole() {
             taken += 1;
             let mut node: Node = authority.node().clone();
             let before = node.log().marks();
-            if node.decide(&proposal).0.is_err() {
+            if judge::decide(&mut node, &proposal).0.is_err() {
                 assert_eq!(node.log().marks(), before);
             }
         }

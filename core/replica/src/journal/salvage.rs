@@ -20,7 +20,6 @@ use crate::ids::{Place, SessionId};
 
 /// The readable contents of a journal.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Salvage {
     /// The longest valid prefix; `None` if there is no valid checkpoint.
     pub prefix: Option<Kept>,

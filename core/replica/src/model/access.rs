@@ -1,4 +1,4 @@
-//! Internal: a host or a folder that a running tool asks for, beyond those in its manifest.
+//! A host or a folder that a running tool asks for, beyond those in its manifest.
 
 use alloc::format;
 use alloc::string::String;

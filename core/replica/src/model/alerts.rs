@@ -5,7 +5,6 @@
 
 /// A reason to look at a terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Alert {
     /// The program rang the bell or sent a notification.
     Bell,

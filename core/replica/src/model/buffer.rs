@@ -245,7 +245,7 @@ impl Buffer {
 
     /// Returns how it stands to redoing a group that was undone in several buffers.
     #[must_use]
-    pub fn redo_standing(&self, group: GroupId) -> Standing {
+    pub(crate) fn redo_standing(&self, group: GroupId) -> Standing {
         self.history.redo_standing(group)
     }
 
@@ -361,7 +361,7 @@ impl Buffer {
 
     /// Returns whether it keeps anything of an attachment.
     #[must_use]
-    pub fn is_owned_by(&self, attachment: AttachmentId) -> bool {
+    pub(crate) fn is_owned_by(&self, attachment: AttachmentId) -> bool {
         self.authors.contains_key(&attachment)
             || self.layers.keys().any(|(owner, _)| *owner == attachment)
     }
@@ -555,7 +555,3 @@ pub(crate) fn set(settings: &mut BTreeMap<String, String>, key: &str, value: Opt
 
 #[cfg(test)]
 mod tests;
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::buffer::*;

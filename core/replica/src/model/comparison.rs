@@ -1,4 +1,4 @@
-//! Internal: comparisons, each of which is two windows that carry the same record.
+//! Comparisons, each of which is two windows that carry the same record.
 //!
 //! 1. The windows exist only for the comparison, so closing it closes none of the user's own.
 //! 2. A text that is not the user's is a *fixed* buffer: read-only, and never journaled. Another

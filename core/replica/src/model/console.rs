@@ -1,4 +1,4 @@
-//! Internal: consoles, each a transcript that only its tool changes and a field for the user.
+//! Consoles, each a transcript that only its tool changes and a field for the user.
 //!
 //! 1. The field is an ordinary buffer, and Enter is an ordinary edit that appends a mark. A message
 //!    therefore survives whatever typing survives, and keeps its place among the others.

@@ -134,10 +134,6 @@ pub(crate) fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> postcard::Re
     Ok(value)
 }
 
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::model::encoding::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -23,7 +23,7 @@ use crate::text::edit::Splices;
 pub const APPLY_VERSION: u32 = 5;
 
 /// The oldest released version. Stored states of this and all later versions must stay readable.
-pub const APPLY_VERSION_MIN: u32 = 5;
+pub(crate) const APPLY_VERSION_MIN: u32 = 5;
 
 /// One entry of a shard's log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

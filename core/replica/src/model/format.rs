@@ -101,7 +101,6 @@ pub struct Reformat {
 
 /// Why the encoding cannot be changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FormatError {
     /// No encoding has this name.
     #[error("unknown encoding {0:?}; try utf-8, utf-8-bom, utf-16le, latin1 or shift_jis")]
@@ -219,10 +218,6 @@ fn convert(
     to.encode(&converted).map_err(FormatError::Encode)?;
     Ok(Some(splice))
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::format::*;
 
 #[cfg(test)]
 mod tests {

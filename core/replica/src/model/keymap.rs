@@ -8,7 +8,6 @@ use crate::ids::WindowId;
 
 /// Where a keymap applies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Scope {
     /// The body of a window.
     Window(WindowId),
@@ -16,16 +15,13 @@ pub enum Scope {
     Output(String),
     /// The tool's mode with this name.
     Mode(String),
-    /// Internal: every body.
-    #[doc(hidden)]
+    /// Every body.
     Everywhere,
-    /// Internal: every body, in a mode of vim keys.
-    #[doc(hidden)]
+    /// Every body, in a mode of vim keys.
     Vim(VimMode),
 }
 
-/// Internal: a mode of vim keys in which tools can bind keys.
-#[doc(hidden)]
+/// A mode of vim keys in which tools can bind keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VimMode {
     Normal,
@@ -50,8 +46,6 @@ impl VimMode {
 
 /// A sequence of keys and its effect. `wit/1.2/keymaps.wit` documents the fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "the interface documents the fields")]
 pub struct Binding {
     pub keys: String,
     pub command: String,
@@ -61,7 +55,6 @@ pub struct Binding {
 
 /// A tool's bindings for one scope. None of its strings contains a control character.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Keymap {
     /// Where it applies.
     pub scope: Scope,

@@ -1,4 +1,4 @@
-//! Internal: the `FILE:LINE:` labels that start the lines of a tool's editable results.
+//! The `FILE:LINE:` labels that start the lines of a tool's editable results.
 //!
 //! A label says where its line belongs, so replacing text leaves it alone.
 

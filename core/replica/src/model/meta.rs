@@ -184,7 +184,7 @@ impl Meta {
 
     /// Returns how many things its hash reads.
     #[must_use]
-    pub fn hashed_count(&self) -> usize {
+    pub(crate) fn hashed_count(&self) -> usize {
         let desk = [self.rules.len(), self.settings.len(), self.notices.len()];
         let work = [self.processes.len(), self.execs.len(), self.claims.len()];
         let parties = [self.attachments.len(), self.grants.len()];
@@ -422,7 +422,3 @@ impl Meta {
         Ok(())
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::meta::*;

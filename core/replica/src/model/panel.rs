@@ -16,11 +16,9 @@ pub const READ_ONLY: &str = "a panel is read-only; only its tool can change it";
 /// The width of one level of indentation, and of an expander with the space after it.
 pub const INDENT_WIDTH: u64 = 2;
 
-/// Internal: precedes each column of a row but the first.
-#[doc(hidden)]
+/// Precedes each column of a row but the first.
 pub const COLUMN_SEPARATOR: char = '\t';
-/// Internal: precedes the name of an icon, to make it the name of a style.
-#[doc(hidden)]
+/// Precedes the name of an icon, to make it the name of a style.
 pub const ICON_STYLE: &str = "icon.";
 
 const COLLAPSED: char = '▸';
@@ -29,7 +27,6 @@ const NO_BREAK_SPACE: char = '\u{a0}';
 
 /// An edge of the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Side {
     /// Left of the documents.
     Left,
@@ -54,7 +51,6 @@ impl Side {
 
 /// A panel's owner, place and commands. No text contains a control character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Dock<'a> {
     /// The name of the tool that may change the rows.
     pub tool: &'a str,
@@ -66,14 +62,11 @@ pub struct Dock<'a> {
     pub activate: &'a str,
     /// The command line that expands or collapses a branch, or empty.
     pub toggle: &'a str,
-    /// Internal: the command line for a check box. Without one, no row has a box.
-    #[doc(hidden)]
+    /// The command line for a check box. Without one, no row has a box.
     pub on_check: &'a str,
-    /// Internal: the command line for rows that are dropped on another, or empty.
-    #[doc(hidden)]
+    /// The command line for rows that are dropped on another, or empty.
     pub on_drop: &'a str,
-    /// Internal: whether the user can select several rows.
-    #[doc(hidden)]
+    /// Whether the user can select several rows.
     pub selects_several: bool,
 }
 
@@ -96,7 +89,6 @@ impl<'a> Dock<'a> {
 
 /// A request to make a scratch buffer a panel, or to change how it is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Docking<'a> {
     /// The buffer's name.
     pub name: &'a str,
@@ -123,7 +115,6 @@ impl<'a> Docking<'a> {
 
 /// Whether a row has children, and whether they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Expander {
     /// It has none.
     Leaf,
@@ -138,8 +129,7 @@ impl Expander {
     pub const ALL: [Self; 3] = [Self::Leaf, Self::Collapsed, Self::Expanded];
 }
 
-/// Internal: the state of a row's check box.
-#[doc(hidden)]
+/// The state of a row's check box.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Check {
     Off,
@@ -188,8 +178,7 @@ impl Check {
     }
 }
 
-/// Internal: returns the cells that some of a row's text takes in a terminal.
-#[doc(hidden)]
+/// Returns the cells that some of a row's text takes in a terminal.
 #[must_use]
 pub fn width(text: &str) -> usize {
     unicode_width::UnicodeWidthStr::width(text)

@@ -1,4 +1,4 @@
-//! Internal: what a UI stores about its panes, so that the next one shows the same.
+//! What a UI stores about its panes, so that the next one shows the same.
 
 use alloc::vec::Vec;
 

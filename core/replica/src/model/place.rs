@@ -1,4 +1,4 @@
-//! Internal: where the user was in a file, so that it reopens there.
+//! Where the user was in a file, so that it reopens there.
 
 use alloc::vec::Vec;
 

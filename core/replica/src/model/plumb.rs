@@ -23,8 +23,7 @@ const MATCH_COUNT_MAX: usize = 2048;
 /// After how many milliseconds the silence of a client that never declines counts as a no.
 pub const CLAIM_MS: u64 = 200;
 
-/// Internal: after how many milliseconds the silence of any other tool is an error.
-#[doc(hidden)]
+/// After how many milliseconds the silence of any other tool is an error.
 pub const ANSWER_MS: u64 = 10_000;
 
 /// The milliseconds of a claim by which a tool says that it does not take a look.
@@ -67,15 +66,13 @@ pub fn taker(meta: &Meta, window: Option<WindowId>) -> Option<(AttachmentId, Str
     Some((id, port.into()))
 }
 
-/// Internal: returns the `apex win` that runs in a window.
-#[doc(hidden)]
+/// Returns the `apex win` that runs in a window.
 pub fn win_in(meta: &Meta, window: WindowId) -> Option<AttachmentId> {
     let owner = records::WIN_INPUT.at(window).get(meta)?.owner;
     meta.attachments.contains_key(&owner).then_some(owner)
 }
 
-/// Internal: returns whether a tool takes or declines everything that it is offered.
-#[doc(hidden)]
+/// Returns whether a tool takes or declines everything that it is offered.
 #[must_use]
 pub fn always_answers(meta: &Meta, tool: AttachmentId) -> bool {
     records::ANSWERS_OFFERS.at(tool).get(meta).is_some()

@@ -223,7 +223,7 @@ impl Change {
 
     /// Returns whether it is carried out outside the logs, after the edits have been applied.
     #[must_use]
-    pub const fn is_follow_up(&self) -> bool {
+    pub(crate) const fn is_follow_up(&self) -> bool {
         matches!(
             self,
             Self::Put { .. } | Self::GetIfClean(_) | Self::Open { .. } | Self::Look { .. }

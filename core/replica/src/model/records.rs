@@ -5,18 +5,15 @@
 
 mod access;
 mod codec;
-#[doc(hidden)]
-pub mod internal;
 mod spec;
 #[cfg(test)]
 mod tests;
 
 pub use self::access::{Family, Record, Setting, Store};
 pub use self::codec::{
-    Buffers, Codec, FilesQuestion, KeyBindings, Offer, PathDigest, Question, ScopedCommand,
-    WinInput, Words,
+    AppliedVersion, Buffers, Codec, Colours, FilesQuestion, KeyBindings, Lines, Offer, PaneWords,
+    PathDigest, Question, RowIds, ScopedCommand, Unwritable, WinInput, Windows, Words,
 };
-use self::internal::{AppliedVersion, Colours, Lines, PaneWords, RowIds, Unwritable};
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
 use crate::model::access::Access;
@@ -49,39 +46,31 @@ macro_rules! registry {
 registry! {
     /// The buffers that an `apex --wait` waits for. Removing the record makes that command fail.
     AWAITED: Family<AttachmentId, Buffers> = "awaited.*", Session, Tool, Permanent;
-    /// Internal: the version at which an `apex --wait` left a buffer unsaved.
-    #[doc(hidden)]
+    /// The version at which an `apex --wait` left a buffer unsaved.
     UNSAVED_AFTER_WAIT: Family<BufferId, Version> = "unsaved-after-wait.*",
         Session, Daemon, Permanent;
-    /// Internal: the version at which an `apex --wait` found other unsaved edits in a buffer.
-    #[doc(hidden)]
+    /// The version at which an `apex --wait` found other unsaved edits in a buffer.
     UNSAVED_BEFORE_WAIT: Family<BufferId, Version> = "unsaved-before-wait.*",
         Session, Tool, Permanent;
-    /// Internal: the name of a temporary file that `apex --wait` has opened, by its real path.
-    #[doc(hidden)]
+    /// The name of a temporary file that `apex --wait` has opened, by its real path.
     TEMPORARY_FILE: Family<PathDigest, str> = "temporary-file.*", Session, Tool, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.
     CLAIM: Family<WindowId, Offer> = "claim.*", Session, Tool, Attachment;
-    /// Internal: exists for each tool that takes or declines everything that it is offered.
-    #[doc(hidden)]
+    /// Exists for each tool that takes or declines everything that it is offered.
     ANSWERS_OFFERS: Family<AttachmentId, str> = "answers-offers.*", Session, Tool, Attachment;
     /// The tool that offers a command, and its summary.
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
-    /// Internal: exists for the field of each console that its tool has closed.
-    #[doc(hidden)]
+    /// Exists for the field of each console that its tool has closed.
     CONSOLE_CLOSED: Family<BufferId, str> = "console-closed.*", Session, Tool, Permanent;
-    /// Internal: the ids of the last messages that a tool has received, by their field.
-    #[doc(hidden)]
+    /// The ids of the last messages that a tool has received, by their field.
     CONSOLE_DELIVERED: Family<BufferId, Words> = "console-delivered.*", Session, Tool, Permanent;
-    /// Internal: the directory that `~` stands for.
-    #[doc(hidden)]
+    /// The directory that `~` stands for.
     HOME_DIRECTORY: Record<str> = "directory.home", Session, Daemon, Mirror;
     /// The value that a setting got from the user's `settings.toml`, until a client sets it.
     FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
-    /// Internal: the command line that follows the current row, by tool and the name of its panel.
-    #[doc(hidden)]
+    /// The command line that follows the current row, by tool and the name of its panel.
     FOLLOW_ROWS: Family<(AttachmentId, &'static str), str> = "follow-rows.*",
         Session, Tool, Attachment;
     /// The command that a click in the gutter runs, by tool.
@@ -93,68 +82,51 @@ registry! {
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
     /// The default key bindings in a tool's manifest.
     TOOL_KEYS: Family<str, KeyBindings> = "keys.*", Session, Daemon, Mirror;
-    /// Internal: the `[commands]` table in a tool's manifest.
-    #[doc(hidden)]
+    /// The `[commands]` table in a tool's manifest.
     TOOL_COMMANDS: Family<str, str> = "tool-commands.*", Session, Daemon, Mirror;
-    /// Internal: the `actions` in a tool's manifest.
-    #[doc(hidden)]
+    /// The `actions` in a tool's manifest.
     TOOL_ACTIONS: Family<str, str> = "tool-actions.*", Session, Daemon, Mirror;
-    /// Internal: the `[titles]` in a tool's manifest, as pairs of a window's name and its title.
-    #[doc(hidden)]
+    /// The `[titles]` in a tool's manifest, as pairs of a window's name and its title.
     TOOL_TITLES: Family<str, KeyBindings> = "tool-titles.*", Session, Daemon, Mirror;
-    /// Internal: exists for each granted tool that ships with the daemon.
-    #[doc(hidden)]
+    /// Exists for each granted tool that ships with the daemon.
     BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;
-    /// Internal: the `actions` of a tool whose rows a released UI has built in. Such a UI would
+    /// The `actions` of a tool whose rows a released UI has built in. Such a UI would
     /// misplace them if they were in [`TOOL_ACTIONS`].
-    #[doc(hidden)]
     KNOWN_ACTIONS: Family<str, str> = "tool-rows.*", Session, Daemon, Mirror;
-    /// Internal: exists until the daemon has read its plugin directories.
-    #[doc(hidden)]
+    /// Exists until the daemon has read its plugin directories.
     TOOLS_UNLISTED: Record<str> = "tools.unlisted", Session, Daemon, Mirror;
-    /// Internal: exists for each installed tool.
-    #[doc(hidden)]
+    /// Exists for each installed tool.
     TOOL_STANDING: Family<str, Standing> = "tool-standing.*", Session, Daemon, Mirror;
-    /// Internal: the commands that an installed tool is known to have, running or not.
-    #[doc(hidden)]
+    /// The commands that an installed tool is known to have, running or not.
     TOOL_WORDS: Family<str, Words> = "tool-words.*", Session, Daemon, Mirror;
-    /// Internal: the same for a tool that will replace the one of its name once it is granted.
-    #[doc(hidden)]
+    /// The same for a tool that will replace the one of its name once it is granted.
     CANDIDATE_WORDS: Family<str, Words> = "tool-candidate.*", Session, Daemon, Mirror;
-    /// Internal: the same for a bundled tool that the user's tool of its name has replaced.
-    #[doc(hidden)]
+    /// The same for a bundled tool that the user's tool of its name has replaced.
     REPLACED_WORDS: Family<str, Words> = "tool-replaced.*", Session, Daemon, Mirror;
-    /// Internal: the languages in an enabled tool's manifest, running or not.
-    #[doc(hidden)]
+    /// The languages in an enabled tool's manifest, running or not.
     DECLARED_LANGUAGES: Family<str, Words> = "tool-languages.*", Session, Daemon, Mirror;
-    /// Internal: where each enabled tool provides a role.
-    #[doc(hidden)]
+    /// Where each enabled tool provides a role.
     TOOL_ROLE: Family<(ToolRole, &'static str), Coverage<'static>> = "tool-role.*",
         Session, Daemon, Mirror;
-    /// Internal: exists for each tool that `FormatOnSave` may grant.
-    #[doc(hidden)]
+    /// Exists for each tool that `FormatOnSave` may grant.
     FORMATS_ON_SAVE: Family<str, str> = "tool-on-save.*", Session, Daemon, Mirror;
-    /// Internal: exists for each tool that has registered its commands.
-    #[doc(hidden)]
+    /// Exists for each tool that has registered its commands.
     TOOL_STARTED: Family<str, Launch> = "tool-started.*", Session, Tool, Attachment;
-    /// Internal: the names in a project's root that the coverage of some role asks for.
-    #[doc(hidden)]
+    /// The names in a project's root that the coverage of some role asks for.
     PROJECT_MARKERS: Family<PathDigest, Words> = "project-markers.*", Session, Daemon, Mirror;
     /// The keymaps of running tools, by attachment and a name that the daemon chooses. One whose
     /// attachment has left is void.
     TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",
         Session, Tool, Attachment;
-    /// Internal: the texts of the terminals that a tool has opened, where its F keys apply.
-    #[doc(hidden)]
+    /// The texts of the terminals that a tool has opened, where its F keys apply.
     TOOL_TERMINALS: Family<AttachmentId, Buffers> = "tool-terminals.*", Session, Tool, Attachment;
     /// The rules in the user's `plumbing.toml`, by position.
     PLUMBING_RULE: Family<usize, Rule<'static>> = "plumbing.rule.*", Session, Daemon, Mirror;
     /// A value from a project's settings file, by the project's root and the key.
     PROJECT_SETTING: Family<(PathDigest, &'static str), str> = "project-setting.*",
         Session, Daemon, Mirror;
-    /// Internal: the colours with which the daemon answers the queries of programs in terminals.
+    /// The colours with which the daemon answers the queries of programs in terminals.
     /// The leading UI publishes them, and a script may in a session without one.
-    #[doc(hidden)]
     TERMINAL_PALETTE: Record<Colours> = "theme.colours", Session, User, Permanent;
     /// The commands that a tool offers where it has a language or a role.
     LANGUAGE_COMMANDS: Family<str, Words> = "tool.*.language-commands", Session, Tool, Attachment;
@@ -174,14 +146,12 @@ registry! {
     LSP_FORMATS: Family<str, str> = "tool.lsp.formats.*", Session, Tool, Attachment;
     /// The UI that attached in place of a disconnected one, and can undo its edits.
     SUCCESSOR: Family<AttachmentId, AttachmentId> = "ui.successor.*", Session, Daemon, Attachment;
-    /// Internal: the present attachment of a UI, by an earlier one of its or of its spool.
-    #[doc(hidden)]
+    /// The present attachment of a UI, by an earlier one of its or of its spool.
     RETURNED_AS: Family<AttachmentId, AttachmentId> = "ui.returned-as.*", Session, Tool, Attachment;
     /// An open question about one tool's access to a project's files, by the root and the tool.
     FILES_QUESTION: Family<(PathDigest, &'static str), FilesQuestion<'static>> = "trust.files.*",
         Session, Tool, Attachment;
-    /// Internal: an open question about one more host or folder, by its digest and the tool.
-    #[doc(hidden)]
+    /// An open question about one more host or folder, by its digest and the tool.
     ACCESS_QUESTION: Family<(PathDigest, &'static str), Access> = "trust.access.*",
         Session, Tool, Attachment;
     /// An open question about trusting a project, by its root and the tool that asks.
@@ -198,11 +168,9 @@ registry! {
     /// The root of the project that contains the user's directory, ending in a slash. It is stored
     /// in the top row's buffer.
     USER_PROJECT: Record<str> = "directory.project", Buffer, Leader, Permanent;
-    /// Internal: makes a scratch buffer the field of a console.
-    #[doc(hidden)]
+    /// Makes a scratch buffer the field of a console.
     CONSOLE_FIELD: Record<Dock<'static>> = "console.field", Buffer, Leader, Permanent;
-    /// Internal: makes a scratch buffer the transcript of a console.
-    #[doc(hidden)]
+    /// Makes a scratch buffer the transcript of a console.
     CONSOLE_TRANSCRIPT: Record<Dock<'static>> = "console.transcript", Buffer, Leader, Permanent;
     /// Makes a scratch buffer a tool's panel.
     DOCK: Record<Dock<'static>> = "dock", Buffer, Leader, Permanent;
@@ -212,31 +180,24 @@ registry! {
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
     EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
-    /// Internal: the cursor and the folds of a recent file, in format 1, by its path. They are
+    /// The cursor and the folds of a recent file, in format 1, by its path. They are
     /// stored in the top row's buffer.
-    #[doc(hidden)]
     FILE_PLACE: Family<PathDigest, Place> = "file-place.1.*", Buffer, Leader, Permanent;
-    /// Internal: exists if the buffer is read-only, and its later entries are not journaled.
-    #[doc(hidden)]
+    /// Exists if the buffer is read-only, and its later entries are not journaled.
     FIXED: Record<str> = "fixed", Buffer, Leader, Permanent;
-    /// Internal: exists if a fixed text is private although its file is not.
-    #[doc(hidden)]
+    /// Exists if a fixed text is private although its file is not.
     MAY_HIGHLIGHT: Record<str> = "fixed.highlight", Buffer, Leader, Memory;
-    /// Internal: the command line that follows the current row of a built-in list.
-    #[doc(hidden)]
+    /// The command line that follows the current row of a built-in list.
     LIST_FOLLOW: Record<str> = "list.follow", Buffer, Leader, Memory;
-    /// Internal: the keys of a built-in list.
-    #[doc(hidden)]
+    /// The keys of a built-in list.
     LIST_KEYS: Record<KeyBindings> = "list.keys", Buffer, Leader, Memory;
-    /// Internal: the ids of a built-in list's rows.
-    #[doc(hidden)]
+    /// The ids of a built-in list's rows.
     LIST_ROWS: Record<RowIds> = "list.rows", Buffer, Leader, Memory;
     /// The topic that the help window shows.
     HELP_TOPIC: Record<str> = "help.topic", Buffer, Leader, Permanent;
     /// The version that was restored from a damaged journal.
     SALVAGED_VERSION: Record<Version> = "journal.salvaged", Buffer, Daemon, Permanent;
-    /// Internal: exists if a tool's output has lines that start with `FILE:LINE:`.
-    #[doc(hidden)]
+    /// Exists if a tool's output has lines that start with `FILE:LINE:`.
     LABELLED_LINES: Family<str, AppliedVersion> = "tool.*.labelled-lines", Buffer, Tool, Permanent;
     /// The base version of the last merge that the text contains.
     MERGE: Record<Version> = "merge", Buffer, Daemon, Permanent, undoable;
@@ -246,12 +207,10 @@ registry! {
     OPENED_PATH: Record<str> = "opened.path", Buffer, Daemon, Permanent;
     /// Exists if the buffer was loaded without a window, so that it is released after a crash.
     WINDOWLESS: Record<str> = "opened.windowless", Buffer, Daemon, Permanent;
-    /// Internal: the leading UI's splits and panel. It is stored in the top row's buffer, and
+    /// The leading UI's splits and panel. It is stored in the top row's buffer, and
     /// absent while only the focused window is visible.
-    #[doc(hidden)]
     SHOWN_PANES: Record<PaneWords> = "panes", Buffer, Leader, Permanent;
-    /// Internal: the sizes that the user has given the panels, in the top row's buffer.
-    #[doc(hidden)]
+    /// The sizes that the user has given the panels, in the top row's buffer.
     PANEL_SIZES: Record<PanelSizes> = "panes.widths", Buffer, Leader, Permanent;
     /// Exists if the contents must stay out of the state directory and away from tools.
     PRIVATE: Record<str> = "private", Buffer, Leader, Permanent;
@@ -266,20 +225,17 @@ registry! {
     PROJECT_GIT: Record<str> = "project.git", Buffer, Daemon, Computed;
     /// Stands for the root of the file's project, as it was when the file was opened.
     PROJECT_ID: Record<PathDigest> = "project.id", Buffer, Daemon, Permanent;
-    /// Internal: the panes of a project, and its windows from outside its root, by that root. It
+    /// The panes of a project, and its windows from outside its root, by that root. It
     /// is stored in the top row's buffer.
-    #[doc(hidden)]
     PROJECT_PANES: Family<PathDigest, ProjectPanes<'static>> = "project-panes.*",
         Buffer, Leader, Permanent;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
-    /// Internal: the paths of the files that were opened last, the latest first. They are stored
+    /// The paths of the files that were opened last, the latest first. They are stored
     /// in the top row's buffer.
-    #[doc(hidden)]
     RECENT_PATHS: Record<Lines> = "recent", Buffer, Leader, Permanent;
-    /// Internal: a register, a mark or a history of vim keys, in format 1. They are stored in the
+    /// A register, a mark or a history of vim keys, in format 1. They are stored in the
     /// top row's buffer.
-    #[doc(hidden)]
     VIM_MEMORY: Family<str, str> = "vim.1.*", Buffer, Leader, Permanent;
     /// The group that an inverse edit has redone, by the group of that edit.
     REDOES: Family<GroupId, GroupId> = "redoes.*", Buffer, Leader, Permanent;
@@ -287,29 +243,22 @@ registry! {
     UNDOES: Family<GroupId, GroupId> = "undoes.*", Buffer, Leader, Permanent;
     /// The value of an undoable record on the other side of an undo group, or empty for none.
     UNDO_VALUE: Family<(GroupId, &'static str), str> = "undo.*", Buffer, Leader, Permanent;
-    /// Internal: the content of a file that was never saved, after all its text was discarded.
-    #[doc(hidden)]
+    /// The content of a file that was never saved, after all its text was discarded.
     BLANK_CONTENT: Record<Version> = "undo-blank", Buffer, Leader, Permanent;
 
-    /// Internal: why the user could not write the file when it was last read or saved.
-    #[doc(hidden)]
+    /// Why the user could not write the file when it was last read or saved.
     UNWRITABLE: Record<Unwritable> = "unwritable", Buffer, Daemon, Permanent, optional;
-    /// Internal: makes the window a side of a comparison.
-    #[doc(hidden)]
+    /// Makes the window a side of a comparison.
     COMPARISON: Record<Comparison> = "comparison", Window, Leader, Permanent;
-    /// Internal: the same if a side is private. Viewers do not get it.
-    #[doc(hidden)]
+    /// The same if a side is private. Viewers do not get it.
     PRIVATE_COMPARISON: Record<Comparison> = "comparison.private", Window, Leader, Permanent;
-    /// Internal: the directories in which Look finds `<name>`.
-    #[doc(hidden)]
+    /// The directories in which Look finds `<name>`.
     INCLUDE_PATH: Record<Lines> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.
     TAG_SEGMENT: Family<(AttachmentId, &'static str), str> = "segment.*", Window, Tool, Attachment;
-    /// Internal: the root of the project whose panel shows the window's terminal.
-    #[doc(hidden)]
+    /// The root of the project whose panel shows the window's terminal.
     PROJECT_TERMINAL: Record<str> = "terminal.project", Window, Leader, Permanent;
-    /// Internal: the window is a tool's terminal that has not asked for the keyboard.
-    #[doc(hidden)]
+    /// The window is a tool's terminal that has not asked for the keyboard.
     OUTPUT_TERMINAL: Record<str> = "terminal.output", Window, Leader, Permanent;
     /// The alerts of the window's terminal when the user last looked at it.
     SEEN_ALERTS: Record<Alerts> = "terminal.seen", Window, Leader, Permanent;
@@ -327,7 +276,3 @@ pub(crate) fn undoable_keys() -> impl Iterator<Item = &'static str> {
     let undoable = ALL.iter().filter(|spec| spec.is_undoable);
     undoable.map(|spec| spec.pattern)
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::as_text::*;

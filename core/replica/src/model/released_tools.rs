@@ -1,4 +1,4 @@
-//! Internal: the table for compatibility, and the only place where the programs name a tool.
+//! The table for compatibility, and the only place where the programs name a tool.
 //!
 //! It describes the tools that were bundled with 0.5.0, which had no roles. Users' settings and
 //! scripts, other tools' grants and older daemons and UIs still depend on those names. A new tool

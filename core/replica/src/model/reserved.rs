@@ -1,4 +1,4 @@
-//! Internal: the windows in which only apex speaks. Neither tools nor viewers have access to them.
+//! The windows in which only apex speaks. Neither tools nor viewers have access to them.
 
 /// Lists the permission requests of tools.
 pub const GRANTS_WINDOW: &str = "+Grants";

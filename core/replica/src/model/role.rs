@@ -10,7 +10,6 @@ pub(crate) const AGENT_PREFIX: &str = "agent ";
 
 /// On whose behalf an attachment acts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Role {
     /// The user's UI, or the daemon.
     Editor,

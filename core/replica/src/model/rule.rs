@@ -10,7 +10,6 @@ const PART_LEN_MAX: usize = 1000;
 
 /// What a rule does with its template.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Action {
     /// Opens it as `FILE[:ADDRESS]`.
     Open,
@@ -61,22 +60,19 @@ impl<'a> Rule<'a> {
         })
     }
 
-    /// Internal: returns the regular expression, in the extended dialect.
-    #[doc(hidden)]
+    /// Returns the regular expression, in the extended dialect.
     #[must_use]
     pub const fn pattern(self) -> &'a str {
         self.pattern
     }
 
-    /// Internal: returns the action for a match.
-    #[doc(hidden)]
+    /// Returns the action for a match.
     #[must_use]
     pub const fn action(self) -> Action {
         self.action
     }
 
-    /// Internal: returns the action's text, in which `$0` to `$9` stand for the captures.
-    #[doc(hidden)]
+    /// Returns the action's text, in which `$0` to `$9` stand for the captures.
     #[must_use]
     pub const fn template(self) -> &'a str {
         self.template
@@ -84,7 +80,7 @@ impl<'a> Rule<'a> {
 
     /// Encodes the rule as the value of a setting.
     #[must_use]
-    pub fn to_setting(self) -> String {
+    pub(crate) fn to_setting(self) -> String {
         format!("{} {}\n{}", self.action.name(), self.pattern, self.template)
     }
 

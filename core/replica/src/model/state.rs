@@ -31,7 +31,6 @@ use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 use serde::Serialize;
 use triomphe::Arc;
 
-#[doc(hidden)]
 pub use self::changes::Bookmark;
 use self::changes::{Change, Changes};
 pub use self::error::{ApplyError, SnapshotError};
@@ -168,8 +167,7 @@ impl State {
         }
     }
 
-    /// Internal: returns where the user last was in a file.
-    #[doc(hidden)]
+    /// Returns where the user last was in a file.
     #[must_use]
     pub fn place_in(&self, path: &str) -> Option<Place> {
         let top = self.buffer(self.buffer_of(ViewId::Top)?)?;
@@ -186,9 +184,8 @@ impl State {
         buffer.or_else(|| term().map(|(id, _)| id.text()))
     }
 
-    /// Internal: returns the buffers whose name, or the path that it led to when it was opened, has
+    /// Returns the buffers whose name, or the path that it led to when it was opened, has
     /// this last component. They are in order of id.
-    #[doc(hidden)]
     pub fn buffers_ending_in<'a>(
         &'a self,
         component: &str,
@@ -196,8 +193,7 @@ impl State {
         self.names.ending_in(component)
     }
 
-    /// Internal: returns the buffers whose names are neither empty nor absolute.
-    #[doc(hidden)]
+    /// Returns the buffers whose names are neither empty nor absolute.
     pub fn buffers_with_relative_names(&self) -> impl Iterator<Item = (BufferId, &Buffer)> {
         self.names
             .relative()
@@ -213,7 +209,7 @@ impl State {
 
     /// Returns the windows that have a buffer as their body or as their tag, in order of id. Costs
     /// their number.
-    pub fn windows_with(&self, buffer: BufferId) -> impl Iterator<Item = WindowId> + '_ {
+    pub(crate) fn windows_with(&self, buffer: BufferId) -> impl Iterator<Item = WindowId> + '_ {
         let all = (buffer, WindowId::new(0))..=(buffer, WindowId::new(u64::MAX));
         self.shown.range(all).map(|(_, window)| *window)
     }
@@ -246,8 +242,7 @@ impl State {
         }
     }
 
-    /// Internal: replaces a buffer by another replica's at the same entry, to share its memory.
-    #[doc(hidden)]
+    /// Replaces a buffer by another replica's at the same entry, to share its memory.
     pub fn share_buffer(&mut self, id: BufferId, equal: Buffer) {
         self.overlay(id, Arc::new(equal));
     }
@@ -280,7 +275,7 @@ impl State {
     }
 
     /// Makes a shard known ahead of its ShardNew, as the leader that creates it does.
-    pub fn assume_shard(&mut self, shard: Shard) {
+    pub(crate) fn assume_shard(&mut self, shard: Shard) {
         if !self.applied.contains_key(&shard) {
             self.applied.insert(shard, Seq::default());
         }
@@ -318,7 +313,7 @@ impl State {
     /// # Panics
     /// Never: a state always encodes.
     #[must_use]
-    pub fn shard_snapshot(&self, shard: Shard) -> Vec<u8> {
+    pub(crate) fn shard_snapshot(&self, shard: Shard) -> Vec<u8> {
         let bytes = match shard {
             Shard::Meta => postcard::to_allocvec(&self.meta),
             Shard::Layout => postcard::to_allocvec(&self.layout),

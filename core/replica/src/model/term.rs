@@ -316,9 +316,8 @@ impl Term {
         address.map(|run| run.text.as_str())
     }
 
-    /// Internal: returns a part of the text as the program printed it, with a tab for the blanks
+    /// Returns a part of the text as the program printed it, with a tab for the blanks
     /// that each tab has made. Costs the lines after its start.
-    #[doc(hidden)]
     #[must_use]
     pub fn printed(&self, span: Span) -> String {
         let text = self.text().text();
@@ -521,8 +520,7 @@ fn name_of(cwd: &str, command: &str) -> String {
     alloc::format!("{}/-{}", cwd.trim_end_matches('/'), program_of(command))
 }
 
-/// Internal: returns the name of the program that a command runs.
-#[doc(hidden)]
+/// Returns the name of the program that a command runs.
 pub fn program_of(command: &str) -> &str {
     let word = without_arguments(command);
     word.rsplit('/').next().unwrap_or_default()

@@ -1,4 +1,4 @@
-//! Internal: the terms in which the daemon describes an installed tool to a session.
+//! The terms in which the daemon describes an installed tool to a session.
 
 use alloc::vec::Vec;
 
@@ -105,7 +105,7 @@ pub struct Coverage<'a> {
 
 /// The lists that a coverage has. The narrowest comes first, so a greater value is more specific.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Specificity {
+pub(crate) struct Specificity {
     file: bool,
     language: bool,
     project: bool,
@@ -113,7 +113,7 @@ pub struct Specificity {
 
 impl Coverage<'_> {
     #[must_use]
-    pub const fn specificity(&self) -> Specificity {
+    pub(crate) const fn specificity(&self) -> Specificity {
         Specificity {
             file: !self.files.is_empty(),
             language: !self.languages.is_empty(),

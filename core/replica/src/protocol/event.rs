@@ -10,7 +10,6 @@ use crate::model::registry::{Registry, RegistryEntry};
 
 /// A stream of events. A subscription lasts until its connection closes, unless noted here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Topic {
     /// The list of sessions, then each change to it. It needs no `Hello`.
     Sessions,
@@ -39,14 +38,12 @@ pub enum Topic {
 }
 
 impl Topic {
-    /// Internal: the answers to [`Self::Saves`], which have the fields of [`Event::SavePending`].
-    #[doc(hidden)]
+    /// The answers to [`Self::Saves`], which have the fields of [`Event::SavePending`].
     pub const SAVES_CODEC: AnswerCodec<(u64, BufferId, Version)> = AnswerCodec::new();
 }
 
 /// An event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Event {
     /// The first event of [`Topic::Sessions`].
     Sessions(Registry),

@@ -13,15 +13,13 @@ pub const BUILD_SUFFIX: &str = "+features+ext";
 pub(crate) const EXTENSIONS_SUFFIX: &str = "+ext";
 /// The build string of the `apex` program in the first two releases.
 const RELEASED_CLIENT: &str = "apex 0.1.0";
-/// Internal: the number in the pings of [`Feature::Heartbeat`].
-#[doc(hidden)]
+/// The number in the pings of [`Feature::Heartbeat`].
 pub const HEARTBEAT: u64 = u64::from_be_bytes(*b"apexbeat");
 /// The most names that are read from an announcement.
 const NAME_COUNT_MAX: usize = 256;
 
 /// Something that a peer may be too old to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Feature {
     /// The daemon answers the extension requests that have no feature of their own.
     Extensions,
@@ -65,72 +63,50 @@ pub enum Feature {
     ReadOnly,
     /// The daemon tells UIs of each other's names and positions.
     Presence,
-    /// Internal: the daemon says whether a project is trusted.
-    #[doc(hidden)]
+    /// The daemon says whether a project is trusted.
     RequireTrust,
-    /// Internal: after a [`HEARTBEAT`] ping, the daemon repeats its answer while data arrives.
+    /// After a [`HEARTBEAT`] ping, the daemon repeats its answer while data arrives.
     /// Later pings may be stuck behind that data.
-    #[doc(hidden)]
     Heartbeat,
-    /// Internal: the daemon reads compressed frames, and sends them once it has read one.
-    #[doc(hidden)]
+    /// The daemon reads compressed frames, and sends them once it has read one.
     Compression,
-    /// Internal: the daemon defers bulk data for a UI that asks for it.
-    #[doc(hidden)]
+    /// The daemon defers bulk data for a UI that asks for it.
     Feed,
-    /// Internal: the daemon tells UIs which command has caused a proposal or a notice.
-    #[doc(hidden)]
+    /// The daemon tells UIs which command has caused a proposal or a notice.
     Causes,
-    /// Internal: the daemon saves through `sudo` for a UI.
-    #[doc(hidden)]
+    /// The daemon saves through `sudo` for a UI.
     Sudo,
-    /// Internal: the daemon prepares comparisons, and as a leader the peer opens them.
-    #[doc(hidden)]
+    /// The daemon prepares comparisons, and as a leader the peer opens them.
     Comparisons,
-    /// Internal: the daemon keeps earlier versions of files.
-    #[doc(hidden)]
+    /// The daemon keeps earlier versions of files.
     Versions,
-    /// Internal: the UI asks for the passwords that tools and their programs need.
-    #[doc(hidden)]
+    /// The UI asks for the passwords that tools and their programs need.
     Secrets,
-    /// Internal: the UI decodes the kinds of decorations that interface 1.3 added.
-    #[doc(hidden)]
+    /// The UI decodes the kinds of decorations that interface 1.3 added.
     Drawing,
-    /// Internal: the UI gives keys to tools' commands, takes them back, and reports its mode.
-    #[doc(hidden)]
+    /// The UI gives keys to tools' commands, takes them back, and reports its mode.
     ToolInput,
-    /// Internal: as a leader, the peer opens consoles.
-    #[doc(hidden)]
+    /// As a leader, the peer opens consoles.
     Consoles,
-    /// Internal: as a leader, it gives a tool's terminal a window without moving the focus.
-    #[doc(hidden)]
+    /// As a leader, it gives a tool's terminal a window without moving the focus.
     ToolTerminals,
-    /// Internal: the daemon lists and installs the tools of catalogues.
-    #[doc(hidden)]
+    /// The daemon lists and installs the tools of catalogues.
     Catalogue,
-    /// Internal: the daemon writes a chosen theme to the settings file.
-    #[doc(hidden)]
+    /// The daemon writes a chosen theme to the settings file.
     KeepTheme,
-    /// Internal: a UI that asks the daemon to run a tool's command gets its output.
-    #[doc(hidden)]
+    /// A UI that asks the daemon to run a tool's command gets its output.
     OutputForUis,
-    /// Internal: the daemon records a project's operations, and takes them back.
-    #[doc(hidden)]
+    /// The daemon records a project's operations, and takes them back.
     Timeline,
-    /// Internal: a running tool can ask for one more host or folder.
-    #[doc(hidden)]
+    /// A running tool can ask for one more host or folder.
     Access,
-    /// Internal: the timeline names the changes whose author is unclear, so that a UI can ask.
-    #[doc(hidden)]
+    /// The timeline names the changes whose author is unclear, so that a UI can ask.
     UnclearChanges,
-    /// Internal: the daemon writes any chosen setting to the settings file.
-    #[doc(hidden)]
+    /// The daemon writes any chosen setting to the settings file.
     KeepSetting,
-    /// Internal: a UI shows the next steps that a tool's command offers.
-    #[doc(hidden)]
+    /// A UI shows the next steps that a tool's command offers.
     Offers,
-    /// Internal: the daemon first compiles the tool for which a UI waits.
-    #[doc(hidden)]
+    /// The daemon first compiles the tool for which a UI waits.
     AwaitTool,
 }
 

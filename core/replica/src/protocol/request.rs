@@ -34,7 +34,6 @@ use crate::text::Span;
 
 /// A request. Unless a variant says otherwise, it has one reply, which is `Done` or an error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Request {
     /// Describes the client's environment, before `Hello`. There is no reply.
     Login(Login),
@@ -66,17 +65,14 @@ pub enum Request {
     Presence(PresenceRequest),
     /// A request from a newer client. It is always refused.
     Unknown,
-    /// Internal: for the connection's feed. There is no reply.
-    #[doc(hidden)]
+    /// For the connection's feed. There is no reply.
     Feed(FeedRequest),
-    /// Internal: for the session's history service.
-    #[doc(hidden)]
+    /// For the session's history service.
     Versions(VersionRequest),
 }
 
 /// A request about the daemon or its machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DaemonRequest {
     /// Replies with `Sessions`.
     ListSessions,
@@ -130,27 +126,22 @@ pub enum DaemonRequest {
     FindProject(String),
     /// Creates the settings file unless it exists, and replies with a line that is its path.
     SettingsFile,
-    /// Internal: fails unless this absolute directory is in a trusted project.
-    #[doc(hidden)]
+    /// Fails unless this absolute directory is in a trusted project.
     RequireTrust(String),
-    /// Internal: lists or installs the tools of catalogues.
-    #[doc(hidden)]
+    /// Lists or installs the tools of catalogues.
     Catalogue(CatalogueRequest),
-    /// Internal: writes a setting to the file of the project with this root, or else the user's.
-    #[doc(hidden)]
+    /// Writes a setting to the file of the project with this root, or else the user's.
     KeepSetting {
         key: String,
         value: String,
         root: Option<String>,
     },
-    /// Internal: decides about one more host or folder for the tool of this name.
-    #[doc(hidden)]
+    /// Decides about one more host or folder for the tool of this name.
     SetAccess(String, Access, trust::Action),
 }
 
 /// A read-only request to a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Inspection {
     /// Replies with `Session`: the attachments and buffers.
     Summary,
@@ -170,7 +161,6 @@ pub enum Inspection {
 
 /// A request that reads or writes files. Paths are relative to `directory`, or else absolute.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileRequest {
     /// Finds or loads the buffer of a file or directory, and replies with `Opened`.
     Open {
@@ -220,22 +210,17 @@ pub enum FileRequest {
     /// Finds the first mention that names a file, for a window in this directory. Replies with
     /// its index and then the matching paths, or with no lines.
     Locate(String, Vec<(Mention, Origin)>),
-    /// Internal: opens or closes a comparison.
-    #[doc(hidden)]
+    /// Opens or closes a comparison.
     Comparison(ComparisonRequest),
-    /// Internal: uses the timeline of a directory. For a client, that of its project.
-    #[doc(hidden)]
+    /// Uses the timeline of a directory. For a client, that of its project.
     Timeline(String, TimelineRequest),
-    /// Internal: copies the first path to the second. For tools.
-    #[doc(hidden)]
+    /// Copies the first path to the second. For tools.
     Copy(String, String),
-    /// Internal: changes lines of a file that is not open. For tools.
-    #[doc(hidden)]
+    /// Changes lines of a file that is not open. For tools.
     EditLines(String, Vec<LineEdit>),
 }
 
-/// Internal: new text for a line. `wit/1.5/files.wit` documents the fields.
-#[doc(hidden)]
+/// New text for a line. `wit/1.5/files.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LineEdit {
     pub line: u64,
@@ -245,7 +230,6 @@ pub struct LineEdit {
 
 /// The text to write, and the lease that allows writing it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Save {
     /// The buffer that holds the text.
     pub buffer: BufferId,
@@ -261,8 +245,7 @@ pub struct Save {
     pub is_forced: bool,
     /// Recorded in the buffer's `Saved` entry.
     pub cause: SaveCause,
-    /// Internal: writes through `sudo` with this password, which may be empty.
-    #[doc(hidden)]
+    /// Writes through `sudo` with this password, which may be empty.
     pub sudo: Option<Bytes>,
 }
 
@@ -285,7 +268,6 @@ impl Save {
 
 /// A request about shell commands.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ProcessRequest {
     /// Starts a command whose output goes to `+Errors`, and replies with `Started`.
     Run(Run),
@@ -303,7 +285,6 @@ pub enum ProcessRequest {
 
 /// A request about terminals. Sizes are columns, then rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TerminalRequest {
     /// Runs a command, or the user's shell, in a new terminal. Replies with `Opened`.
     Open(Run, (u16, u16)),
@@ -317,23 +298,19 @@ pub enum TerminalRequest {
     WindowInput(WindowId, Bytes),
     /// Starts a terminal that continues one whose shell has exited. Replies with `Opened`.
     RestartShell(TermId),
-    /// Internal: from a hosted tool. Replies with each [`ToolTerminalReply`], and with `Done` once
+    /// From a hosted tool. Replies with each [`ToolTerminalReply`], and with `Done` once
     /// the terminal has a window.
-    #[doc(hidden)]
     OpenForTool(Box<ToolTerminal>),
-    /// Internal: kills the programs in one or all of the sending tool's terminals, without a reply.
-    #[doc(hidden)]
+    /// Kills the programs in one or all of the sending tool's terminals, without a reply.
     Terminate(Option<TermId>),
 }
 
 impl TerminalRequest {
-    /// Internal: the answers to [`Self::OpenForTool`].
-    #[doc(hidden)]
+    /// The answers to [`Self::OpenForTool`].
     pub const OPEN_FOR_TOOL_CODEC: AnswerCodec<ToolTerminalReply> = AnswerCodec::new();
 }
 
-/// Internal: a program that a tool runs in a terminal.
-#[doc(hidden)]
+/// A program that a tool runs in a terminal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ToolTerminal {
     /// Its command is only the terminal's name.
@@ -344,8 +321,7 @@ pub struct ToolTerminal {
     pub takes_focus: bool,
 }
 
-/// Internal: the progress of a [`ToolTerminal`].
-#[doc(hidden)]
+/// The progress of a [`ToolTerminal`].
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub enum ToolTerminalReply {
     /// The terminal, and the id of its first process.
@@ -358,7 +334,6 @@ impl Payload for ToolTerminalReply {}
 
 /// A request about the editor commands of scripts and tools.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum CommandRequest {
     /// Runs a command in the leading UI, or else in the daemon, at most once. The reply is
     /// [`super::event::Event::CommandFinished`], or an error if it was interrupted.
@@ -371,14 +346,12 @@ pub enum CommandRequest {
     ToolDetached(ExecId),
     /// From a hosted tool: this command and all earlier ones will not be reported.
     ToolInterrupted(ExecId),
-    /// Internal: from a hosted tool, the command that its next messages serve. There is no reply.
-    #[doc(hidden)]
+    /// From a hosted tool, the command that its next messages serve. There is no reply.
     ToolServes(Option<ExecId>),
 }
 
 /// A request to tools, or from a hosted tool about its own resources.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ToolRequest {
     /// Passes a UI's message to tools. There is a reply only if it is too long.
     Message(ToTool),
@@ -392,17 +365,14 @@ pub enum ToolRequest {
     ReleaseLease(BufferId),
     /// Releases the leases, loaded buffers and subscriptions of an instance that has stopped.
     Reset,
-    /// Internal: replies with the diagnostics of the buffers that still have these names, each with
+    /// Replies with the diagnostics of the buffers that still have these names, each with
     /// its buffer's version.
-    #[doc(hidden)]
     DiagnosticsOf(BTreeMap<BufferId, String>),
-    /// Internal: has this tool compiled before the others. There is no reply.
-    #[doc(hidden)]
+    /// Has this tool compiled before the others. There is no reply.
     Await(String),
 }
 
 impl ToolRequest {
-    /// Internal: the answer to [`Self::DiagnosticsOf`].
-    #[doc(hidden)]
+    /// The answer to [`Self::DiagnosticsOf`].
     pub const DIAGNOSTICS_OF_CODEC: AnswerCodec<Vec<(Diagnostic, Version)>> = AnswerCodec::new();
 }

@@ -22,11 +22,11 @@ use crate::protocol::v2::{ClientMessage, ServerMessage};
 /// What every stream begins with; chosen so that no text or shell noise contains it.
 pub const MAGIC: [u8; 8] = *b"\x00apex\x0e\r\n";
 /// Lowest protocol version spoken here. Version 1 had another chain hash.
-pub const PROTOCOL_MIN: u16 = 2;
+pub(crate) const PROTOCOL_MIN: u16 = 2;
 /// Highest protocol version spoken here.
 pub const PROTOCOL_MAX: u16 = 2;
 /// Set in the kind of a frame that must not be skipped.
-pub const MUST_UNDERSTAND: u16 = 0x8000;
+pub(crate) const MUST_UNDERSTAND: u16 = 0x8000;
 /// Most bytes of noise (a shell's start-up output) before the magic.
 pub const NOISE_LEN_MAX: usize = 64 << 10;
 
@@ -43,8 +43,7 @@ const KIND_FEATURES: u16 = 4;
 const KIND_COMPRESSED: u16 = MUST_UNDERSTAND | 5;
 /// The fastest level, which keeps up with a local network.
 const COMPRESSION_LEVEL: u8 = 1;
-/// Internal: the fewest bytes that are worth compressing. Keys and their echoes are shorter.
-#[doc(hidden)]
+/// The fewest bytes that are worth compressing. Keys and their echoes are shorter.
 pub const COMPRESSED_LEN_MIN: usize = 1 << 10;
 /// Number of the variant [`ServerMessage::Snapshot`].
 const SNAPSHOT_VARIANT: u32 = 1;
@@ -273,15 +272,13 @@ pub fn encode_piece(len: usize, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u
     assert_eq!(out.len(), end, "a piece of another length");
 }
 
-/// Internal: returns the frame that asks the daemon to compress what it sends.
-#[doc(hidden)]
+/// Returns the frame that asks the daemon to compress what it sends.
 #[must_use]
 pub fn request_compression() -> Vec<u8> {
     compressed_frame(&[])
 }
 
-/// Internal: returns whole frames as one compressed frame, or unchanged if that gains nothing.
-#[doc(hidden)]
+/// Returns whole frames as one compressed frame, or unchanged if that gains nothing.
 #[must_use]
 pub fn compress(frames: Vec<u8>) -> Vec<u8> {
     if !(COMPRESSED_LEN_MIN..=limits::FRAME_LEN_MAX).contains(&frames.len()) {
@@ -395,8 +392,7 @@ impl Frames {
         self.announced
     }
 
-    /// Internal: returns the total length of the contents of compressed frames, once there is one.
-    #[doc(hidden)]
+    /// Returns the total length of the contents of compressed frames, once there is one.
     #[must_use]
     pub const fn inflated_len(&self) -> Option<u64> {
         self.inflated_len

@@ -27,7 +27,7 @@ use ecow::EcoString;
 use super::node::Node;
 use super::node::bridge::Move;
 pub use super::node::moves::Revision;
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::model::decoration::Viewport;
 use crate::selection::Selections;
 use crate::text::edit::{Bias, Mapping, Splice};
@@ -45,7 +45,6 @@ pub trait Place: Clone {
 
 /// Decides where the ends of a span go when text is inserted exactly there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Gravity {
     /// Both stay before the new text, like a view's logged dot.
     Left,
@@ -250,7 +249,7 @@ fn retract(ends: &mut [[Point; 2]], splices: &[Splice], is_own: bool) {
             Err(q) => point.q = q,
             Ok((index, offset)) => {
                 point.q = splices[index].at.q0;
-                if point.hidden.is_none() && !canary::is_input_on(InputCanary::NeverHidden) {
+                if point.hidden.is_none() && !canary::is_on(Canary::NeverHidden) {
                     let text = splices[index].text.clone();
                     point.hidden = Some(Box::new(Hidden {
                         index,

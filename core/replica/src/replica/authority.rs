@@ -56,7 +56,7 @@ use self::leases::{LeaseChange, Leases};
 use self::liveness::Liveness;
 use self::marks::{HashMarks, HashQueries};
 use self::mirrors::Mirrors;
-pub use self::output::{Asker, HostRequest, Output};
+pub use self::output::{Asker, Output};
 use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
 pub use self::replay::RecoverError;
 pub(super) use self::replay::replay_one;
@@ -644,8 +644,7 @@ impl Authority {
         (!is_transferring && lease.released.is_none()).then_some(lease.holder)
     }
 
-    /// Internal: returns whether a buffer's file is still being read.
-    #[doc(hidden)]
+    /// Returns whether a buffer's file is still being read.
     pub fn is_loading(&self, shard: Shard) -> bool {
         self.leases.is_loading(shard)
     }
@@ -749,6 +748,7 @@ const fn code_of(error: &NodeError) -> ErrorCode {
     match error {
         NodeError::Bytes => ErrorCode::Protocol,
         NodeError::Missing(_) | NodeError::Log(LogError::UnknownShard(_)) => ErrorCode::NotFound,
+        NodeError::Denied(_) => ErrorCode::Denied,
         NodeError::TooLong | NodeError::Limit(..) => ErrorCode::Limit,
         NodeError::Withdrawn => ErrorCode::Withdrawn,
         NodeError::Log(LogError::ShardExists(_)) => ErrorCode::Exists,
@@ -758,7 +758,3 @@ const fn code_of(error: &NodeError) -> ErrorCode {
         NodeError::Log(LogError::DoesNotFit(_)) | NodeError::Apply(..) => ErrorCode::BadOp,
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::authority::*;

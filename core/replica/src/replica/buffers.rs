@@ -1,4 +1,4 @@
-//! Internal: changes the text, views and settings of a buffer that the node leads.
+//! Changes the text, views and settings of a buffer that the node leads.
 
 use alloc::string::String;
 
@@ -47,6 +47,21 @@ pub fn replace(
         .renaming
         .note_edit(&node.state, view, name.as_deref());
     Ok(())
+}
+
+/// Replaces a view's selection, and puts the cursor after the new text.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn type_text(
+    node: &mut Node,
+    view: ViewId,
+    text: &str,
+    group: GroupId,
+) -> Result<(), NodeError> {
+    let splice = Splice::new(node.view(view)?.dot, text);
+    let end = splice.at.q0 + splice.count();
+    replace(node, view, splice, Span::at(end), group)
 }
 
 /// Adds a view if its buffer lacks it. A new leader normally adds all views, but not while it waits

@@ -65,8 +65,8 @@ use self::missed::Missed;
 use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
 use self::proposals::Proposals;
 use self::reconcile::Reconciler;
+pub use self::recoveries::recovery;
 pub(super) use self::recoveries::{Recovery, RecoveryKind};
-pub use self::recoveries::{private_recovery, recovery};
 use self::review::Review;
 use self::shards::ShardChanges;
 use self::sharing::Requests;
@@ -208,9 +208,8 @@ impl Client {
         self.requests.request(node, shards)
     }
 
-    /// Internal: returns whether a connected client has entries in a shard that the daemon may yet
+    /// Returns whether a connected client has entries in a shard that the daemon may yet
     /// reject.
-    #[doc(hidden)]
     pub fn is_ahead_in(&self, shard: Shard) -> bool {
         let is_ahead = |node| has_own(node, shard, self.outbox.acked(node, shard));
         !self.is_disconnected() && self.valid_node().is_none_or(is_ahead)
@@ -224,7 +223,7 @@ impl Client {
     }
 
     /// Sets the buffer that the user is in. Its lease is not released to tools.
-    pub const fn reserve_buffer(&mut self, buffer: Option<BufferId>) {
+    pub(crate) const fn reserve_buffer(&mut self, buffer: Option<BufferId>) {
         self.leases.reserved = buffer;
     }
 
@@ -363,16 +362,14 @@ impl Client {
         ClientMessage::Hello(self.connection.reconnect(self.node.as_ref()))
     }
 
-    /// Internal: returns what the next snapshot need not include, and keeps it until then.
-    #[doc(hidden)]
+    /// Returns what the next snapshot need not include, and keeps it until then.
     pub fn take_inventory(&mut self) -> Inventory {
         let node = self.node.as_ref();
         node.map(|node| self.connection.arrivals.inventory(node))
             .unwrap_or_default()
     }
 
-    /// Internal: returns how much has arrived of a file that [awaits its text](State::awaits_text).
-    #[doc(hidden)]
+    /// Returns how much has arrived of a file that [awaits its text](State::awaits_text).
     #[must_use]
     pub fn arrived_percent(&self, id: BufferId) -> u64 {
         self.connection.arrivals.percent(Shard::Buffer(id))
@@ -846,9 +843,8 @@ impl Client {
 
 /// The delivery and recovery of edits that are not in the log yet.
 impl Client {
-    /// Internal: returns the updates that bring a spool up to date. `is_online` says whether the
+    /// Returns the updates that bring a spool up to date. `is_online` says whether the
     /// newest edits can reach the daemon.
-    #[doc(hidden)]
     pub fn store_drafts(&self, writer: &mut Writer, is_online: bool) -> Vec<Update> {
         let Some(node) = self.node() else {
             return Vec::new();
@@ -859,8 +855,7 @@ impl Client {
         writer.follow(node.attachment, drafts.collect(), &commands, is_online)
     }
 
-    /// Internal: returns the name and the inserted text of each draft, except private ones.
-    #[doc(hidden)]
+    /// Returns the name and the inserted text of each draft, except private ones.
     pub fn drafted_texts(&self) -> impl Iterator<Item = (&str, String)> {
         let drafts = self
             .node
@@ -869,17 +864,15 @@ impl Client {
         drafts.map(|draft| (draft.target.name.as_str(), draft.typed()))
     }
 
-    /// Internal: returns whether the user has edits of a buffer that the daemon has not stored.
-    #[doc(hidden)]
+    /// Returns whether the user has edits of a buffer that the daemon has not stored.
     #[must_use]
     pub fn owes(&self, id: BufferId) -> bool {
         let draft = self.node().and_then(|node| node.drafts.all.get(&id));
         draft.is_some_and(|it| it.has(Stage::is_owed))
     }
 
-    /// Internal: takes over the draft that an earlier client of `session` has stored. That of
+    /// Takes over the draft that an earlier client of `session` has stored. That of
     /// another session goes to `+Recovered`, whatever the name of its file.
-    #[doc(hidden)]
     pub fn inherit(&mut self, session: SessionId, stored: Stored, out: &mut Vec<ClientMessage>) {
         if self.welcome().is_some_and(|it| it.session == session) {
             self.inheritance.waiting.push(stored);
@@ -889,9 +882,8 @@ impl Client {
         self.deliver(out);
     }
 
-    /// Internal: adds text that an earlier client could not place in the buffer `name` to
+    /// Adds text that an earlier client could not place in the buffer `name` to
     /// `+Recovered`.
-    #[doc(hidden)]
     pub fn inherit_text(&mut self, name: &str, text: String, out: &mut Vec<ClientMessage>) {
         let Some(node) = &self.node else { return };
         self.delivery
@@ -900,15 +892,13 @@ impl Client {
         self.deliver(out);
     }
 
-    /// Internal: returns whether an inherited draft has yet to become this client's own.
-    #[doc(hidden)]
+    /// Returns whether an inherited draft has yet to become this client's own.
     #[must_use]
     pub const fn is_inheriting(&self) -> bool {
         !self.inheritance.waiting.is_empty()
     }
 
-    /// Internal: returns whether the daemon has yet to store an edit that was proposed or drafted.
-    #[doc(hidden)]
+    /// Returns whether the daemon has yet to store an edit that was proposed or drafted.
     #[must_use]
     pub fn is_delivering(&self) -> bool {
         self.delivery.awaits_outcome()
@@ -996,7 +986,3 @@ pub fn hashes_of(node: &Node) -> Vec<ShardHash> {
     });
     hashes.collect()
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::client::*;

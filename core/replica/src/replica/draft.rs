@@ -1,4 +1,4 @@
-//! Internal: drafts, the one form of a client's edits that the daemon has not stored yet.
+//! Drafts, the one form of a client's edits that the daemon has not stored yet.
 //!
 //! A draft is a base text and the steps that lead from it to the text on the screen. It needs
 //! neither the log nor the buffer, so it can be merged into whatever they have become.

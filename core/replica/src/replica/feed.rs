@@ -1,4 +1,4 @@
-//! Internal: decides which shards a remote UI gets late, and sends them when its link has room.
+//! Decides which shards a remote UI gets late, and sends them when its link has room.
 //!
 //! Everything else is sent at once, and so overtakes them. These shards are deferred:
 //!

@@ -1,4 +1,4 @@
-//! Internal: a leader's decision on a proposal, which it applies whole or not at all.
+//! A leader's decision on a proposal, which it applies whole or not at all.
 //!
 //! Every entry carries the id of its proposal, and each buffer remembers every author's highest id.
 //! That is part of the replicated state, so any later leader recognizes a repeated proposal.
@@ -84,7 +84,7 @@ struct Accepted {
 /// Decides on a proposal for shards that this node leads. Its edits are applied as one undo
 /// group, unless it is refused or was applied before. Returns the outcome and the work that
 /// remains outside the logs.
-pub(crate) fn decide(node: &mut Node, proposal: &Proposal) -> (Outcome, Vec<FollowUp>) {
+pub fn decide(node: &mut Node, proposal: &Proposal) -> (Outcome, Vec<FollowUp>) {
     if !node.is_attached(proposal.author) {
         // Its data was removed when it detached, and nobody would remove new data.
         let refusal = Refusal::Refused(String::from("the proposal's author has disconnected"));
@@ -513,7 +513,7 @@ fn cause_of(node: &Node, author: AttachmentId) -> SaveCause {
 ///
 /// # Errors
 /// No such buffer, or not led by this node.
-pub(crate) fn show(node: &mut Node, buffer: BufferId, address: &str) -> Result<Landed, Refusal> {
+pub fn show(node: &mut Node, buffer: BufferId, address: &str) -> Result<Landed, Refusal> {
     let window = match windows::own_window(node, buffer) {
         Some(window) => window,
         None => windows::new_window(node, buffer, Placement::Active).map_err(refused)?,

@@ -9,7 +9,6 @@
 //!
 //! Editing, windows, undo and decisions on proposals are separate modules, which call `append`.
 
-#[doc(hidden)]
 pub mod access;
 pub(super) mod bridge;
 pub mod decorations;
@@ -26,7 +25,6 @@ mod splices;
 pub(super) mod trail;
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use self::access::Denial;
@@ -68,8 +66,11 @@ pub enum NodeError {
     #[error("cannot decode the entry")]
     Bytes,
     /// The named object, such as a view, window, column or buffer, does not exist.
-    #[error("{}", describe_missing(.0))]
+    #[error("{0} does not exist")]
     Missing(&'static str),
+    /// The buffer may not be written.
+    #[error(transparent)]
+    Denied(#[from] Denial),
     /// The entries of one proposal exceed their size limit.
     #[error(
         "more than {} MiB at once; split the change into smaller parts",
@@ -82,20 +83,6 @@ pub enum NodeError {
     /// A limit was exceeded. The fields are its description and its value.
     #[error("{0}: more than {1}")]
     Limit(&'static str, usize),
-}
-
-/// The released [`NodeError`] cannot get a variant, so there a denial is a missing right.
-impl From<Denial> for NodeError {
-    fn from(denial: Denial) -> Self {
-        Self::Missing(denial.missing_right())
-    }
-}
-
-fn describe_missing(what: &str) -> String {
-    match Denial::of_missing(what) {
-        Some(denial) => denial.to_string(),
-        None => alloc::format!("{what} does not exist"),
-    }
 }
 
 /// An attachment's state and logs.
@@ -170,8 +157,7 @@ impl Node {
         }
     }
 
-    /// Internal: returns the features of the daemon that has the session.
-    #[doc(hidden)]
+    /// Returns the features of the daemon that has the session.
     #[must_use]
     pub const fn daemon_features(&self) -> Features {
         self.daemon_features
@@ -296,7 +282,7 @@ impl Node {
     }
 
     /// Returns a fresh plumb rule's id.
-    pub fn new_rule(&mut self) -> RuleId {
+    pub(crate) fn new_rule(&mut self) -> RuleId {
         RuleId::new(self.alloc())
     }
 
@@ -441,7 +427,7 @@ impl Node {
     ///
     /// # Errors
     /// The shard exists.
-    pub fn create_shard(&mut self, shard: Shard) -> Result<(), NodeError> {
+    pub(crate) fn create_shard(&mut self, shard: Shard) -> Result<(), NodeError> {
         self.check_shard_count()?;
         match self.log.role() {
             Role::Authority => {
@@ -596,7 +582,7 @@ impl Node {
     ///
     /// # Errors
     /// As [`Self::accept`].
-    pub fn accept_of(
+    pub(crate) fn accept_of(
         &mut self,
         from: AttachmentId,
         appends: &[(Shard, Vec<Bytes>)],
@@ -713,12 +699,12 @@ impl Node {
     }
 
     /// Estimates how many bytes the next hash of a shard will read.
-    pub fn hash_cost(&mut self, shard: Shard) -> u64 {
+    pub(crate) fn hash_cost(&mut self, shard: Shard) -> u64 {
         self.hashes.cost(&self.state, &self.recent, shard)
     }
 
     /// Reads about `len` bytes of a shard ahead of its next hash. Returns whether none are left.
-    pub fn prepare_hash(&mut self, shard: Shard, len: u64) -> bool {
+    pub(crate) fn prepare_hash(&mut self, shard: Shard, len: u64) -> bool {
         self.hashes.prepare(&self.state, &self.recent, shard, len)
     }
 }
@@ -748,7 +734,3 @@ fn check_len(bytes: &Bytes) -> Result<(), NodeError> {
     }
     Err(NodeError::Limit("bytes at once", limits::ENTRY_LEN_MAX))
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::node_paths::*;

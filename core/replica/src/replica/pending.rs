@@ -26,7 +26,7 @@ use super::feed::NOT_ARRIVED;
 use super::node::Node;
 use super::node::refusals::refused;
 use super::views::{Local, Run, Views, leads};
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::ids::{BufferId, GroupId, Millis, Shard, ViewId};
 use crate::model::proposal::Refusal;
 use crate::plan::Plan;
@@ -58,7 +58,6 @@ pub struct Pending<T> {
 
 /// An event that the user should see.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Notice {
     /// Never reported, because a view shows a proposed edit before it arrives.
     Arrived(ViewId),
@@ -76,7 +75,6 @@ pub enum Notice {
 
 /// A task whose turn has come. [`Pending::end_turn`] must follow.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Due<T> {
     /// Carry it out in this view.
     Ready(ViewId, T),
@@ -216,9 +214,8 @@ impl<T: Task> Pending<T> {
             .filter(|(_, text)| !text.is_empty())
     }
 
-    /// Internal: returns the text that no draft has, because it has no place: it is queued, or on
+    /// Returns the text that no draft has, because it has no place: it is queued, or on
     /// its way to `+Recovered`. Private text is left out.
-    #[doc(hidden)]
     pub fn unplaced_texts<'a>(
         &'a self,
         client: &'a Client,
@@ -241,8 +238,7 @@ impl<T: Task> Pending<T> {
         recovered.chain(queued)
     }
 
-    /// Internal: returns the last piece of that text, without its heading.
-    #[doc(hidden)]
+    /// Returns the last piece of that text, without its heading.
     #[must_use]
     pub fn last_unplaced_text(&self, client: &Client) -> String {
         let queued = client
@@ -256,8 +252,7 @@ impl<T: Task> Pending<T> {
         }
     }
 
-    /// Internal: returns the length of the private text that is on its way to be recovered.
-    #[doc(hidden)]
+    /// Returns the length of the private text that is on its way to be recovered.
     #[must_use]
     pub fn private_unplaced_len(&self, client: &Client) -> usize {
         let recoveries = client.recoveries().chain(&self.diverted);
@@ -376,7 +371,7 @@ impl<T: Task> Pending<T> {
         let before = self.views.selections(node, view);
         client.draft(buffer, plan.splices, group)?;
         self.observe(client);
-        let stays = canary::is_input_on(InputCanary::CursorStays);
+        let stays = canary::is_on(Canary::CursorStays);
         let selections = before.filter(|_| stays).unwrap_or(plan.selections);
         let select = |node| self.views.select(node, view, selections).map_err(refused);
         client.node_mut().map_or(Ok(()), select)
@@ -749,8 +744,7 @@ pub fn can_propose(client: &Client, buffer: BufferId) -> bool {
     !client.can_lead() || !client.is_disconnected() && !needs_lease
 }
 
-/// Internal: takes the cursors that belong to the text that has come back from spools.
-#[doc(hidden)]
+/// Takes the cursors that belong to the text that has come back from spools.
 pub fn take_restored_cursors(node: &mut Node) -> Vec<Anchor<u64>> {
     let restored = node.drafts.restored.drain(..);
     restored

@@ -97,8 +97,7 @@ impl Roster {
         self.invalidate(|other| other != id && (is_public || !other.is_viewer()));
     }
 
-    /// Internal: returns the selections that a UI has reported.
-    #[doc(hidden)]
+    /// Returns the selections that a UI has reported.
     #[must_use]
     pub fn selections_of(&self, id: AttachmentId) -> Option<&SelectionList> {
         let member = self.members.get(&id)?;
@@ -219,6 +218,7 @@ fn word_for(name: &str) -> String {
 mod tests {
     use super::*;
     use crate::ids::{ConnectionId, Version, WindowId};
+    use crate::replica::windows;
     use crate::selection::{Selection, Selections};
 
     const ANN: AttachmentId = AttachmentId::new(1);
@@ -227,7 +227,7 @@ mod tests {
 
     fn session() -> (Node, WindowId, Roster) {
         let (mut node, mut roster) = (Node::authority(), Roster::default());
-        let window = node.init_session("/", "a\nb\n").unwrap();
+        let window = windows::init_session(&mut node, "/", "a\nb\n").unwrap();
         for id in [ANN, BOB, VIEWER] {
             roster.join(id, "ann");
         }

@@ -78,8 +78,7 @@ pub fn is_private_name(state: &State, name: &str) -> bool {
         || patterns.any(|glob| wildcard::matches_file(glob.trim(), file))
 }
 
-/// Internal: returns whether output names a private buffer, and so must be private too.
-#[doc(hidden)]
+/// Returns whether output names a private buffer, and so must be private too.
 #[must_use]
 pub fn names_private_buffer(state: &State, output: &str) -> bool {
     let mut names = state.private_buffers().map(|(_, buffer)| buffer.name());

@@ -1,4 +1,4 @@
-//! Internal: applies computed changes to buffers, such as those of `Edit` scripts and proposals.
+//! Applies computed changes to buffers, such as those of `Edit` scripts and proposals.
 
 use alloc::string::String;
 use alloc::vec::Vec;

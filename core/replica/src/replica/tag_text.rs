@@ -1,4 +1,4 @@
-//! Internal: finds the name and the bar in a tag, whatever characters the name contains.
+//! Finds the name and the bar in a tag, whatever characters the name contains.
 
 use alloc::borrow::Cow;
 use alloc::string::{String, ToString};

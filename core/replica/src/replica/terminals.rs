@@ -1,4 +1,4 @@
-//! Internal: creates and updates terminal shards, which only the daemon leads.
+//! Creates and updates terminal shards, which only the daemon leads.
 
 use alloc::string::String;
 use alloc::vec::Vec;

@@ -24,6 +24,11 @@ mod samples;
 mod tools;
 mod undoing;
 
+use crate::replica::buffers;
+use crate::replica::undo;
+use crate::replica::undo::Direction;
+use crate::replica::windows;
+use crate::replica::windows::tags;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -35,8 +40,8 @@ use self::disk::Disk;
 use self::samples::*;
 use super::authority::{Authority, Genesis, Output};
 use super::client::{Client, ClientEvent, ui_hello};
-use super::node::windows::Placement;
 use super::node::*;
+use super::windows::Placement;
 use crate::bytes::Bytes;
 use crate::ids::{
     AttachmentId, BufferId, ColumnId, ConnectionId, Epoch, ExecId, GroupId, Incarnation, Millis,
@@ -149,7 +154,7 @@ impl World {
         // `check` replays the whole log.
         authority.set_retention(usize::MAX, usize::MAX);
         let node = authority.node_mut();
-        node.init_session("/home/", "a\nb/\n").unwrap();
+        windows::init_session(node, "/home/", "a\nb/\n").unwrap();
         authority.settle(Millis::default(), &mut Vec::new());
         let mut world = Self {
             authority,
@@ -539,29 +544,27 @@ impl World {
     fn open(&mut self, index: usize, name: &str) -> (BufferId, ViewId) {
         let node = self.node(index);
         let buffer = node.new_buffer(BufferKind::File, name).unwrap();
-        let window = node.new_window(buffer, Placement::Active).unwrap();
+        let window = windows::new_window(node, buffer, Placement::Active).unwrap();
         self.flush(index);
         (buffer, ViewId::Body(window))
     }
 
     /// Closes a view's window, and queues the entries.
     fn close(&mut self, index: usize, view: ViewId) {
-        self.node(index)
-            .close_window(view.window().unwrap())
-            .unwrap();
+        windows::close_window(self.node(index), view.window().unwrap()).unwrap();
         self.peer(index).flush();
     }
 
     /// Undoes one group, and queues the entries.
     fn undo(&mut self, index: usize, view: ViewId) {
-        self.node(index).undo(view).unwrap();
+        undo::step(self.node(index), view, Direction::Back).unwrap();
         self.peer(index).flush();
     }
 
     fn delete(&mut self, index: usize, view: ViewId, at: Span) {
         let node = self.node(index);
         let group = node.new_group();
-        node.delete(view, at, group).unwrap();
+        buffers::replace(node, view, Splice::new(at, ""), Span::at(at.q0), group).unwrap();
     }
 
     /// Types one group, and queues the entries.
@@ -569,14 +572,14 @@ impl World {
         let node = self.node(index);
         let group = node.new_group();
         for c in text.chars() {
-            node.type_text(view, &c.to_string(), group).unwrap();
+            buffers::type_text(node, view, &c.to_string(), group).unwrap();
         }
-        node.refresh_tags().unwrap();
+        tags::refresh(node).unwrap();
         self.peer(index).flush();
     }
 
     fn type_at(&mut self, index: usize, view: ViewId, at: Span, text: &str) {
-        self.node(index).select(view, at).unwrap();
+        buffers::select(self.node(index), view, at).unwrap();
         self.type_text(index, view, text);
     }
 

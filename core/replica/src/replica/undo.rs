@@ -1,4 +1,4 @@
-//! Internal: undoes and redoes a group in all of its buffers, and reports those that have diverged.
+//! Undoes and redoes a group in all of its buffers, and reports those that have diverged.
 //!
 //! A sharing UI steps over its own groups only. The `Undo` and `Redo` ops serve where such a group
 //! is next in the history, and an inverse edit everywhere else.

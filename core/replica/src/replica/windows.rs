@@ -1,4 +1,4 @@
-//! Internal: creates, places and closes windows and columns.
+//! Creates, places and closes windows and columns.
 
 pub mod comparisons;
 pub(super) mod consoles;

@@ -3,7 +3,6 @@
 //! One engine for looking (B3), for the command `Edit`, for the command line and for tools.
 
 mod error;
-#[doc(hidden)]
 pub mod reader;
 #[cfg(test)]
 mod tests;
@@ -31,14 +30,12 @@ enum Part {
     File(Pattern),
 }
 
-/// Internal: parts that follow each other, each going on from the one before it.
-#[doc(hidden)]
+/// Parts that follow each other, each going on from the one before it.
 #[derive(Debug)]
 pub struct Chain(Vec<Part>);
 
 impl Chain {
-    /// Internal: returns whether any part names a file.
-    #[doc(hidden)]
+    /// Returns whether any part names a file.
     pub fn names_file(&self) -> bool {
         self.0.iter().any(|part| matches!(part, Part::File(_)))
     }
@@ -56,8 +53,7 @@ enum Separator {
     Semicolon,
 }
 
-/// Internal: a parsed address.
-#[doc(hidden)]
+/// A parsed address.
 #[derive(Debug)]
 pub struct Address {
     /// Chains with what follows each: none is the start of the text.
@@ -67,21 +63,18 @@ pub struct Address {
 }
 
 impl Address {
-    /// Internal: returns whether any part names a file.
-    #[doc(hidden)]
+    /// Returns whether any part names a file.
     pub fn names_file(&self) -> bool {
         let lefts = self.lefts.iter().filter_map(|(chain, _)| chain.as_ref());
         lefts.chain(&self.last).any(Chain::names_file)
     }
 
-    /// Internal: returns whether it names a file and nothing in it.
-    #[doc(hidden)]
+    /// Returns whether it names a file and nothing in it.
     pub fn is_only_file(&self) -> bool {
         self.lefts.is_empty() && self.last.as_ref().is_some_and(Chain::is_only_file)
     }
 
-    /// Internal: returns whether its first part names a file.
-    #[doc(hidden)]
+    /// Returns whether its first part names a file.
     pub fn begins_with_file(&self) -> bool {
         let first = self
             .lefts
@@ -91,8 +84,7 @@ impl Address {
     }
 }
 
-/// Internal: takes an address of one chain; none if none begins here.
-#[doc(hidden)]
+/// Takes an address of one chain; none if none begins here.
 pub fn parse_chain(reader: &mut Reader) -> Result<Option<Chain>, AddressError> {
     let mut parts: Vec<Part> = Vec::new();
     loop {
@@ -148,8 +140,7 @@ fn parse_part(reader: &mut Reader) -> Result<Option<Part>, AddressError> {
     Ok(Some(part))
 }
 
-/// Internal: takes an address; none if none begins here.
-#[doc(hidden)]
+/// Takes an address; none if none begins here.
 pub fn parse(reader: &mut Reader) -> Result<Option<Address>, AddressError> {
     let mut lefts = Vec::new();
     loop {
@@ -170,8 +161,7 @@ pub fn parse(reader: &mut Reader) -> Result<Option<Address>, AddressError> {
     }
 }
 
-/// Internal: a place in one of several files.
-#[doc(hidden)]
+/// A place in one of several files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
     /// The index of the file.
@@ -180,8 +170,7 @@ pub struct Place {
     pub at: Span,
 }
 
-/// Internal: the files that addresses are looked up in.
-#[doc(hidden)]
+/// The files that addresses are looked up in.
 pub trait Files {
     /// Returns whether CR and the BOM are ordinary characters.
     fn is_raw(&self) -> bool;
@@ -192,8 +181,7 @@ pub trait Files {
     fn matching(&self, pattern: &mut Pattern) -> Result<usize, AddressError>;
 }
 
-/// Internal: returns what an address stands for, seen from a place.
-#[doc(hidden)]
+/// Returns what an address stands for, seen from a place.
 pub fn evaluate(
     address: &mut Address,
     files: &mut dyn Files,
@@ -243,8 +231,7 @@ enum Sign {
     Minus,
 }
 
-/// Internal: returns what a chain stands for, seen from a place.
-#[doc(hidden)]
+/// Returns what a chain stands for, seen from a place.
 pub fn evaluate_chain(
     chain: &mut Chain,
     files: &mut dyn Files,
@@ -378,10 +365,9 @@ fn aligned_position(
     }))
 }
 
-/// Internal: returns a line, its newline included, counted from a span or from the start. Line n +
+/// Returns a line, its newline included, counted from a span or from the start. Line n +
 /// 1 of a text of n lines is the empty string at its end; line 0 forwards is the rest of the line
 /// that the span ends in, backwards what stands before it in the line that it begins in.
-#[doc(hidden)]
 pub fn line_from(
     text: &Text,
     number: u64,
@@ -476,8 +462,7 @@ pub fn resolve(text: &Text, address: &str) -> Option<Span> {
     resolve_from(text, Span::at(0), address).ok()
 }
 
-/// Internal: returns the address of the position at which an address starts.
-#[doc(hidden)]
+/// Returns the address of the position at which an address starts.
 #[must_use]
 pub fn start_of(address: &str) -> String {
     if address.is_empty() || line_and_column(address).is_some() {

@@ -26,7 +26,7 @@ pub use dialect::{Dialect, EscapeWarning};
 pub use error::RegexpError;
 use longest::Longest;
 pub(crate) use parse::Summary;
-pub use program::{SUBMATCH_COUNT, Submatches};
+pub use program::Submatches;
 use standard::Searcher;
 
 /// A compiled regular expression, with what its searches have cached so far.

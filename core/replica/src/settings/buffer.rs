@@ -69,8 +69,7 @@ impl<'a> BufferSettings<'a> {
         name.as_deref()
     }
 
-    /// Internal: sets the language, in place of detection.
-    #[doc(hidden)]
+    /// Sets the language, in place of detection.
     pub fn assume_language(&mut self, name: &str) {
         self.language = Some(EcoString::from(name)).into();
     }

@@ -18,8 +18,7 @@ pub fn command_tool<'a>(state: &'a State, word: &str, view: ViewId) -> Option<&'
     choose(state, word, view, Vec::new())
 }
 
-/// Internal: like [`command_tool`], as if these further tools offered the command too.
-#[doc(hidden)]
+/// Like [`command_tool`], as if these further tools offered the command too.
 pub fn choose<'a>(
     state: &'a State,
     word: &str,
@@ -59,8 +58,7 @@ pub fn highlighter<'a>(meta: &'a Meta, language: &str) -> Option<&'a str> {
     highlighter_at(meta, &Site::of_language(meta, language)).filter(previews)
 }
 
-/// Internal: returns the tool that colours a site, unless a bundled one does so by default.
-#[doc(hidden)]
+/// Returns the tool that colours a site, unless a bundled one does so by default.
 #[must_use]
 pub fn highlighter_at<'a>(meta: &'a Meta, site: &Site<'_>) -> Option<&'a str> {
     let by_role = roles::providers(meta, ToolRole::Highlight).map(|(tool, _)| tool);

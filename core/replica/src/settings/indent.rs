@@ -17,8 +17,7 @@ use crate::text::{Span, Text};
 pub const SETTING: &str = Property::IndentUnit.key();
 /// The setting with the distance between tab stops.
 pub const TAB_SETTING: &str = "tab";
-/// Internal: the setting of a buffer or session that turns automatic indentation `on` or `off`.
-#[doc(hidden)]
+/// The setting of a buffer or session that turns automatic indentation `on` or `off`.
 pub const AUTOMATIC: &str = "indent";
 /// How many characters at the start of a buffer are examined.
 const SAMPLE_COUNT: u64 = 32_768;
@@ -66,8 +65,7 @@ pub fn tab_stop(settings: &BufferSettings<'_>) -> u16 {
         .unwrap_or(WIDTH_DEFAULT)
 }
 
-/// Internal: returns whether Enter indents the new line.
-#[doc(hidden)]
+/// Returns whether Enter indents the new line.
 pub fn is_automatic(state: &State, buffer: Option<&Buffer>) -> bool {
     let own = buffer.and_then(|buffer| BufferSettings::new(state, buffer).specific(AUTOMATIC));
     match own.or_else(|| state.meta().settings.get(AUTOMATIC).map(String::as_str)) {
@@ -117,8 +115,7 @@ fn configured(settings: &BufferSettings<'_>) -> Option<Indent> {
         .or(usual)
 }
 
-/// Internal: returns the most common step by which indentation increases from one line to the next.
-#[doc(hidden)]
+/// Returns the most common step by which indentation increases from one line to the next.
 pub fn detect(text: &Text) -> Option<Indent> {
     let (mut tabbed, mut spaced, mut previous) = (0_u32, 0_u32, 0);
     let mut steps = [0_u32; 9];
@@ -150,7 +147,3 @@ pub fn detect(text: &Text) -> Option<Indent> {
         .filter(|width| count(width) > 0)
         .map(Indent::Spaces)
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::editing::{of, tab_width};

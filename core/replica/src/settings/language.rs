@@ -31,7 +31,3 @@ pub const SETTING: &str = "language";
 pub fn named(name: &str) -> Option<&'static Language> {
     catalog::builtin(name)
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::editing::{detect, name_of};

@@ -1,4 +1,4 @@
-//! Internal: ranks the tools that could serve a window.
+//! Ranks the tools that could serve a window.
 //!
 //! The result depends only on the session's state, so the UIs, the daemon and the tools agree on it
 //! without asking one another.

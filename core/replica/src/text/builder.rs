@@ -11,7 +11,7 @@ pub(super) const BLOCK_LEN: usize = (ropey::MAX_CHILDREN - 1) * (ropey::MAX_BYTE
 
 /// Makes a text of pieces of bytes that may be cut anywhere.
 #[derive(Clone, Debug, Default)]
-pub struct TextBuilder {
+pub(crate) struct TextBuilder {
     pub(super) rope: Rope,
     /// Code points so far.
     pub(super) len: u64,
@@ -28,7 +28,7 @@ impl TextBuilder {
     ///
     /// # Errors
     /// The bytes are no UTF-8.
-    pub fn push(&mut self, mut piece: &[u8]) -> Result<(), NotUtf8> {
+    pub(crate) fn push(&mut self, mut piece: &[u8]) -> Result<(), NotUtf8> {
         while !self.cut.is_empty() {
             let Some((byte, rest)) = piece.split_first() else {
                 return Ok(());

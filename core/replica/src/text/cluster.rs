@@ -41,9 +41,8 @@ pub const fn may_extend(last: char, next: char) -> bool {
     !(next.is_ascii() || is_simple(last) && is_simple(next))
 }
 
-/// Internal: returns whether Backspace removes only the last character of a cluster. Marks and the
+/// Returns whether Backspace removes only the last character of a cluster. Marks and the
 /// letters of a conjunct are typed one by one, so they are corrected one by one.
-#[doc(hidden)]
 #[must_use]
 pub const fn is_erased_alone(last: char) -> bool {
     !matches!(last,

@@ -2,8 +2,7 @@
 
 use ropey::str_utils::char_to_byte_idx;
 
-/// Internal: returns how many code points a text has. Most texts of edits are one key's or nothing.
-#[doc(hidden)]
+/// Returns how many code points a text has. Most texts of edits are one key's or nothing.
 #[inline]
 pub fn count(text: &str) -> u64 {
     match text.len() {

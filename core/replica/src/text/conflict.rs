@@ -1,4 +1,4 @@
-//! Internal: an edit that could not be merged, as a block of text in `+Recovered`.
+//! An edit that could not be merged, as a block of text in `+Recovered`.
 //!
 //! ```text
 //! /src/main.rs:12

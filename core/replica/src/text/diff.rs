@@ -1,4 +1,4 @@
-//! Internal: the difference between two texts, as an edit that leaves equal text alone. Positions
+//! The difference between two texts, as an edit that leaves equal text alone. Positions
 //! follow such an edit wherever their text survives.
 //!
 //! Lines are compared first, and then the words of the lines that differ. The cost is bounded by

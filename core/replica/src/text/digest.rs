@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 use super::{Span, Text, count};
 
 /// The modulus: a prime, by which dividing is adding.
-pub const PRIME: u64 = (1 << 61) - 1;
+pub(crate) const PRIME: u64 = (1 << 61) - 1;
 /// Where the polynomial is taken; any large number does.
 pub const BASE: u64 = 1_478_312_907_641_225_301;
 /// Bytes that are added up before the sum is brought below the modulus.
@@ -116,7 +116,7 @@ fn sum(bytes: &[u8]) -> u128 {
 
 /// A text in pieces, each with its digest, kept in step with edits.
 #[derive(Clone, Debug)]
-pub struct Pieces {
+pub(crate) struct Pieces {
     blocks: Vec<Block>,
     /// Where the last edit was: typing goes on there.
     last: Place,
@@ -181,7 +181,7 @@ impl Block {
 impl Pieces {
     /// Returns the pieces of a text of `len` code points, none of it read yet.
     #[must_use]
-    pub fn new(len: u64) -> Self {
+    pub(crate) fn new(len: u64) -> Self {
         let all = Vec::from([Piece::stale(len)]);
         Self {
             blocks: Vec::from([Block::stale(all)]),
@@ -190,7 +190,7 @@ impl Pieces {
     }
 
     /// Notes that `removed` code points at `q` gave way to `added` others.
-    pub fn splice(&mut self, q: u64, removed: u64, added: u64) {
+    pub(crate) fn splice(&mut self, q: u64, removed: u64, added: u64) {
         let last = self.last;
         let end = last.start + self.blocks[last.block].pieces[last.piece].len;
         if last.start <= q && q + removed <= end {
@@ -240,7 +240,7 @@ impl Pieces {
 
     /// Reads stale pieces again, about `len` bytes of them at most; returns whether none is left.
     /// `text` is the text after the edits that were noted.
-    pub fn read(&mut self, text: &Text, len: u64) -> bool {
+    pub(crate) fn read(&mut self, text: &Text, len: u64) -> bool {
         let mut left = usize::try_from(len).unwrap_or(usize::MAX);
         let (mut start, mut index) = (0, 0);
         while index < self.blocks.len() {
@@ -262,13 +262,13 @@ impl Pieces {
 
     /// Returns how many code points the text has.
     #[must_use]
-    pub fn text_len(&self) -> u64 {
+    pub(crate) fn text_len(&self) -> u64 {
         self.blocks.iter().map(|block| block.len).sum()
     }
 
     /// Returns how many code points are left to read.
     #[must_use]
-    pub fn unread_len(&self) -> u64 {
+    pub(crate) fn unread_len(&self) -> u64 {
         let stale = self.blocks.iter().filter(|block| block.is_stale);
         let pieces = stale.flat_map(|block| &block.pieces);
         pieces
@@ -310,7 +310,7 @@ impl Pieces {
 
     /// Returns the digest of the text, once none of it is left to read.
     #[must_use]
-    pub fn digest(&self) -> Option<Digest> {
+    pub(crate) fn digest(&self) -> Option<Digest> {
         let is_read = self.blocks.iter().all(|block| !block.is_stale);
         let digests = self.blocks.iter().map(|block| block.digest);
         is_read.then(|| digests.fold(Digest::EMPTY, Digest::then))

@@ -422,7 +422,7 @@ const fn map_left(at: Span, count: u64, q: u64) -> u64 {
 
 /// Returns where a span of the old text stands in the new one, both ends with acme's rule.
 #[must_use]
-pub fn map_span(splices: &[Splice], span: Span) -> Span {
+pub(crate) fn map_span(splices: &[Splice], span: Span) -> Span {
     Span::new(
         map(splices, span.q0, Bias::Left),
         map(splices, span.q1, Bias::Left),
@@ -433,7 +433,7 @@ pub fn map_span(splices: &[Splice], span: Span) -> Span {
 /// of a splice stood behind what it replaced, so that [`map`] with [`Bias::Right`] brings it behind
 /// that text again.
 #[must_use]
-pub fn map_back(splices: &[Splice], q: u64) -> u64 {
+pub(crate) fn map_back(splices: &[Splice], q: u64) -> u64 {
     let mut moved = Shift::default();
     for splice in splices {
         let start = moved.forward(splice.at.q0);
@@ -471,9 +471,8 @@ pub fn carry(splices: Vec<Splice>, later: &[Splice]) -> Result<Vec<Splice>, Over
     carry_with(splices, later, Tie::Move)
 }
 
-/// Internal: carries a proposed edit as [`carry`] does, but keeps a CR that `later` adds next to
+/// Carries a proposed edit as [`carry`] does, but keeps a CR that `later` adds next to
 /// its LF.
-#[doc(hidden)]
 pub fn carry_proposed(splices: Vec<Splice>, later: &[Splice]) -> Result<Vec<Splice>, Overlap> {
     carry_with(splices, later, Tie::MoveWithinLine)
 }
@@ -660,7 +659,7 @@ impl Joined {
 
     /// Returns them as an edit.
     #[must_use]
-    pub fn into_splices(self) -> Vec<Splice> {
+    pub(crate) fn into_splices(self) -> Vec<Splice> {
         let joined = self.0.into_iter();
         joined.map(|(at, text)| Splice::new(at, text)).collect()
     }

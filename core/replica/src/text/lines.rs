@@ -88,7 +88,7 @@ impl Text {
 
     /// Like [`Self::align`], but a position inside a CRLF moves after it.
     #[must_use]
-    pub fn align_forward(&self, q: u64) -> u64 {
+    pub(crate) fn align_forward(&self, q: u64) -> u64 {
         match q {
             0 => self.content_start(),
             _ => q + u64::from(self.is_inside_crlf(q)),
@@ -142,9 +142,8 @@ impl Text {
         self.line_ending_at(q).unwrap_or(fallback).convert(new)
     }
 
-    /// Internal: like [`Self::adapt`], for a program's output that replaces `span`. A program that
+    /// Like [`Self::adapt`], for a program's output that replaces `span`. A program that
     /// writes CRs means to, and so does one whose only change is to remove them.
-    #[doc(hidden)]
     pub fn adapt_output(&self, span: Span, output: &str, fallback: LineEnding) -> String {
         let is_lf = self.line_ending_at(span.q0).unwrap_or(fallback) == LineEnding::Lf;
         if is_lf || LineEnding::Lf.convert(&self.slice(span)) == output {

@@ -82,8 +82,7 @@ pub fn last_word(command: &str) -> (usize, String) {
     }
 }
 
-/// Internal: returns the value of a leading quoted word and the text after it.
-#[doc(hidden)]
+/// Returns the value of a leading quoted word and the text after it.
 #[must_use]
 pub fn split_quoted(text: &str) -> Option<(String, &str)> {
     let word = starts_quoted(text).then(|| Word::read(text, |c| c.is_ascii_whitespace()))?;
@@ -94,8 +93,7 @@ fn starts_quoted(text: &str) -> bool {
     text.starts_with(['\'', '"']) || text.starts_with("$'")
 }
 
-/// Internal: a shell word without its quotes, and the text after it.
-#[doc(hidden)]
+/// A shell word without its quotes, and the text after it.
 #[derive(Debug)]
 pub struct Word<'a> {
     /// The word.
@@ -107,8 +105,7 @@ pub struct Word<'a> {
 }
 
 impl<'a> Word<'a> {
-    /// Internal: reads up to the first unquoted character that `is_end` accepts.
-    #[doc(hidden)]
+    /// Reads up to the first unquoted character that `is_end` accepts.
     pub fn read(text: &'a str, is_end: impl Fn(char) -> bool) -> Self {
         let mut word = Self {
             value: String::new(),

@@ -1,4 +1,4 @@
-//! Internal: reads a text at many nearby positions, such as the cursors of one edit.
+//! Reads a text at many nearby positions, such as the cursors of one edit.
 
 use core::cell::Cell;
 use core::iter::once_with;

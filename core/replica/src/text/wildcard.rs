@@ -26,8 +26,7 @@ pub fn matches(pattern: &str, name: &str) -> bool {
     }
 }
 
-/// Internal: like [`matches()`], but a pattern without a slash applies to the last component.
-#[doc(hidden)]
+/// Like [`matches()`], but a pattern without a slash applies to the last component.
 #[must_use]
 pub fn matches_file(pattern: &str, path: &str) -> bool {
     match path.rsplit_once('/') {

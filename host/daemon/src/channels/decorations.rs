@@ -1,4 +1,4 @@
-//! Internal: passes decorations from tools to their session, and viewports from the session to
+//! Passes decorations from tools to their session, and viewports from the session to
 //! tools.
 
 use std::collections::BTreeMap;

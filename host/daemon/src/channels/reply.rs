@@ -1,4 +1,4 @@
-//! Internal: the way back to a client: its connection, and the handle that answers one of its
+//! The way back to a client: its connection, and the handle that answers one of its
 //! requests.
 
 use apex_replica::ids::{AttachmentId, ConnectionId, RequestId, SERVER};

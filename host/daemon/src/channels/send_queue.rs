@@ -140,7 +140,7 @@ impl SendQueue {
     }
 
     /// Queues bytes that are never dropped.
-    pub fn send_bytes(&self, bytes: Vec<u8>) {
+    pub(crate) fn send_bytes(&self, bytes: Vec<u8>) {
         self.push(Frame::Message(bytes));
     }
 
@@ -189,7 +189,7 @@ impl SendQueue {
     }
 
     /// Accepts entries again, because a new snapshot follows.
-    pub fn resume_entries(&self) {
+    pub(crate) fn resume_entries(&self) {
         self.queue().entries = Entries::Complete;
     }
 
@@ -246,7 +246,7 @@ impl SendQueue {
     }
 
     /// Waits until fewer than `len_max` bytes are queued, or the queue is closed.
-    pub async fn shorter_than(&self, len_max: usize) {
+    pub(crate) async fn shorter_than(&self, len_max: usize) {
         let is_done = |queue: &Queue| queue.len < len_max || queue.phase == Phase::Closed;
         loop {
             // Created before the check, so that a wake-up in between is not lost.

@@ -1,4 +1,4 @@
-//! Internal: the way into a session: its one ordered queue, and what other tasks put there.
+//! The way into a session: its one ordered queue, and what other tasks put there.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::caller::Caller;
 use crate::mailbox::Mailbox;
 
 /// The most inputs from `SessionHandle::send` that wait for one session.
-pub const SESSION_QUEUE_COUNT_MAX: usize = 1024;
+pub(crate) const SESSION_QUEUE_COUNT_MAX: usize = 1024;
 
 #[derive(Debug)]
 pub enum Input {
@@ -150,12 +150,12 @@ impl SessionHandle {
 
 /// Issues connection ids, from 1 upwards, never twice while the daemon runs.
 #[derive(Clone, Debug, Default)]
-pub struct ConnectionIds(Arc<AtomicU64>);
+pub(crate) struct ConnectionIds(Arc<AtomicU64>);
 
 impl ConnectionIds {
     /// Returns an unused id.
     #[must_use]
-    pub fn next(&self) -> ConnectionId {
+    pub(crate) fn next(&self) -> ConnectionId {
         ConnectionId::new(self.0.fetch_add(1, Ordering::Relaxed) + 1)
     }
 }

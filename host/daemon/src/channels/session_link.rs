@@ -27,26 +27,19 @@ pub struct SessionLink {
     connections: ConnectionIds,
     /// False in a dry run, which has no services to answer requests.
     pub(crate) is_live: bool,
-    /// Internal: whether a dry run answers the requests that it can imitate.
-    #[doc(hidden)]
+    /// Whether a dry run answers the requests that it can imitate.
     pub is_simulated: bool,
-    /// Internal: the files that the session has read or written.
-    #[doc(hidden)]
+    /// The files that the session has read or written.
     pub known: KnownFiles,
-    /// Internal: the environments in which programs run.
-    #[doc(hidden)]
+    /// The environments in which programs run.
     pub environments: Environments,
-    /// Internal: the channel between the UIs and the tools.
-    #[doc(hidden)]
+    /// The channel between the UIs and the tools.
     pub channel: Channel,
-    /// Internal: the lines in which users are typing.
-    #[doc(hidden)]
+    /// The lines in which users are typing.
     pub typing: Typing,
-    /// Internal: the buffers whose memory the tool host's replica can share.
-    #[doc(hidden)]
+    /// The buffers whose memory the tool host's replica can share.
     pub buffers: SharedBuffers,
-    /// Internal: the tools that need a terminal's output at once.
-    #[doc(hidden)]
+    /// The tools that need a terminal's output at once.
     pub terminal_readers: TerminalReaders,
 }
 
@@ -72,8 +65,7 @@ impl SessionLink {
         }
     }
 
-    /// Internal: returns a link whose inputs the caller answers in place of a session.
-    #[doc(hidden)]
+    /// Returns a link whose inputs the caller answers in place of a session.
     pub fn detached() -> (Self, UnboundedReceiver<Input>) {
         let (queue, inputs) = Mailbox::channel();
         let session = SessionHandle::new(SessionId(Uuid::nil()), queue.map(|it: Queued| it.input));
@@ -84,9 +76,8 @@ impl SessionLink {
         )
     }
 
-    /// Internal: asks for a snapshot with this number and the entries after it, or for nothing
+    /// Asks for a snapshot with this number and the entries after it, or for nothing
     /// more.
-    #[doc(hidden)]
     pub fn follow(&self, number: Option<u64>) {
         self.session.post(Input::Follow(number));
     }

@@ -1,4 +1,4 @@
-//! Internal: lets the tool host's replica share the memory of the session's buffers.
+//! Lets the tool host's replica share the memory of the session's buffers.
 //!
 //! Replaying an entry builds a second copy of the text that it touches. So after a large entry the
 //! session offers its own buffer, and the replica takes that when it reaches the same entry. Doing

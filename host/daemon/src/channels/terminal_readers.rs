@@ -1,4 +1,4 @@
-//! Internal: tells a session whether any of its tools can see what terminals print.
+//! Tells a session whether any of its tools can see what terminals print.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -1,4 +1,4 @@
-//! Internal: a session's channel between tools and UIs. No sender ever waits, and every queue is
+//! A session's channel between tools and UIs. No sender ever waits, and every queue is
 //! bounded.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -26,7 +26,7 @@ use super::session_link::SessionLink;
 use crate::mailbox::Mailbox;
 
 /// The most records of one session that wait for the tool host.
-pub const RECORD_QUEUE_COUNT_MAX: usize = 1 << 16;
+pub(crate) const RECORD_QUEUE_COUNT_MAX: usize = 1 << 16;
 /// The default for [`ToolConfig::restart_wait_ms`].
 pub const RESTART_WAIT_MS: u64 = 1_000;
 
@@ -150,20 +150,15 @@ pub struct SessionRecords {
 pub struct ToolHandle {
     sender: mpsc::UnboundedSender<ToolHostMessage>,
     grants: watch::Sender<Grants>,
-    /// Internal: notifies running tools that the trust of a project changed.
-    #[doc(hidden)]
+    /// Notifies running tools that the trust of a project changed.
     pub trust_changes: watch::Sender<()>,
-    /// Internal: the records that describe the tools. A change is announced through `grants`.
-    #[doc(hidden)]
+    /// The records that describe the tools. A change is announced through `grants`.
     pub keys: watch::Sender<BTreeMap<String, String>>,
-    /// Internal: the descriptions of the tools that wait for a grant, announced likewise.
-    #[doc(hidden)]
+    /// The descriptions of the tools that wait for a grant, announced likewise.
     pub details: watch::Sender<BTreeMap<String, String>>,
-    /// Internal: the granted tools that are being compiled, announced likewise.
-    #[doc(hidden)]
+    /// The granted tools that are being compiled, announced likewise.
     pub compiling: watch::Sender<Vec<String>>,
-    /// Internal: those of them for which a command has waited. They are compiled first.
-    #[doc(hidden)]
+    /// Those of them for which a command has waited. They are compiled first.
     pub awaited: watch::Sender<BTreeSet<String>>,
 }
 
@@ -222,8 +217,7 @@ impl ToolHandle {
         SessionLink::between(session, deliveries, connections)
     }
 
-    /// Internal: sends a question, and returns its answer unless there is no tool host.
-    #[doc(hidden)]
+    /// Sends a question, and returns its answer unless there is no tool host.
     pub async fn ask<T>(
         &self,
         question: impl FnOnce(oneshot::Sender<T>) -> ToolHostMessage,

@@ -1,4 +1,4 @@
-//! Internal: sends a hosted tool's requests to its session, from the tool's own thread.
+//! Sends a hosted tool's requests to its session, from the tool's own thread.
 //!
 //! Permissions are checked before a request is sent. The session answers with ordinary replies,
 //! which reach the tool after the entries that preceded them.

@@ -1,4 +1,4 @@
-//! Internal: tells a session's tools where users are typing, so that formatters skip those lines.
+//! Tells a session's tools where users are typing, so that formatters skip those lines.
 
 use std::sync::{Arc, Mutex};
 

@@ -467,7 +467,7 @@ impl Daemon {
         match result {
             Ok(None) => return tracing::info!(session, %id, "session closed"),
             // The panic hook has logged as much of the message as is safe.
-            Ok(Some(Failure { rescued, .. })) => {
+            Ok(Some(Failure { rescued })) => {
                 tracing::error!(session, %id, "failed; {} buffers were rescued", rescued.len());
             }
             Err(_) => tracing::error!(session, %id, "failed while stopping"),

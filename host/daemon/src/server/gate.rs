@@ -45,7 +45,7 @@ impl Gate {
     ///
     /// # Errors
     /// The limit is reached.
-    pub fn check_connection(&mut self, count: usize) -> Result<(), ErrorMessage> {
+    pub(crate) fn check_connection(&mut self, count: usize) -> Result<(), ErrorMessage> {
         if count < self.connection_count_max {
             return Ok(());
         }

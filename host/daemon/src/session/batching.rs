@@ -38,7 +38,7 @@ pub(super) const fn is_barrier(output: &Output) -> bool {
         Output::Welcome(..)
         | Output::Marks { .. }
         | Output::Diverged(_)
-        | Output::Host(..)
+        | Output::File(_)
         | Output::Decided(..)
         | Output::Close(_) => true,
     }

@@ -273,6 +273,7 @@ mod tests {
     use apex_replica::model::entry::{ApplyLimits, AttachmentKind};
     use apex_replica::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
     use apex_replica::replica::authority::Genesis;
+    use apex_replica::replica::windows;
     use uuid::Uuid;
 
     use super::*;
@@ -292,7 +293,7 @@ mod tests {
                     scrollback_count: 100,
                 },
             });
-            authority.node_mut().init_session("/", "").unwrap();
+            windows::init_session(authority.node_mut(), "/", "").unwrap();
             Self::new(authority, Clock::start())
         }
 

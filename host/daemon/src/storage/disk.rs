@@ -1,7 +1,6 @@
 //! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
 pub(crate) mod backup;
-#[doc(hidden)]
 pub mod hashed;
 pub(crate) mod save;
 pub(crate) mod sudo;

@@ -1,10 +1,8 @@
 //! Files as buffers: names and paths, directory listings, reading in pieces, and the check against
 //! overwriting another program's changes.
 
-#[doc(hidden)]
 pub mod decoding;
 pub mod known;
-#[doc(hidden)]
 pub mod paths;
 
 use std::fs::FileType;

@@ -28,7 +28,7 @@ pub(crate) const LOCK: &str = "lock";
 const LOCK_WAIT: Duration = Duration::from_secs(5);
 
 /// Why a journal on disk cannot be read or written.
-pub type DiskJournalError = JournalError<DirectoryError>;
+pub(crate) type DiskJournalError = JournalError<DirectoryError>;
 
 /// Returns the journals in a directory, and finishes interrupted removals.
 #[must_use]

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use apex_replica::model::meta::Meta;
-use apex_replica::model::records::internal::Colours;
+use apex_replica::model::records::Colours;
 use apex_replica::model::records::{self, Codec as _};
 use vte::ansi::{NamedColor, Rgb};
 

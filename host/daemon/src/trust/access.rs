@@ -106,7 +106,7 @@ impl AccessFile {
             Action::Revoke if was_listed => "revoked",
             Action::Revoke => return Err(TrustError::NotListed(access.target)),
             Action::Deny if is_still_allowed => return Err(TrustError::Covered(access.target)),
-            _ => {
+            Action::Deny => {
                 answers.denied.insert(access.to_string());
                 "denied"
             }

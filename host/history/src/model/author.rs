@@ -38,7 +38,7 @@ impl Author {
             Role::Command => Self::Script(name),
             // An agent's attachment is named "agent NAME".
             Role::Agent => Self::from(name),
-            _ => Self::Tool(name),
+            Role::Tool => Self::Tool(name),
         }
     }
 

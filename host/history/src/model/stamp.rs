@@ -34,7 +34,7 @@ impl Stamp {
     }
 
     /// Compares all that a rename leaves alone.
-    pub fn is_like(&self, other: &Self) -> bool {
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
         (self.inode, self.len, self.modified_ns) == (other.inode, other.len, other.modified_ns)
     }
 }

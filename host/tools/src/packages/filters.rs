@@ -31,14 +31,14 @@ pub fn is_filter(bytes: &[u8]) -> bool {
 
 /// The scripts by which commands find filters.
 #[derive(Debug)]
-pub struct Scripts {
+pub(crate) struct Scripts {
     dir: PathBuf,
 }
 
 impl Scripts {
     /// Returns none yet, in a directory that is made anew.
     #[must_use]
-    pub fn new(dir: &Path) -> Self {
+    pub(crate) fn new(dir: &Path) -> Self {
         // What cannot be made or removed is told when a script is written.
         drop(fs::remove_dir_all(dir));
         drop(apex_sys::private::create_dir(dir));
@@ -49,7 +49,7 @@ impl Scripts {
     ///
     /// # Errors
     /// The script cannot be written.
-    pub fn add(&self, name: &str, file: &Path) -> io::Result<()> {
+    pub(crate) fn add(&self, name: &str, file: &Path) -> io::Result<()> {
         let apexd = apex_sys::program::path()?;
         let [apexd, file] = [&apexd, file].map(quoted);
         let script = format!("#!/bin/sh\nexec {apexd} filter -- {file} \"$@\"\n");
@@ -61,7 +61,7 @@ impl Scripts {
     }
 
     /// Lets no command find it any more.
-    pub fn remove(&self, name: &str) {
+    pub(crate) fn remove(&self, name: &str) {
         // There need not be one.
         drop(fs::remove_file(self.dir.join(name)));
     }

@@ -22,7 +22,7 @@ const LOCK: &str = "plugins.lock";
 
 /// The tools that were installed into a directory.
 #[derive(Debug)]
-pub struct Installed {
+pub(crate) struct Installed {
     dir: PathBuf,
     lock: Lock,
 }
@@ -109,7 +109,7 @@ impl Installed {
     ///
     /// # Errors
     /// Its lock cannot be read.
-    pub fn read(dir: &Path) -> Result<Self, InstallError> {
+    pub(crate) fn read(dir: &Path) -> Result<Self, InstallError> {
         let path = dir.join(LOCK);
         let tools = match path.try_exists() {
             Ok(false) => Vec::new(),
@@ -244,7 +244,7 @@ impl Installed {
     ///
     /// # Errors
     /// The tool does not exist, or a file that was not installed has its name.
-    pub fn link(&mut self, component: &Path) -> Result<PathBuf, InstallError> {
+    pub(crate) fn link(&mut self, component: &Path) -> Result<PathBuf, InstallError> {
         let invalid = |why: &str| InstallError::invalid(component, why);
         let name = component
             .file_name()
@@ -287,7 +287,7 @@ impl Installed {
     ///
     /// # Errors
     /// [`InstallError`].
-    pub fn remove(&mut self, name: &str) -> Result<(Pin, PathBuf), InstallError> {
+    pub(crate) fn remove(&mut self, name: &str) -> Result<(Pin, PathBuf), InstallError> {
         let found = self.lock.tools.iter().position(|tool| tool.name == name);
         let Some(index) = found else {
             let (name, dir) = (name.to_owned(), self.dir.clone());

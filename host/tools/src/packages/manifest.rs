@@ -16,7 +16,6 @@ use crate::permissions::prompt;
 
 /// A tool's description of itself, with the permissions that it requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Manifest {
     /// A reverse domain name, such as `org.apex.tidy`.
     pub id: String,
@@ -239,7 +238,7 @@ impl Manifest {
 
     /// Returns the requested capabilities, each once.
     #[must_use]
-    pub fn wants_caps(&self) -> Vec<Cap> {
+    pub(crate) fn wants_caps(&self) -> Vec<Cap> {
         let mut caps: Vec<Cap> = self.wants.iter().map(|want| want.cap).collect();
         caps.sort();
         caps.dedup();
@@ -248,7 +247,7 @@ impl Manifest {
 
     /// Returns the hash of the requested permissions, which ignores their order and reasons.
     #[must_use]
-    pub fn wants_digest(&self) -> String {
+    pub(crate) fn wants_digest(&self) -> String {
         capability::digest(&self.wants)
     }
 

@@ -321,10 +321,6 @@ fn manifest_text(bytes: &[u8]) -> Result<String, String> {
     String::from_utf8(bytes.to_vec()).map_err(|_| "its manifest is not UTF-8".to_owned())
 }
 
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::watch::*;
-
 #[cfg(test)]
 mod tests {
     use super::WatchEvent::{Found, Gone, Settled};

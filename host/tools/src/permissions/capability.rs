@@ -20,7 +20,6 @@ pub(crate) const ASK: &str = "ask";
 
 /// A capability. Each import checks one of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Cap {
     /// Reads shards and receives their events.
     Follow,
@@ -154,7 +153,6 @@ impl Cap {
 
 /// A capability with its scope: one `[[want]]` of a manifest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Permission {
     /// The kind of action.
     pub cap: Cap,
@@ -195,7 +193,7 @@ impl Permission {
 
     /// Returns whether this covers running a program.
     #[must_use]
-    pub fn covers_run(&self, program: &Program) -> bool {
+    pub(crate) fn covers_run(&self, program: &Program) -> bool {
         self.cap == Cap::Run && program.is_covered(&self.scope, &self.directory)
     }
 

@@ -65,7 +65,7 @@ impl Patterns {
 
 /// Returns the name by which patterns match a shard. Tags and windows cannot be followed.
 #[must_use]
-pub fn followed_name(state: &State, shard: Shard) -> Option<String> {
+pub(crate) fn followed_name(state: &State, shard: Shard) -> Option<String> {
     match shard {
         Shard::Meta | Shard::Layout => Some(String::new()),
         Shard::Buffer(id) => {
@@ -76,10 +76,6 @@ pub fn followed_name(state: &State, shard: Shard) -> Option<String> {
         Shard::Window(_) => None,
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::follow::*;
 
 #[cfg(test)]
 mod tests {

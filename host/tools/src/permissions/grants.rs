@@ -98,7 +98,7 @@ struct Dev {
 
 /// Whether the user has granted a version of a tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GrantStatus {
+pub(crate) enum GrantStatus {
     /// Answered by hash.
     Answered(Extent),
     /// Granted by path.
@@ -112,7 +112,7 @@ pub enum GrantStatus {
 impl GrantStatus {
     /// Returns whether the component may run.
     #[must_use]
-    pub const fn is_granted(self) -> bool {
+    pub(crate) const fn is_granted(self) -> bool {
         match self {
             Self::Answered(extent) => !matches!(extent, Extent::None),
             Self::GrantedDev => true,
@@ -122,7 +122,7 @@ impl GrantStatus {
 
     /// Returns whether the user still has to answer.
     #[must_use]
-    pub const fn is_open(self) -> bool {
+    pub(crate) const fn is_open(self) -> bool {
         matches!(
             self,
             Self::Answered(Extent::Needed) | Self::Changed | Self::Unknown

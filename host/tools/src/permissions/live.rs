@@ -168,7 +168,7 @@ impl Permissions {
 
     /// Returns whether every check fails.
     #[must_use]
-    pub fn is_revoked(&self) -> bool {
+    pub(crate) fn is_revoked(&self) -> bool {
         let is_revoked = lock(&self.answers).is_none();
         is_revoked || self.caller.as_deref().is_some_and(Self::is_revoked)
     }
@@ -290,7 +290,7 @@ impl Permissions {
 
     /// Returns a function that reads the current endpoints for each connection.
     #[must_use]
-    pub fn live_endpoints(&self) -> Endpoints {
+    pub(crate) fn live_endpoints(&self) -> Endpoints {
         let permissions = self.clone();
         Arc::new(move || permissions.endpoints())
     }

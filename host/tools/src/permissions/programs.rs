@@ -187,7 +187,7 @@ impl std::fmt::Display for Program {
 /// Returns whether a variable of the project's environment is passed on to the programs of tools:
 /// what programs need to find themselves, their files and their language, and no secrets.
 #[must_use]
-pub fn is_passed_on(name: &str) -> bool {
+pub(crate) fn is_passed_on(name: &str) -> bool {
     const NAMES: [&str; 8] = [
         "PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TMPDIR", "GOPATH",
     ];

@@ -2,7 +2,6 @@
 
 use std::fmt;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use apex_replica::ids::{ProposalId, TermId};
@@ -121,17 +120,15 @@ impl CommandResult {
 }
 
 /// Work for the tool's actor. It must not block.
-///
-/// The mutex is never contended. It keeps `Guest` `Sync`, as it was when it was released.
-pub(super) struct Action(Mutex<Box<dyn FnOnce() + Send>>);
+pub(super) struct Action(Box<dyn FnOnce() + Send>);
 
 impl Action {
     pub(super) fn new(run: impl FnOnce() + Send + 'static) -> Self {
-        Self(Mutex::new(Box::new(run)))
+        Self(Box::new(run))
     }
 
     pub(super) fn run(self) {
-        self.0.into_inner().unwrap_or_else(PoisonError::into_inner)();
+        self.0();
     }
 }
 

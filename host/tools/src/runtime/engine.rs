@@ -88,7 +88,7 @@ fn config() -> Config {
 
 /// Sums a store's linear memories and its collected heap. At the limit, growth fails.
 #[derive(Debug)]
-pub struct Meter {
+pub(crate) struct Meter {
     len: u64,
     len_max: u64,
     /// What the last accepted growth added, in case the operating system refuses it.
@@ -103,7 +103,7 @@ pub struct Meter {
 impl Meter {
     /// Returns a meter with this cap in bytes, which shows its count in `shown_len`.
     #[must_use]
-    pub const fn new(len_max: u64, shown_len: Arc<AtomicU64>, log: Arc<ToolLog>) -> Self {
+    pub(crate) const fn new(len_max: u64, shown_len: Arc<AtomicU64>, log: Arc<ToolLog>) -> Self {
         Self {
             len: 0,
             len_max,
@@ -117,13 +117,13 @@ impl Meter {
 
     /// Returns how often memory was refused.
     #[must_use]
-    pub const fn refused(&self) -> u64 {
+    pub(crate) const fn refused(&self) -> u64 {
         self.refused
     }
 
     /// Returns the cap in bytes.
     #[must_use]
-    pub const fn len_max(&self) -> u64 {
+    pub(crate) const fn len_max(&self) -> u64 {
         self.len_max
     }
 
@@ -198,10 +198,6 @@ impl ResourceLimiter for Meter {
         limits::MEMORY_COUNT_MAX
     }
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::engine::*;
 
 #[cfg(test)]
 mod tests {

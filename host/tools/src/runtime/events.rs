@@ -462,10 +462,6 @@ fn line_text(line: &TermLine) -> String {
     text
 }
 
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::events::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

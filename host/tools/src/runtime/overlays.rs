@@ -302,7 +302,7 @@ impl Overlays {
                 let is_same = |it: &&Completing| (it.ui, it.request.id) == (ui, *request);
                 *request = self.requests.iter().find(is_same)?.id;
             }
-            _ => return None,
+            Event::Highlight(..) => return None,
         }
         Some(event)
     }

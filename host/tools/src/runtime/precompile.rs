@@ -1,4 +1,4 @@
-//! Internal: `apexd compile`, which fills the cache so that the first start does not have to.
+//! `apexd compile`, which fills the cache so that the first start does not have to.
 
 use std::path::{Path, PathBuf};
 

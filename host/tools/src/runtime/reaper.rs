@@ -1,4 +1,4 @@
-//! Internal: the parent of a contained program, which ends everything that the program started.
+//! The parent of a contained program, which ends everything that the program started.
 //!
 //! Killing a process group misses the descendants that have left it, and nobody kills it when the
 //! daemon is killed. So `apexd` runs once more, between the daemon and the program.

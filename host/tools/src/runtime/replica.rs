@@ -70,7 +70,7 @@ impl Replica {
     }
 
     /// Continues the count of an earlier replica of the session.
-    pub const fn count_from(&mut self, count: u64) {
+    pub(crate) const fn count_from(&mut self, count: u64) {
         self.count = count;
     }
 

@@ -134,8 +134,7 @@ pub fn language_of(buffer: &BufferInfo) -> Result<String> {
     Ok(settings.remove("language").unwrap_or_default())
 }
 
-/// Internal: returns whether a buffer is too long for any grammar.
-#[doc(hidden)]
+/// Returns whether a buffer is too long for any grammar.
 pub const fn is_too_long(buffer: &BufferInfo) -> bool {
     buffer.length > CHAR_COUNT_MAX
 }

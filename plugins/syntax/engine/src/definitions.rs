@@ -1,4 +1,4 @@
-//! Internal: the definitions of a text and their nesting, whether or not a grammar found them.
+//! The definitions of a text and their nesting, whether or not a grammar found them.
 
 use std::ops::Range;
 

@@ -257,8 +257,7 @@ impl Document {
         matches!(last_parsed.state, State::Edited) && last_parsed.has_only_longer_words
     }
 
-    /// Internal: ends the wait of [`Self::can_wait_for_pause`].
-    #[doc(hidden)]
+    /// Ends the wait of [`Self::can_wait_for_pause`].
     pub fn stop_waiting(&mut self) {
         if !self.can_wait_for_pause() {
             return;

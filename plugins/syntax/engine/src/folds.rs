@@ -88,9 +88,8 @@ pub fn ranges(parsed: Parsed) -> Vec<Range<usize>> {
     reconcile(parsed, &find(parsed, &[ALL_LINES]))
 }
 
-/// Internal: like [`ranges`], but examines only the nodes that have changed since the last call.
+/// Like [`ranges`], but examines only the nodes that have changed since the last call.
 /// Returns `None` if the tree does not match the text.
-#[doc(hidden)]
 pub fn updated_ranges(document: &mut Document) -> Option<Vec<Range<usize>>> {
     // The outer tree does not show what has changed in embedded code, and a heading of Markdown
     // ends sections that start far from it.

@@ -50,14 +50,12 @@ pub trait Grammars: Default + 'static {
         None
     }
 
-    /// Internal: lists a buffer's definitions, or returns `None` to leave that to a grammar.
-    #[doc(hidden)]
+    /// Lists a buffer's definitions, or returns `None` to leave that to a grammar.
     fn outline_buffer(_buffer: &BufferInfo) -> Result<Option<Listing>> {
         Ok(None)
     }
 
-    /// Internal: returns whether [`Self::event`] needs the edits of a buffer without a grammar.
-    #[doc(hidden)]
+    /// Returns whether [`Self::event`] needs the edits of a buffer without a grammar.
     fn wants_edits(&self, _buffer: BufferId) -> bool {
         true
     }

@@ -7,7 +7,6 @@ mod dialect;
 
 mod draft;
 
-#[doc(hidden)]
 pub mod definitions;
 
 pub mod languages;
@@ -42,7 +41,6 @@ pub mod sample;
 
 pub mod buffers;
 
-#[doc(hidden)]
 pub mod picker;
 
 mod commands;

@@ -1,4 +1,4 @@
-//! Internal: `Structure`, which shows the definitions in a picker or prints them for a script.
+//! `Structure`, which shows the definitions in a picker or prints them for a script.
 //!
 //! The tool `lsp` gives the rows of `Symbols` the same form.
 

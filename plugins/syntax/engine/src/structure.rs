@@ -58,8 +58,7 @@ pub fn definitions(parsed: Parsed) -> Vec<Range<usize>> {
     all.map(|definition| definition.name).collect()
 }
 
-/// Internal: returns the definitions that are not local to a function.
-#[doc(hidden)]
+/// Returns the definitions that are not local to a function.
 pub fn outline(parsed: Parsed) -> Listing {
     let mut all = Vec::new();
     collect(parsed, &mut all);

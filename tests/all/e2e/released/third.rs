@@ -65,9 +65,9 @@ fn check_records(peer: &Peer) {
     let top = state.buffer(state.layout().unwrap().top).unwrap();
     assert_eq!(records::USER_DIRECTORY.get(top), Some(root.as_str()));
     assert_eq!(records::USER_PROJECT.get(top), Some(root.as_str()));
-    let recent = records::RECENT_FILES.get(top).unwrap();
+    let recent = records::RECENT_PATHS.get(top).unwrap();
     assert_eq!(
-        recent.lines().map(PathBuf::from).collect::<Vec<_>>(),
+        Vec::from_iter(recent.into_iter().map(PathBuf::from)),
         ["src/a.recipe", "shared.txt", "notes.txt", "closed.txt"].map(file)
     );
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::editing::language::{Languages, Property, detect_in};
+use apex_core::settings::language::{Languages, Property, detect_in};
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Editor, Peer};
 

@@ -8,10 +8,11 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::Write as _;
 
-use apex_core::editing::{Context, Selection, Selections, typing};
+use apex_core::editing::{Context, typing};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_core::model::state::State;
+use apex_core::selection::{Selection, Selections};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 

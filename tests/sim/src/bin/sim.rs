@@ -44,27 +44,20 @@ fn main() -> ExitCode {
 /// Switches on one known bug after the other, and says after how many worlds each is found.
 #[cfg(feature = "canaries")]
 fn canaries(args: &Args) -> io::Result<bool> {
-    use apex_sim::canaries::{Canary, InputCanary, find, find_input};
+    use apex_sim::canaries::{Canary, find};
 
     let mut out = io::stdout().lock();
     std::panic::set_hook(Box::new(|_| {}));
     let mut are_found = true;
-    let seeds = || args.first..args.first + args.count;
-    let input = InputCanary::ALL
-        .iter()
-        .map(|it| (format!("{it:?}"), find_input(*it, seeds())));
-    let others = Canary::ALL
-        .iter()
-        .map(|it| (format!("{it:?}"), find(*it, seeds())));
-    for (canary, found) in input.chain(others) {
-        match found {
+    for &canary in Canary::ALL {
+        match find(canary, args.first..args.first + args.count) {
             Some((count, failure)) => {
                 let words: String = failure.to_string().chars().take(160).collect();
-                writeln!(out, "{canary}: {count} worlds; {words}")?;
+                writeln!(out, "{canary:?}: {count} worlds; {words}")?;
             }
             None => {
                 are_found = false;
-                writeln!(out, "{canary}: not found in {} worlds", args.count)?;
+                writeln!(out, "{canary:?}: not found in {} worlds", args.count)?;
             }
         }
     }

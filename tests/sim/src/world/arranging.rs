@@ -3,8 +3,11 @@
 use apex_core::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
 use apex_core::model::entry::{Body, LayoutOp};
 use apex_core::model::layout::Column;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::buffers;
 use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::windows;
+use apex_core::replica::windows::Placement;
+use apex_core::replica::windows::tags;
 
 use super::World;
 use super::users::text_of;
@@ -87,7 +90,7 @@ impl World {
         }
         let len = node.state().buffer(buffer).map_or(0, |b| b.text().len());
         let at = random.below(len + 1);
-        let done = node.set_origin(view, at);
+        let done = buffers::set_origin(node, view, at);
         let origin = node.view(view).map(|view| view.origin);
         let found = hold(done.is_ok() && origin == Ok(at), MODEL, || {
             format!("{view:?} shows {origin:?} and not {at}: {done:?}")
@@ -102,7 +105,7 @@ impl World {
         let is_leading = process.client.is_leading();
         (process.focus, process.typing) = (Some(view), None);
         if let Some(node) = process.client.node_mut().filter(|_| is_leading) {
-            let done = node.commit_rename().and_then(|()| node.focus(Some(view)));
+            let done = tags::commit_rename(node).and_then(|()| windows::focus(node, Some(view)));
             let found = hold(done.is_ok(), MODEL, || format!("{view:?}: {done:?}"));
             self.oracles.take(found);
             self.flush_soon(process, 300);
@@ -115,7 +118,7 @@ impl World {
             return false;
         };
         let before = places(node);
-        let Ok(column) = node.new_column() else {
+        let Ok(column) = windows::new_column(node) else {
             return false;
         };
         let is_made = self.new_window(process, Placement::Column(column));
@@ -137,7 +140,9 @@ impl World {
             return false;
         };
         let windows: Vec<WindowId> = place.windows.iter().map(|(id, _)| *id).collect();
-        self.close_windows(process, &windows, |node| node.close_column(place.column))
+        self.close_windows(process, &windows, |node| {
+            windows::close_column(node, place.column)
+        })
     }
 
     /// Closes windows as the screen program does: where it leads the session and their texts. All

@@ -8,7 +8,7 @@ use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
 use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage, Takeover, Welcome};
 use apex_core::protocol::wire::encode_server;
-use apex_core::replica::authority::Output;
+use apex_core::replica::authority::{Asker, Output};
 
 use super::{Event, World};
 use crate::oracle::hold;
@@ -187,11 +187,7 @@ impl World {
                 });
                 self.oracles.take(found);
             }
-            Output::Host(asker, follow_up) => {
-                if let Some(request) = follow_up.into_file_request() {
-                    self.serve(asker, Request::File(request));
-                }
-            }
+            Output::File(request) => self.serve(Asker::SERVER, Request::File(request)),
             Output::Decided(id, outcome) => self.host_decided(id, &outcome),
             Output::Close(id) => {
                 if let Some(link) = self.links.get_mut(&id) {

@@ -1,9 +1,9 @@
 //! Worlds in which users edit the sections of one file, and UIs leave a spool to their successors.
 
-use apex_core::editing::Plan;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::{AttachmentKind, BufferKind, BufferOp};
 use apex_core::model::proposal::Change;
+use apex_core::plan::Plan;
 use apex_core::protocol::v2::Takeover;
 use apex_core::replica::draft::stored::Stored;
 use apex_core::replica::node::Node;

@@ -7,7 +7,9 @@ use apex_core::model::entry::Dot;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::{ClientMessage, Pipe, PipeInput, PipeOutput};
 use apex_core::replica::node::Node;
-use apex_core::replica::node::rewriting::Rewrite;
+use apex_core::replica::rewriting;
+use apex_core::replica::rewriting::Rewrite;
+use apex_core::replica::windows::tags;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
@@ -192,7 +194,7 @@ impl World {
             models.push((id, is_same, before, model, *added));
         }
         let rewrites = parts.into_iter().map(|part| part.rewrite);
-        let done = node.rewrite(rewrites.collect(), group);
+        let done = rewriting::rewrite(node, rewrites.collect(), group);
         for (id, is_same, before, model, (from, to)) in models {
             let text = text_of(node, id);
             let is_model = match &done {
@@ -207,7 +209,7 @@ impl World {
                 .land((from, to), done.is_ok().then_some(group));
         }
         process.typing = None;
-        let _ = node.refresh_tags().is_ok();
+        let _ = tags::refresh(node).is_ok();
         done.is_ok()
     }
 }

@@ -4,8 +4,10 @@ use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, BufferOp};
 use apex_core::model::proposal::Change;
+use apex_core::replica::buffers;
 use apex_core::replica::node::Node;
-use apex_core::replica::node::tags::tag_name;
+use apex_core::replica::tag_text::tag_name;
+use apex_core::replica::windows::tags;
 use apex_core::text::Span;
 
 use super::World;
@@ -49,7 +51,7 @@ impl World {
         let selected = process
             .client
             .node_mut()
-            .map(|node| node.select(view, Span::at(at)));
+            .map(|node| buffers::select(node, view, Span::at(at)));
         let found = hold(selected == Some(Ok(())), MODEL, || format!("{selected:?}"));
         self.oracles.take(found);
         self.type_here(process, (view, tag), &typed);
@@ -81,9 +83,9 @@ impl World {
         let view = ViewId::Tag(window);
         let old = Span::new(0, tag_name(&text).chars().count() as u64);
         let group = node.new_group();
-        let typed = node.select(view, old);
-        let typed = typed.and_then(|()| node.type_text(view, &name, group));
-        let now = node.tag_text(window).unwrap_or_default();
+        let typed = buffers::select(node, view, old);
+        let typed = typed.and_then(|()| buffers::type_text(node, view, &name, group));
+        let now = tags::text(node, window).unwrap_or_default();
         let found = hold(typed.is_ok() && tag_name(&now) == name, MODEL, || {
             format!("{typed:?}: {name} in {now}")
         });
@@ -99,11 +101,11 @@ impl World {
     /// The name that a user was typing in a tag, if he was, is the text's name.
     pub(super) fn leave_tag(&mut self, process: &mut Process) {
         let node = process.client.node_mut();
-        let Some(node) = node.filter(|node| node.renaming().is_some()) else {
+        let Some(node) = node.filter(|node| tags::renaming(node).is_some()) else {
             return;
         };
-        let named = node.commit_rename();
-        let _ = node.refresh_tags().is_ok();
+        let named = tags::commit_rename(node);
+        let _ = tags::refresh(node).is_ok();
         let found = hold(named.is_ok(), MODEL, || format!("{named:?}"));
         self.oracles.take(found);
         self.flush_soon(process, 300);
@@ -136,7 +138,7 @@ impl World {
             let is_done = done.is_ok();
             let found = hold(is_done, MODEL, || String::from("a name is refused"));
             self.oracles.take(found);
-            let _ = node.refresh_tags().is_ok();
+            let _ = tags::refresh(node).is_ok();
         }
         self.flush_soon(process, 300);
         true
@@ -149,7 +151,7 @@ fn led_tag(process: &Process, window: WindowId) -> Option<(BufferId, String)> {
     let tag = node.state().window(window)?.tag;
     let is_idle = process.pending.is_empty();
     let is_free = is_idle && node.leads(Shard::Buffer(tag));
-    Some((tag, node.tag_text(window).filter(|_| is_free)?))
+    Some((tag, tags::text(node, window).filter(|_| is_free)?))
 }
 
 fn is_file(node: &Node, buffer: BufferId) -> bool {

@@ -1,9 +1,9 @@
 //! Typing through the core's queue of pending input, as the UI does.
 
-use apex_core::editing::Plan;
 use apex_core::ids::{BufferId, Seq, Shard, ViewId};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
+use apex_core::plan::Plan;
 use apex_core::replica::node::Node;
 use apex_core::replica::pending::{Due, Notice, Task};
 use apex_core::text::Span;

@@ -1,15 +1,20 @@
 //! What users do at their screens, as the screen program does it.
 
-use apex_core::ids::{BufferId, RequestId, Shard, ViewId, WindowId};
+use apex_core::ids::{BufferId, GroupId, RequestId, Shard, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, Body, BufferKind, SaveCause};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_core::replica::buffers;
 use apex_core::replica::client::{Client, ClientEvent};
-use apex_core::replica::node::Node;
-use apex_core::replica::node::decide::FollowUp;
-use apex_core::replica::node::undoing::Direction;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::judge;
+use apex_core::replica::judge::FollowUp;
+use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::undo::Direction;
+use apex_core::replica::windows;
+use apex_core::replica::windows::Placement;
+use apex_core::replica::windows::tags;
 use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::World;
 use super::tooling::BOARD;
@@ -97,7 +102,9 @@ impl World {
             Kind::Scroll => self.scroll(process, (view, buffer), random),
             Kind::Focus => self.focus(process, view),
             Kind::Zerox => self.zerox(process, window, buffer),
-            Kind::Close => self.close_windows(process, &[window], |node| node.close_window(window)),
+            Kind::Close => self.close_windows(process, &[window], |node| {
+                windows::close_window(node, window)
+            }),
             Kind::Put => self.put_file(process, buffer),
             Kind::Get => self.get_file(process, buffer),
             Kind::Pipe => self.pipe(process, (view, buffer), random),
@@ -151,7 +158,7 @@ impl World {
             return false;
         };
         let made = node.new_buffer(BufferKind::File, &name);
-        let made = made.and_then(|buffer| node.new_window(buffer, placement));
+        let made = made.and_then(|buffer| windows::new_window(node, buffer, placement));
         if let Ok(window) = made {
             process.focus = Some(ViewId::Body(window));
         }
@@ -167,7 +174,7 @@ impl World {
         if !is_leading || !node.leads(Shard::Buffer(buffer)) {
             return false;
         }
-        let is_done = node.zerox(window).is_ok();
+        let is_done = windows::zerox(node, window).is_ok();
         self.flush_soon(process, 400);
         is_done
     }
@@ -236,7 +243,7 @@ impl World {
             self.oracles.typed.remove(&gone);
             let mut utf8 = [0; 4];
             let key_text = key.encode_utf8(&mut utf8);
-            let done = node.type_text(view, key_text, group);
+            let done = buffers::type_text(node, view, key_text, group);
             self.oracles.typed.group(key_text, Some(group));
             let is_same = model.iter().copied().eq(text_of(node, buffer).chars());
             self.oracles.take(hold(done.is_ok() && is_same, MODEL, || {
@@ -246,7 +253,7 @@ impl World {
         }
         process.focus = Some(view);
         // What another leads is refreshed by him.
-        let _ = node.refresh_tags().is_ok();
+        let _ = tags::refresh(node).is_ok();
         self.flush_soon(process, 700);
     }
 
@@ -286,20 +293,20 @@ impl World {
                     dot
                 };
                 let group = node.new_group();
-                (node.delete(view, span, group), span)
+                (delete(node, view, span, group), span)
             }
             Kind::Cut => {
                 let group = node.new_group();
-                let done = node.select(view, span);
-                (done.and_then(|()| node.delete(view, span, group)), span)
+                let done = buffers::select(node, view, span);
+                (done.and_then(|()| delete(node, view, span, group)), span)
             }
             Kind::Paste => {
                 pasted = self.oracles.typed.text(process.id, random, 5);
                 let group = node.new_group();
                 self.oracles.typed.group(&pasted, Some(group));
-                (node.paste(view, &pasted, group), dot)
+                (paste(node, view, &pasted, group), dot)
             }
-            _ => (node.select(view, span), Span::at(0)),
+            _ => (buffers::select(node, view, span), Span::at(0)),
         };
         let gone: String = model
             .splice(index(span.q0)..index(span.q1), pasted.chars())
@@ -310,7 +317,7 @@ impl World {
             format!("{kind} in buffer {buffer}: {done:?}, as the model: {is_same}")
         }));
         process.typing = None;
-        let _ = node.refresh_tags().is_ok();
+        let _ = tags::refresh(node).is_ok();
         self.flush_soon(process, 700);
         true
     }
@@ -357,7 +364,7 @@ impl World {
             self.oracles.typed.remove(&text);
             self.oracles.typed.put_again(&text);
         }
-        let _ = node.refresh_tags().is_ok();
+        let _ = tags::refresh(node).is_ok();
         process.typing = None;
         self.say(process, out);
         self.flush_soon(process, 700);
@@ -380,7 +387,7 @@ impl World {
                     self.go_on_as_before(process);
                 }
                 process.typing = None;
-                process.focus = process.client.node().and_then(Node::focus_view);
+                process.focus = process.client.node().and_then(windows::focus_view);
             }
             ClientEvent::Resumed => {
                 process.pending.on_reconnect();
@@ -457,7 +464,7 @@ impl World {
         }
         if let Some(node) = process.client.node_mut()
             && node.state().buffer(buffer).is_some()
-            && let Ok(landed) = node.show(buffer, "")
+            && let Ok(landed) = judge::show(node, buffer, "")
         {
             process.focus = landed.window.map(ViewId::Body);
         }
@@ -495,4 +502,18 @@ pub(super) fn choose(process: &Process, random: &mut Random) -> Option<(WindowId
 
 fn index(q: u64) -> usize {
     usize::try_from(q).unwrap_or(usize::MAX)
+}
+
+fn delete(node: &mut Node, view: ViewId, span: Span, group: GroupId) -> Result<(), NodeError> {
+    if span.is_empty() {
+        return Ok(());
+    }
+    buffers::replace(node, view, Splice::new(span, ""), Span::at(span.q0), group)
+}
+
+/// Replaces the selection, and selects the new text.
+fn paste(node: &mut Node, view: ViewId, text: &str, group: GroupId) -> Result<(), NodeError> {
+    let splice = Splice::new(node.view(view)?.dot, text);
+    let dot = Span::new(splice.at.q0, splice.at.q0 + splice.count());
+    buffers::replace(node, view, splice, dot, group)
 }

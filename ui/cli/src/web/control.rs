@@ -11,7 +11,7 @@ use std::time::Duration;
 use apex_client::keep::state_dir;
 use apex_client::link::route::Route;
 use apex_gateway_control::{
-    Answer, Directory, PROGRAM, Reply, Request, Setup, Status, Target, encode,
+    Answer, Config, Directory, PROGRAM, Reply, Request, Status, Target, encode,
 };
 use apex_sys::private;
 use apex_sys::socket::with_short_path;
@@ -86,7 +86,7 @@ pub(super) fn lock_for_start(directory: &Directory) -> Result<File, CliError> {
 }
 
 /// Starts a gateway, waits until it listens, and returns its warnings.
-pub(super) async fn launch(setup: &Setup) -> Result<Vec<String>, CliError> {
+pub(super) async fn launch(config: &Config) -> Result<Vec<String>, CliError> {
     let program = program()?;
     let start = async {
         let mut child = Command::new(&program)
@@ -98,7 +98,7 @@ pub(super) async fn launch(setup: &Setup) -> Result<Vec<String>, CliError> {
             .stderr(Stdio::null())
             .spawn()?;
         let mut input = child.stdin.take().expect("its input is a pipe");
-        input.write_all(&encode(setup)?).await?;
+        input.write_all(&encode(config)?).await?;
         drop(input);
         read_reply(child.stdout.take().expect("its output is a pipe")).await
     };

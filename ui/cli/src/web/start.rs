@@ -9,7 +9,7 @@ use std::time::Duration;
 use apex_client::client::browser::Browser;
 use apex_client::link::route::Route;
 use apex_gateway_control::{
-    Answer, Config, Directory, Link, LinkOptions, Listen, Proxies, Request, Setup, Tls,
+    Answer, Config, Directory, Link, LinkOptions, Listen, Proxies, Request, Tls,
 };
 use tokio::time::timeout;
 
@@ -187,8 +187,9 @@ async fn ensure_gateway(
         listen,
         proxies: proxies(context, &apex),
         preferences: vec![apex.into(), super::NAME.into(), "preferences".into()],
+        transfer,
     };
-    for warning in control::launch(&Setup { config, transfer }).await? {
+    for warning in control::launch(&config).await? {
         complain(&format!("apex: {warning}\n"));
     }
     Ok(())

@@ -107,8 +107,7 @@ impl Desktop {
         }
     }
 
-    /// Internal: returns the name of the program that copies to the clipboard, if one was found.
-    #[doc(hidden)]
+    /// Returns the name of the program that copies to the clipboard, if one was found.
     pub fn copy_program(&self) -> Option<&'static str> {
         self.programs?.copy.split(' ').next()
     }

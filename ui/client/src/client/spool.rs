@@ -192,8 +192,7 @@ fn create(dir: &Path) -> io::Result<(PathBuf, File)> {
 pub struct Orphan {
     path: PathBuf,
     _lock: File,
-    /// Internal: the decoded contents.
-    #[doc(hidden)]
+    /// The decoded contents.
     pub recording: Recording,
 }
 

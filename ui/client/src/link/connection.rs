@@ -1,4 +1,4 @@
-//! Internal: a connection to the daemon that can be made again after it ends. Nothing here blocks,
+//! A connection to the daemon that can be made again after it ends. Nothing here blocks,
 //! and the caller decides when to reconnect.
 
 use std::fmt;

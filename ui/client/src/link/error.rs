@@ -14,7 +14,7 @@ use super::destination::Destination;
 use super::runtime::RuntimeDirError;
 
 /// How long connecting and the exchange of preambles may take together, in milliseconds.
-pub const CONNECT_MS: u64 = 5_000;
+pub(crate) const CONNECT_MS: u64 = 5_000;
 /// How long ssh may take behind a screen until apexd has said who it is, in milliseconds.
 pub(super) const SSH_CONNECT_MS: u64 = 60_000;
 

@@ -1,4 +1,4 @@
-//! Internal: describes this process's environment to a daemon on the same machine.
+//! Describes this process's environment to a daemon on the same machine.
 
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::{Login, ShellRequest};

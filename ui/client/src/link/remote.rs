@@ -39,9 +39,8 @@ use super::noise::Noise;
 use super::ssh::{Ssh, lines};
 use super::{Link, LinkError};
 
-/// Internal: shell commands that set `apex_bin` to the server's apex, and report it. They pass
+/// Shell commands that set `apex_bin` to the server's apex, and report it. They pass
 /// through any login shell in single quotes, because they have no newline, backslash or `!`.
-#[doc(hidden)]
 pub const FIND_APEX: &str = concat!(
     // The first output shows that a master is alive, and ends the login scripts' last line.
     "echo .; export APEX_OVER_SSH=1; ",
@@ -159,8 +158,7 @@ impl Remote {
         }
     }
 
-    /// Internal: returns the same way for a UI, whose connections can forward ports.
-    #[doc(hidden)]
+    /// Returns the same way for a UI, whose connections can forward ports.
     #[must_use]
     pub fn for_ui(self) -> Self {
         Self {
@@ -210,9 +208,8 @@ impl Remote {
         self.connect_after("", is_started).await
     }
 
-    /// Internal: like [`Self::connect`], for a client that starts no program there and so need not
+    /// Like [`Self::connect`], for a client that starts no program there and so need not
     /// run the login scripts.
-    #[doc(hidden)]
     pub async fn connect_briefly(&self) -> Result<Link, RemoteError> {
         self.connect_after("APEX_OVER_SSH=brief; ", true).await
     }
@@ -223,8 +220,7 @@ impl Remote {
         Box::pin(self.connect_through(ssh, is_started)).await
     }
 
-    /// Internal: starts a command of the server's login shell, around a master that is dead.
-    #[doc(hidden)]
+    /// Starts a command of the server's login shell, around a master that is dead.
     pub async fn start(&self, command: &str) -> Result<Ssh, RemoteError> {
         // A login follows an attempt that has tested the masters.
         if let Asking::Ui(output) = &self.asking {
@@ -262,8 +258,7 @@ impl Remote {
         self.spawn(command)
     }
 
-    /// Internal: starts the server's apex with these arguments, for [`Ssh::relay`].
-    #[doc(hidden)]
+    /// Starts the server's apex with these arguments, for [`Ssh::relay`].
     pub async fn start_apex(&self, arguments: &[String]) -> Result<Ssh, RemoteError> {
         let words = Vec::from_iter(arguments.iter().map(|it| shell_word(it)));
         let command = format!("apex {}", words.join(" "));
@@ -321,20 +316,17 @@ impl Remote {
         Ok(ssh)
     }
 
-    /// Internal: returns whether the server runs `sh`, once a connection has shown that.
-    #[doc(hidden)]
+    /// Returns whether the server runs `sh`, once a connection has shown that.
     pub fn has_shell(&self) -> Option<bool> {
         self.has_shell.get().copied()
     }
 
-    /// Internal: notes whether the server runs `sh`, so that only one command is ever tried.
-    #[doc(hidden)]
+    /// Notes whether the server runs `sh`, so that only one command is ever tried.
     pub fn note_shell_access(&self, has_shell: bool) {
         self.has_shell.set(has_shell).ok();
     }
 
-    /// Internal: like [`Self::connect`], with an ssh whose command should become `apex proxy`.
-    #[doc(hidden)]
+    /// Like [`Self::connect`], with an ssh whose command should become `apex proxy`.
     pub async fn connect_through(&self, ssh: Ssh, is_started: bool) -> Result<Link, RemoteError> {
         let first = match self.greet(ssh).await {
             Ok(link) => {
@@ -388,14 +380,12 @@ impl Remote {
         }
     }
 
-    /// Internal: returns the machine that this connects to.
-    #[doc(hidden)]
+    /// Returns the machine that this connects to.
     pub const fn destination(&self) -> &Destination {
         &self.destination
     }
 
-    /// Internal: returns the names for the commands that messages suggest.
-    #[doc(hidden)]
+    /// Returns the names for the commands that messages suggest.
     pub fn server(&self) -> Server {
         Server {
             name: shell_word(&self.destination.0),

@@ -50,8 +50,7 @@ impl Route {
         }
     }
 
-    /// Internal: makes the commands that a message suggests name the daemon's machine.
-    #[doc(hidden)]
+    /// Makes the commands that a message suggests name the daemon's machine.
     #[must_use]
     pub fn advise(&self, message: &str) -> String {
         match self {

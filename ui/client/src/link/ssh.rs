@@ -1,4 +1,4 @@
-//! Internal: a running ssh, until a daemon answers through it.
+//! A running ssh, until a daemon answers through it.
 
 use std::io::{self, Write as _};
 use std::os::fd::OwnedFd;

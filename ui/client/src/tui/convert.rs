@@ -52,12 +52,6 @@ pub(crate) struct Converter {
 }
 
 impl Converter {
-    pub(crate) const fn new() -> Self {
-        Self {
-            buttons: Buttons::new(),
-        }
-    }
-
     pub(crate) fn event(&mut self, event: terminal::Event) -> Option<Event> {
         Some(match event {
             terminal::Event::Key(event) => Event::Input(key(event)?.into()),
@@ -80,8 +74,7 @@ impl Converter {
 
 /// Converts a mouse event without giving its modifiers a meaning.
 fn report(event: MouseEvent) -> Option<MouseReport> {
-    let mut report = MouseReport::default();
-    report.kind = match event.kind {
+    let kind = match event.kind {
         MouseEventKind::Down(button) => Some(MouseKind::Down(plain(button))),
         MouseEventKind::Up(button) => Some(MouseKind::Up(plain(button))),
         MouseEventKind::Drag(_) => Some(MouseKind::Drag),
@@ -90,11 +83,14 @@ fn report(event: MouseEvent) -> Option<MouseReport> {
         MouseEventKind::Moved => None,
         MouseEventKind::ScrollLeft | MouseEventKind::ScrollRight => return None,
     };
-    (report.x, report.y) = (event.column, event.row);
-    report.ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
-    report.alt = event.modifiers.contains(KeyModifiers::ALT);
-    report.shift = event.modifiers.contains(KeyModifiers::SHIFT);
-    Some(report)
+    Some(MouseReport {
+        x: event.column,
+        y: event.row,
+        kind,
+        ctrl: event.modifiers.contains(KeyModifiers::CONTROL),
+        alt: event.modifiers.contains(KeyModifiers::ALT),
+        shift: event.modifiers.contains(KeyModifiers::SHIFT),
+    })
 }
 
 /// Returns pasted text with the line breaks that the model expects.

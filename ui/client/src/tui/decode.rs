@@ -101,7 +101,7 @@ impl Decoder {
     }
 
     /// Takes what the terminal said is on the clipboard, if it did.
-    pub const fn take_clipboard(&mut self) -> Option<String> {
+    pub(crate) const fn take_clipboard(&mut self) -> Option<String> {
         self.clipboard.take()
     }
 

@@ -64,7 +64,7 @@ static IS_TRACKING_MOTION: AtomicBool = AtomicBool::new(false);
 
 /// The terminal, as long as it is ours; dropping it restores it.
 #[derive(Debug)]
-pub struct Terminal {
+pub(crate) struct Terminal {
     styles: Styles,
     shown: Rc<Grid>,
     /// Whether the next frame starts from nothing.
@@ -83,7 +83,7 @@ impl Terminal {
     ///
     /// # Errors
     /// When standard input or output is no terminal, or it refuses.
-    pub fn enter(depth: Depth) -> io::Result<Self> {
+    pub(crate) fn enter(depth: Depth) -> io::Result<Self> {
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
             restore();
@@ -133,13 +133,13 @@ impl Terminal {
     ///
     /// # Errors
     /// When the terminal does not tell.
-    pub fn size() -> io::Result<Size> {
+    pub(crate) fn size() -> io::Result<Size> {
         let (width, height) = crossterm::terminal::size()?;
         Ok(Size { width, height })
     }
 
     /// Chooses the colours of the frames to come.
-    pub fn set_theme(&mut self, theme: Theme) {
+    pub(crate) fn set_theme(&mut self, theme: Theme) {
         let depth = self.styles.depth;
         self.set_scheme(Colours { depth, theme }.scheme());
     }
@@ -165,7 +165,7 @@ impl Terminal {
     }
 
     /// Makes the next frame a whole one, whatever the terminal shows now.
-    pub const fn forget(&mut self) {
+    pub(crate) const fn forget(&mut self) {
         self.is_stale = true;
     }
 
@@ -173,7 +173,7 @@ impl Terminal {
     ///
     /// # Errors
     /// When the terminal is gone.
-    pub fn show(&mut self, grid: Rc<Grid>) -> io::Result<bool> {
+    pub(crate) fn show(&mut self, grid: Rc<Grid>) -> io::Result<bool> {
         self.frame.clear();
         let has_new_looks = !self.shown.looks.is_same_table(&grid.looks);
         if self.is_stale || has_new_looks || self.shown.size != grid.size {
@@ -217,7 +217,7 @@ impl Terminal {
     ///
     /// # Errors
     /// When the terminal is gone.
-    pub fn ring() -> io::Result<()> {
+    pub(crate) fn ring() -> io::Result<()> {
         write_all(b"\x07")
     }
 
@@ -225,7 +225,7 @@ impl Terminal {
     ///
     /// # Errors
     /// When the terminal is gone.
-    pub fn copy(&self, text: &str) -> io::Result<()> {
+    pub(crate) fn copy(&self, text: &str) -> io::Result<()> {
         write_all(format!("\x1b]52;c;{}\x07", BASE64.encode(text)).as_bytes())
     }
 
@@ -233,7 +233,7 @@ impl Terminal {
     ///
     /// # Errors
     /// When the terminal is gone.
-    pub fn ask_clipboard(&self) -> io::Result<()> {
+    pub(crate) fn ask_clipboard(&self) -> io::Result<()> {
         write_all(b"\x1b]52;c;?\x07")
     }
 }
@@ -252,7 +252,7 @@ fn take_over() -> io::Result<()> {
 }
 
 /// Gives the terminal back as it was; does nothing when it is not ours.
-pub fn restore() {
+pub(crate) fn restore() {
     if IS_ENTERED.swap(false, Ordering::SeqCst) {
         // Without clearing, a tmux that was resized would push full rows into its scrollback.
         let resets = MODES.iter().rev().map(|(_, reset)| *reset);

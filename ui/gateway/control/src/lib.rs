@@ -78,17 +78,7 @@ pub struct Config {
     pub proxies: Proxies,
     /// The command that prints the user's key bindings and snippets as a JSON object.
     pub preferences: Vec<OsString>,
-}
-
-/// Internal: a [`Config`] with the settings that were added after its release.
-#[doc(hidden)]
-#[derive(Debug, Serialize, Deserialize)]
-pub struct Setup {
-    /// The released settings.
-    #[serde(flatten)]
-    pub config: Config,
     /// The command that uploads and downloads files on the daemon's machine.
-    #[serde(default)]
     pub transfer: Vec<OsString>,
 }
 

@@ -24,7 +24,6 @@ use crate::view::grid::Grid;
 
 /// Something that the front end reports to the model.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Event {
     /// User input.
     Input(Input),
@@ -81,20 +80,16 @@ pub enum Event {
     Quit,
     /// The UI cannot go on. The text gives the reason and a remedy.
     Fatal(String),
-    /// Internal: the user has used one of a browser's own controls.
-    #[doc(hidden)]
+    /// The user has used one of a browser's own controls.
     Browser(BrowserEvent),
-    /// Internal: ssh needs the user, in place of [`Self::Lost`] or before [`Self::Connected`].
-    #[doc(hidden)]
+    /// Ssh needs the user, in place of [`Self::Lost`] or before [`Self::Connected`].
     Login(LoginEvent),
-    /// Internal: a confirmation or a warning about forwarded ports.
-    #[doc(hidden)]
+    /// A confirmation or a warning about forwarded ports.
     Forwarded(Result<String, String>),
 }
 
 /// Something that the front end must do.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Effect {
     /// Show something in place of a window's text, where [`crate::Model::embeds`] says.
     Media(WindowId, Media),
@@ -162,23 +157,19 @@ pub enum Effect {
     },
     /// Exit. This is the last effect.
     Shutdown(Shutdown),
-    /// Internal: stop the UI's job once the other effects are done, until its shell continues it.
-    #[doc(hidden)]
+    /// Stop the UI's job once the other effects are done, until its shell continues it.
     Suspend,
-    /// Internal: show a menu or transfer files.
-    #[doc(hidden)]
+    /// Show a menu or transfer files.
     Browser(BrowserEffect),
-    /// Internal: act on [`Event::Login`].
-    #[doc(hidden)]
+    /// Act on [`Event::Login`].
     Login(LoginEffect),
-    /// Internal: forward a port over ssh, and report [`Event::Forwarded`].
-    #[doc(hidden)]
+    /// Forward a port over ssh, and report [`Event::Forwarded`].
     Forward(PortPair),
 }
 
 /// Why the UI ends, with a message for the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Exit {
+pub(crate) enum Exit {
     /// The user leaves, once the daemon has confirmed their work.
     Leave(String),
     /// The UI cannot go on.
@@ -196,7 +187,6 @@ pub struct FileArgument {
 
 /// The new contents of a window that does not show text.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Media {
     /// A picture.
     Picture(Picture),
@@ -212,7 +202,6 @@ pub enum Media {
 
 /// The contents of a picture's file.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Picture {
     /// The media type that its name implies, such as `image/png`.
     pub media_type: &'static str,
@@ -222,21 +211,17 @@ pub struct Picture {
 
 /// Start-up options, including what to open once the UI leads the session.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Opening {
     /// The files named on the command line.
     pub files: Vec<FileArgument>,
     /// The absolute working directory, which a new session lists.
     pub directory: Option<String>,
-    /// Internal: whether the session has something to show in place of that listing.
-    #[doc(hidden)]
+    /// Whether the session has something to show in place of that listing.
     pub skips_listing: bool,
-    /// Internal: a path whose project is shown instead of the working directory's.
-    #[doc(hidden)]
+    /// A path whose project is shown instead of the working directory's.
     pub project_path: Option<String>,
-    /// Internal: two absolute paths to compare.
-    #[doc(hidden)]
+    /// Two absolute paths to compare.
     pub comparison: Option<[String; 2]>,
     /// Buffer names and text from the recovery files of earlier UIs.
     pub typed: Vec<(String, String)>,
@@ -244,13 +229,11 @@ pub struct Opening {
     pub complaint: Option<String>,
     /// Whether the daemon and the files are on another machine.
     pub is_remote: bool,
-    /// Internal: that machine, if the front end reaches it over ssh.
-    #[doc(hidden)]
+    /// That machine, if the front end reaches it over ssh.
     pub server: Option<Server>,
     /// Whether the front end shows [`Effect::Media`].
     pub shows_media: bool,
-    /// Internal: whether it shows [`crate::Model::controls`], in place of the cells of overlays.
-    #[doc(hidden)]
+    /// Whether it shows [`crate::Model::controls`], in place of the cells of overlays.
     pub has_controls: bool,
     /// Whether the files become private buffers.
     pub is_private: bool,
@@ -282,8 +265,7 @@ impl Opening {
         self.is_remote && !self.shows_media
     }
 
-    /// Internal: has the UI restore what an earlier one left in its spool.
-    #[doc(hidden)]
+    /// Has the UI restore what an earlier one left in its spool.
     pub fn inherit(&mut self, recording: &Recording) {
         self.typed.extend(recording.unplaced());
         self.drafts.extend(recording.drafts());

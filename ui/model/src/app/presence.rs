@@ -28,11 +28,13 @@ pub(crate) fn report(ws: &mut Workspace, frame: &Frame) {
     if ws.peers.others.is_empty() {
         return;
     }
-    let mut position = Position::default();
-    position.window = ws.window_for(ws.command_view());
-    position.following = ws.peers.following;
     let visible = ws.geometry.visible_windows();
-    position.visible = visible.take(WINDOW_COUNT_MAX).collect();
+    let mut position = Position {
+        window: ws.window_for(ws.command_view()),
+        following: ws.peers.following,
+        visible: visible.take(WINDOW_COUNT_MAX).collect(),
+        ..Position::default()
+    };
     if let (Some(window), None) = (position.window, position.following) {
         add_selections(ws, frame, window, &mut position);
     }

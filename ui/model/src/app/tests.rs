@@ -72,6 +72,10 @@ mod undo;
 mod vim;
 mod windows;
 
+use apex_replica::replica::buffers;
+use apex_replica::replica::terminals::new_term;
+use apex_replica::replica::windows::tags;
+use apex_replica::replica::windows::{init_session, new_window};
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_commands::exec::{Engine, Invocation, Kind};
@@ -92,7 +96,7 @@ use apex_replica::protocol::v2::{
 };
 use apex_replica::replica::authority::{Asker, Authority, Genesis, Output};
 use apex_replica::replica::client::ui_hello;
-use apex_replica::replica::node::windows::Placement;
+use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -111,6 +115,19 @@ impl App {
 
     fn run(&mut self, view: ViewId, command: &str) {
         self.route(Some(Intent::command(view, command)));
+    }
+
+    /// Paints the screen from scratch.
+    pub(crate) fn grid(&self) -> Grid {
+        let mut grid = self.paint(self.status(), false).grid;
+        self.router.paint_over(&self.ws, &mut grid);
+        Rc::unwrap_or_clone(grid)
+    }
+
+    /// Returns an error that the user has not seen, or says that the user has aborted.
+    pub(crate) fn complaint(&self) -> Option<String> {
+        let error = self.ws.unseen_error().cloned();
+        error.or_else(|| awaited::failure(&self.ws))
     }
 
     fn open(&mut self, directory: &str, name: &str) {
@@ -202,10 +219,7 @@ impl World {
             limits: ApplyLimits::default(),
         };
         let mut authority = Authority::new(genesis);
-        authority
-            .node_mut()
-            .init_session("/t/", "a.txt\nsub/\n")
-            .unwrap();
+        init_session(authority.node_mut(), "/t/", "a.txt\nsub/\n").unwrap();
         authority.settle(Millis::new(0), &mut Vec::new());
         let (uis, disk, ran) = (Vec::new(), BTreeMap::new(), Vec::new());
         let mut world = Self {
@@ -337,9 +351,7 @@ impl World {
                         self.send(to, ServerMessage::Snapshot(piece));
                     }
                 }
-                Output::Host(asker, follow_up) => {
-                    self.host(asker, Request::File(follow_up.into_file_request().unwrap()));
-                }
+                Output::File(request) => self.host(Asker::SERVER, Request::File(request)),
                 Output::Marks { except, marks } => {
                     for to in self.authority.followers().collect::<Vec<_>>() {
                         if Some(to) != except {
@@ -421,9 +433,7 @@ impl World {
                 if run.directory.starts_with("/shells/") =>
             {
                 let node = self.authority.node_mut();
-                let (term, _) = node
-                    .new_term(size, "/bin/sh".into(), run.directory)
-                    .unwrap();
+                let (term, _) = new_term(node, size, "/bin/sh".into(), run.directory).unwrap();
                 Ok(Answer::Opened {
                     buffer: term.text(),
                     is_new: false,
@@ -498,7 +508,7 @@ impl World {
         };
         let ending = EolCounts::of(&first.into()).majority();
         if let Some(setting) = ending.and_then(Eol::setting) {
-            node.set_buffer(buffer, EOL, Some(setting)).unwrap();
+            buffers::set_buffer(node, buffer, EOL, Some(setting)).unwrap();
         }
         let load = |text: &str| BufferOp::Load { text: text.into() };
         if !first.is_empty() {
@@ -665,11 +675,11 @@ impl World {
         let buffer = node.new_buffer(BufferKind::File, name).unwrap();
         let (text, dot) = marked(source);
         let group = node.new_group();
-        let window = node.new_window(buffer, Placement::Active).unwrap();
+        let window = new_window(node, buffer, Placement::Active).unwrap();
         let view = ViewId::Body(window);
         if !text.is_empty() {
             let splice = Splice::new(Span::at(0), text);
-            node.replace(view, splice, dot, group).unwrap();
+            buffers::replace(node, view, splice, dot, group).unwrap();
         }
         app.ws.set_focus(view);
         app.settle();
@@ -693,7 +703,7 @@ impl World {
 
     /// Returns a window's tag.
     pub(super) fn tag(&self, window: WindowId) -> String {
-        self.uis[0].app.ws.node().tag_text(window).unwrap()
+        tags::text(self.uis[0].app.ws.node(), window).unwrap()
     }
 
     pub(super) fn status(&self, ui: usize) -> String {

@@ -20,7 +20,6 @@ pub type Controls = Vec<(String, Part)>;
     rename_all = "camelCase",
     rename_all_fields = "camelCase"
 )]
-#[expect(missing_docs, reason = "the names of the fields say it all")]
 pub enum Part {
     /// The colours of all parts, and the room that the page keeps around the grid.
     Frame {

@@ -14,7 +14,6 @@ use super::vim::word::{Token, VimInput};
 /// Something the user did. A front end sends keys, the mouse and pasted text, and the keymap turns
 /// keys into the other kinds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Input {
     /// A key press. After the keymap, it remains only if it is for a program.
     Key(Key),
@@ -35,8 +34,7 @@ pub enum Input {
     },
     /// A part of a command of vim keys, or a whole one.
     Vim(VimInput),
-    /// Internal: a press on one of a browser's controls.
-    #[doc(hidden)]
+    /// A press on one of a browser's controls.
     Control(Press),
 }
 
@@ -182,7 +180,6 @@ impl Action {
 
 /// An action as the keymap, the palette, the help and the manual see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Definition {
     /// Its name in `keys.toml` and the palette.
     pub name: &'static str,
@@ -196,8 +193,7 @@ pub struct Definition {
     pub terminal_keys: &'static str,
     /// The input that performs it.
     pub input: Input,
-    /// Internal: further keys, which yield to a tool's. Released tools may have taken them.
-    #[doc(hidden)]
+    /// Further keys, which yield to a tool's. Released tools may have taken them.
     pub spare_keys: &'static str,
     pub(crate) acme_keys: &'static str,
     pub(crate) tools: ToolUse,

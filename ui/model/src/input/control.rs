@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 
 use super::key::Key;
 
-/// Internal: a gesture on a control.
+/// A gesture on a control.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Press(pub(crate) Token, pub(crate) Gesture);
 

@@ -9,7 +9,6 @@ use apex_replica::selection::Selections;
 
 /// An operation at a view's selection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Edit {
     /// Typed text, which continues the current undo step.
     Type(String),

@@ -7,8 +7,6 @@ use apex_config::keys::{Base, KeyName, unknown};
 
 /// A key without its modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "the variants are the labels on the keys")]
 pub enum Code {
     Char(char),
     F(u8),
@@ -51,7 +49,6 @@ const NAMES: &[(&str, Code)] = &[
 
 /// A key press. Convert it to an `Input` to pass it to the UI, which applies the key bindings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a modifier")]
 pub struct Key {
     /// The key.
@@ -64,12 +61,10 @@ pub struct Key {
     pub shift: bool,
     /// Whether the terminal reported Alt as an Esc before it, which may have been a key itself.
     pub may_follow_escape: bool,
-    /// Internal: whether a shortcut with a Mac's Cmd stands for this key. No program receives it.
-    #[doc(hidden)]
+    /// Whether a shortcut with a Mac's Cmd stands for this key. No program receives it.
     pub is_from_cmd: bool,
-    /// Internal: whether it stands for a control character, such as the Ctrl-H that some terminals
+    /// Whether it stands for a control character, such as the Ctrl-H that some terminals
     /// send for Backspace. Its default binding is then the traditional one, of the acme preset.
-    #[doc(hidden)]
     pub is_control_character: bool,
 }
 
@@ -114,7 +109,6 @@ impl Key {
             Base::Char(c) => Code::Char(c),
             Base::F(number) => Code::F(number),
             Base::Special(special) => NAMES.iter().find(|(known, _)| *known == special)?.1,
-            _ => return None,
         };
         let key = Self {
             ctrl: name.ctrl,
@@ -125,9 +119,8 @@ impl Key {
         Some(key.canonical())
     }
 
-    /// Internal: returns the press as every front end reports it. A symbol or a typed letter
+    /// Returns the press as every front end reports it. A symbol or a typed letter
     /// already shows its Shift. With Ctrl, a letter's case follows Shift and not Caps Lock.
-    #[doc(hidden)]
     #[must_use]
     pub fn normalized(mut self) -> Self {
         match &mut self.code {

@@ -77,9 +77,8 @@ impl Keymap {
         }
     }
 
-    /// Internal: chooses the default bindings of the acme preset, or the standard ones.
-    #[doc(hidden)]
-    pub const fn set_acme(&mut self, is_acme: bool) {
+    /// Chooses the default bindings of the acme preset, or the standard ones.
+    pub(crate) const fn set_acme(&mut self, is_acme: bool) {
         self.is_acme = is_acme;
     }
 
@@ -113,19 +112,6 @@ impl Keymap {
         self.actions.iter().find(|action| action.name == name)
     }
 
-    /// Returns the inputs that the user has bound a single key to, outside modes and terminals.
-    /// Returns the key itself if it starts a sequence or changes the mode.
-    #[must_use]
-    pub fn user_binding(&self, key: Key) -> Option<Vec<Input>> {
-        let found = key.forms().find_map(|key| self.user.editor.lookup(&[key]));
-        Some(
-            match found.or_else(|| self.user_capital(&[key.canonical()]))? {
-                Lookup::Bound(target) if target.switch.is_none() => target.inputs,
-                _ => vec![Input::Key(key)],
-            },
-        )
-    }
-
     /// Returns the user's command for Alt-A, say, if the keys are Alt-Shift-A. In a file for the
     /// first release, the capital letter in a name stood for Shift.
     fn user_capital(&self, keys: &[Key]) -> Option<Lookup> {
@@ -141,12 +127,6 @@ impl Keymap {
             Some(Input::Edit(edit)) if edit.changes_text() => None,
             _ => Some(found),
         }
-    }
-
-    /// Returns whether both keymaps have the same bindings of the user.
-    #[must_use]
-    pub fn has_same_user_bindings(&self, other: &Self) -> bool {
-        self.user == other.user
     }
 
     /// Returns the mode that the UI starts in.

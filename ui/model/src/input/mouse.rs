@@ -44,7 +44,6 @@ pub struct Mouse {
 /// A mouse event as the device reports it, which is how programs in terminals receive it. In a
 /// [`Mouse`], a modifier may have changed the button.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MouseReport {
     /// The column, from 0.
     pub x: u16,

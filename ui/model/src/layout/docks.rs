@@ -135,7 +135,7 @@ impl Docks {
         match side {
             Side::Left => (centre.x > area.x).then_some(centre.x),
             Side::Right => (centre.right() < area.right()).then_some(centre.right()),
-            _ => None,
+            Side::Bottom => None,
         }
     }
 

@@ -126,7 +126,7 @@ impl Arrangement {
 #[cfg(test)]
 mod tests {
     use apex_replica::model::records::Codec as _;
-    use apex_replica::model::records::internal::PaneWords;
+    use apex_replica::model::records::PaneWords;
 
     use super::*;
 

@@ -243,7 +243,7 @@ fn scale(value: u16, numerator: u16, denominator: u16) -> u16 {
 #[cfg(test)]
 mod tests {
     use apex_replica::model::records::Codec as _;
-    use apex_replica::model::records::internal::PaneWords;
+    use apex_replica::model::records::PaneWords;
 
     use super::*;
 

@@ -7,8 +7,6 @@ pub(super) const CHAIN_COUNT_MAX: usize = 8;
 
 /// Why a theme cannot be loaded. `file` is the end of the file's path.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "the messages describe the variants")]
 pub enum ThemeError {
     #[error("no theme {name:?}; did you mean {nearest}? Theme lists them all")]
     Unknown { name: String, nearest: String },

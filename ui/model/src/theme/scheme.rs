@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use apex_replica::model::decoration::literal_style;
 use apex_replica::model::records::Codec as _;
-use apex_replica::model::records::internal::Colours;
+use apex_replica::model::records::Colours;
 use apex_replica::model::term::{Colour, Style, attribute};
 
 use super::depth::Depth;

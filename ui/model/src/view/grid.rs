@@ -131,12 +131,6 @@ impl Grid {
             && self.content(cell) == other.content(of_other)
     }
 
-    /// Returns whether any cell may hold several code points.
-    #[must_use]
-    pub const fn has_clusters(&self) -> bool {
-        !self.clusters.is_empty()
-    }
-
     /// Returns the number of clusters that were ever written to it.
     pub(super) const fn cluster_count(&self) -> usize {
         self.clusters.len()

@@ -20,7 +20,7 @@ use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
 use crate::layout::{Rect, Size};
 
 /// Cells between tab stops where no setting says otherwise; acme's.
-pub const TAB_DEFAULT: u16 = 4;
+pub(crate) const TAB_DEFAULT: u16 = 4;
 /// The most rows that a tag may take.
 const TAG_ROWS_MAX: u16 = 5;
 /// How much of a tag is searched for the name, in code points.

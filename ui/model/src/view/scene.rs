@@ -152,13 +152,13 @@ pub(crate) fn status_width(status: &Status) -> usize {
 
 /// Returns whether a window on this buffer shows that it is modified.
 #[must_use]
-pub fn is_dirty(buffer: &Buffer) -> bool {
+pub(crate) fn is_dirty(buffer: &Buffer) -> bool {
     buffer.is_unsaved()
 }
 
 /// Returns a view's selection and origin: the user's own ones while watching.
 #[must_use]
-pub fn view_of(scene: &Scene<'_>, buffer: &Buffer, id: ViewId) -> View {
+pub(crate) fn view_of(scene: &Scene<'_>, buffer: &Buffer, id: ViewId) -> View {
     shown_view(scene.local, buffer, id)
 }
 

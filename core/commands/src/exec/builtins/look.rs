@@ -532,9 +532,6 @@ fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
             cx.expect_output(cx.env.state().is_private_view(view));
             shell::run(cx, &text, shell::variables(&cx.env, view, false))
         }
-        _ => Err(Error::alert(
-            "unknown action; correct the rule in plumbing.toml",
-        )),
     }
 }
 

@@ -231,7 +231,7 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) 
     }
 
     let named = unquote(named);
-    let request = Request::set_trust_typed(tool, action, absolute(cx, &named), !named.is_empty());
+    let request = Request::set_trust(tool, action, absolute(cx, &named), !named.is_empty());
     ask_trust(cx, Purpose::Other, request)
 }
 

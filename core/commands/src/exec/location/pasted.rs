@@ -18,7 +18,6 @@ const ENCLOSING_PAIRS: [(char, char); 7] = [
 
 /// A file name and an optional position, such as `"./src/a.rs":3:5`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PastedLocation {
     /// The possible file names, the likeliest first. None is empty.
     pub names: Vec<String>,

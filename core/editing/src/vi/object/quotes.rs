@@ -28,8 +28,7 @@ pub(super) fn select(scope: &mut Scope<'_>, quote: char) -> Option<()> {
     Some(())
 }
 
-/// Internal: returns the text between the quotes around `at`, or else the next ones in its line.
-#[doc(hidden)]
+/// Returns the text between the quotes around `at`, or else the next ones in its line.
 #[must_use]
 pub fn between(text: &Text, at: u64, quote: char) -> Option<Span> {
     let line = lines::around(text, at);

@@ -13,7 +13,6 @@ use crate::vi::walk::Walk;
 
 /// The arguments of a text object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// The number of objects, or of levels of nesting.
     pub count: u64,
@@ -25,7 +24,6 @@ pub struct Request {
 
 /// The text that an object covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Extent {
     /// The positions of its ends. After a failure, the head is where the cursor goes.
     pub ends: Selection,

@@ -17,7 +17,6 @@ use crate::vi::region::{Region, Slice};
 
 /// A change to the case of letters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Case {
     /// To upper case.
     Upper,

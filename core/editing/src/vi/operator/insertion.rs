@@ -19,7 +19,6 @@ use crate::vi::region::{END_OF_LINE, Region};
 
 /// The side of a character, a line or a block on which text is added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Side {
     /// To the left, or above.
     Before,
@@ -29,7 +28,6 @@ pub enum Side {
 
 /// The way in which text is put.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Put {
     /// The side of the cursor.
     pub side: Side,

@@ -49,8 +49,7 @@ pub fn shift(cx: &Context<'_>, regions: &Regions, levels: i64) -> Plan {
     })
 }
 
-/// Internal: indents the lines by their language's rules. Returns `None` if they have none.
-#[doc(hidden)]
+/// Indents the lines by their language's rules. Returns `None` if they have none.
 #[must_use]
 pub fn reindent(cx: &Context<'_>, regions: &Regions) -> Option<Plan> {
     let start = |line| lines::content(&cx.text, line).q0;

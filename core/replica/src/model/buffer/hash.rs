@@ -25,7 +25,7 @@ use crate::text::edit::Splice;
 
 /// What is kept of a buffer between two of its hashes.
 #[derive(Clone, Debug)]
-pub struct BufferHash {
+pub(crate) struct BufferHash {
     /// The version that the pieces are in step with.
     version: Version,
     pieces: Pieces,
@@ -57,7 +57,7 @@ struct Hashed<'a> {
 impl BufferHash {
     /// Returns what is kept of a buffer that was not hashed yet: nothing.
     #[must_use]
-    pub fn new(buffer: &Buffer) -> Self {
+    pub(crate) fn new(buffer: &Buffer) -> Self {
         Self {
             version: buffer.version,
             pieces: Pieces::new(buffer.text.len()),
@@ -69,12 +69,12 @@ impl BufferHash {
 
     /// Returns the version that it knows the text of.
     #[must_use]
-    pub const fn version(&self) -> Version {
+    pub(crate) const fn version(&self) -> Version {
         self.version
     }
 
     /// Takes the next version of the text: what these splices made of the last one.
-    pub fn note(&mut self, splices: &[Splice]) {
+    pub(crate) fn note(&mut self, splices: &[Splice]) {
         let (mut removed, mut added) = (0, 0);
         for splice in splices {
             let (len, count) = (splice.at.len(), splice.count());
@@ -87,21 +87,21 @@ impl BufferHash {
     }
 
     /// Takes the next version of the text: the last one with so many code points behind it.
-    pub fn append(&mut self, count: u64) {
+    pub(crate) fn append(&mut self, count: u64) {
         self.pieces.splice(self.pieces.text_len(), 0, count);
         self.version = self.version.next();
     }
 
     /// Returns whether it is in step with the buffer.
     #[must_use]
-    pub fn is_of(&self, buffer: &Buffer) -> bool {
+    pub(crate) fn is_of(&self, buffer: &Buffer) -> bool {
         self.version == buffer.version && self.pieces.text_len() == buffer.text.len()
     }
 
     /// Reads about `len` bytes of changed text ahead of the next hash; once that is all, as many of
     /// annotations, and then of undo.
     /// Returns whether that is all. The buffer is at the version that was noted last.
-    pub fn read(&mut self, buffer: &Buffer, len: u64) -> bool {
+    pub(crate) fn read(&mut self, buffer: &Buffer, len: u64) -> bool {
         let (_, below, undone) = buffer.history.parts();
         let is_all = self.pieces.read(&buffer.text, len);
         let is_all = is_all && self.layers.read(&buffer.layers, len);
@@ -111,7 +111,7 @@ impl BufferHash {
     /// Returns about how many bytes the next hash reads; of undo, no more than it takes to say that
     /// they are more than `most`.
     #[must_use]
-    pub fn cost(&self, buffer: &Buffer, most: u64) -> u64 {
+    pub(crate) fn cost(&self, buffer: &Buffer, most: u64) -> u64 {
         let (top, below, undone) = buffer.history.parts();
         let groups = [(&self.below, below), (&self.undone, undone)];
         let undo = groups.map(|(chain, groups)| chain.unread_len(groups, most));
@@ -124,7 +124,7 @@ impl BufferHash {
     ///
     /// # Panics
     /// Never: all of the text is read before its digest is asked for.
-    pub fn hash(&mut self, buffer: &Buffer) -> [u8; 32] {
+    pub(crate) fn hash(&mut self, buffer: &Buffer) -> [u8; 32] {
         self.pieces.read(&buffer.text, u64::MAX);
         let digest = self.pieces.digest().expect("all of it was read");
         let (top, below, undone) = buffer.history.parts();

@@ -133,7 +133,7 @@ impl Group {
 
     /// Returns the group that takes back what taking back this one did.
     #[must_use]
-    pub fn inverted(&self, steps: Vec<Step>) -> Self {
+    pub(crate) fn inverted(&self, steps: Vec<Step>) -> Self {
         let len = steps.iter().map(Step::len).sum();
         Self {
             id: self.id,
@@ -210,7 +210,7 @@ impl History {
 
     /// Returns the group that Redo would bring back.
     #[must_use]
-    pub fn last_undone(&self) -> Option<&Group> {
+    pub(crate) fn last_undone(&self) -> Option<&Group> {
         self.undone.last().map(Arc::as_ref)
     }
 
@@ -230,7 +230,7 @@ impl History {
 
     /// Returns how it stands to redoing a group. Costs the groups that were undone.
     #[must_use]
-    pub fn redo_standing(&self, group: GroupId) -> Standing {
+    pub(crate) fn redo_standing(&self, group: GroupId) -> Standing {
         if self.last_undone().is_some_and(|last| last.id == group) {
             Standing::Next
         } else if self.abandoned.contains(&group) || has(&self.undone, group) {
@@ -323,19 +323,19 @@ impl History {
     }
 
     /// Takes the group that Redo brings back.
-    pub fn pop_undone(&mut self) -> Option<Arc<Group>> {
+    pub(crate) fn pop_undone(&mut self) -> Option<Arc<Group>> {
         let group = self.undone.last().cloned()?;
         self.undone.drop_last_mut();
         Some(group)
     }
 
     /// Adds what an undo took back.
-    pub fn push_undone(&mut self, group: Group) {
+    pub(crate) fn push_undone(&mut self, group: Group) {
         self.undone.push_back_mut(Arc::new(group));
     }
 
     /// Adds what a redo brought back.
-    pub fn push_redone(&mut self, group: Group) {
+    pub(crate) fn push_redone(&mut self, group: Group) {
         self.push_group(Arc::new(group));
     }
 }

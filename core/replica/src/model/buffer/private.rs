@@ -26,8 +26,7 @@ pub(crate) fn ends_journaling(op: &BufferOp) -> bool {
 }
 
 impl Buffer {
-    /// Internal: returns whether the text is read-only.
-    #[doc(hidden)]
+    /// Returns whether the text is read-only.
     pub fn is_fixed(&self) -> bool {
         FIXED.get(self).is_some()
     }

@@ -42,7 +42,6 @@ impl Severity {
 
 /// How a decoration is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Kind {
     /// The span is painted in a style.
     Style,
@@ -65,23 +64,17 @@ pub enum Kind {
     Folded,
     /// A style for the whole width of each line of the span.
     RowStyle,
-    /// Internal: text over the cells from the span's start.
-    #[doc(hidden)]
+    /// Text over the cells from the span's start.
     Cover,
-    /// Internal: the same, shown only in a tool's mode.
-    #[doc(hidden)]
+    /// The same, shown only in a tool's mode.
     Label,
-    /// Internal: text in the place of the span.
-    #[doc(hidden)]
+    /// Text in the place of the span.
     Conceal,
-    /// Internal: inline text that wraps. Its span is empty.
-    #[doc(hidden)]
+    /// Inline text that wraps. Its span is empty.
     Ghost,
-    /// Internal: the span's first line stays at the top of a window that starts inside the span.
-    #[doc(hidden)]
+    /// The span's first line stays at the top of a window that starts inside the span.
     Pinned,
-    /// Internal: a sign whose priority is not 0.
-    #[doc(hidden)]
+    /// A sign whose priority is not 0.
     RankedSign(i32),
 }
 
@@ -140,8 +133,7 @@ impl Kind {
         self.number() < Self::Inline.number() && !self.is_drawing()
     }
 
-    /// Internal: returns whether interface 1.3 added it.
-    #[doc(hidden)]
+    /// Returns whether interface 1.3 added it.
     #[must_use]
     pub const fn is_drawing(self) -> bool {
         self.number() >= Self::Cover.number() || matches!(self, Self::RankedSign(_))
@@ -257,8 +249,7 @@ impl Layer {
         self.reduced_to(Kind::is_basic)
     }
 
-    /// Internal: returns the layer for a UI that knows only some kinds, if it has others.
-    #[doc(hidden)]
+    /// Returns the layer for a UI that knows only some kinds, if it has others.
     #[must_use]
     pub fn reduced_to(&self, is_known: fn(Kind) -> bool) -> Option<Self> {
         let reduce = |item: &Item| {

@@ -24,7 +24,6 @@ impl Store for BTreeMap<String, String> {
 
 /// A write to a setting. It converts into an operation on the metalog, a buffer or a window.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Setting {
     /// The full key.
     pub key: String,
@@ -71,8 +70,7 @@ impl<V: ?Sized> Record<V> {
         self.key
     }
 
-    /// Internal: returns the same record without its codec, to copy or compare the stored text.
-    #[doc(hidden)]
+    /// Returns the same record without its codec, to copy or compare the stored text.
     #[must_use]
     pub const fn as_text(&self) -> Record<str> {
         Record::new(self.key)
@@ -85,14 +83,12 @@ impl<V: Codec + ?Sized, Key: AsRef<str>> Record<V, Key> {
         V::decode(store.stored().get(self.key.as_ref())?)
     }
 
-    /// Internal: returns whether it is stored, even with a value that this release cannot decode.
-    #[doc(hidden)]
+    /// Returns whether it is stored, even with a value that this release cannot decode.
     pub fn exists(&self, store: &impl Store) -> bool {
         store.stored().contains_key(self.key.as_ref())
     }
 
-    /// Internal: like [`Self::replace`], but returns `None` if the write would change nothing.
-    #[doc(hidden)]
+    /// Like [`Self::replace`], but returns `None` if the write would change nothing.
     pub fn update(&self, store: &impl Store, value: Option<V::Value<'_>>) -> Option<Setting> {
         let key = self.key.as_ref();
         let text = value.map(V::encode);
@@ -143,9 +139,8 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         }
     }
 
-    /// Internal: returns the same family without the values' codec, so that it includes the members
+    /// Returns the same family without the values' codec, so that it includes the members
     /// that this release cannot decode.
-    #[doc(hidden)]
     #[must_use]
     pub const fn as_text(&self) -> Family<K, str> {
         Family {
@@ -164,9 +159,8 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         }
     }
 
-    /// Internal: returns a member's value without building its key. It suits a small family that is
+    /// Returns a member's value without building its key. It suits a small family that is
     /// read for every typed key.
-    #[doc(hidden)]
     pub fn find<'a>(self, wanted: &K::Value<'a>, store: &'a impl Store) -> Option<V::Value<'a>>
     where
         K::Value<'a>: PartialEq,

@@ -2,7 +2,6 @@
 
 /// Whose settings hold a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Scope {
     /// The metalog's, which every tool can read.
     Session,
@@ -14,7 +13,6 @@ pub enum Scope {
 
 /// Who writes a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Owner {
     /// The user, through a command. `apex set` may write it.
     User,
@@ -28,7 +26,6 @@ pub enum Owner {
 
 /// How long a record exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Lifetime {
     /// Until its owner removes it, or its session, buffer or window is deleted.
     Permanent,
@@ -44,7 +41,6 @@ pub enum Lifetime {
 
 /// One row of the registry.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Spec {
     /// The key. In a family, `*` stands for the parameter.
     pub pattern: &'static str,

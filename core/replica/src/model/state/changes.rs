@@ -27,8 +27,7 @@ pub(super) enum Change {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Changes(Arc<[ListSync<Change>; 2]>);
 
-/// Internal: how far a reader has followed a state. For a new one, everything has changed.
-#[doc(hidden)]
+/// How far a reader has followed a state. For a new one, everything has changed.
 #[derive(Clone, Debug, Default)]
 pub struct Bookmark(ListSync<Change>);
 

@@ -11,8 +11,7 @@ use crate::model::records::{
 };
 
 impl State {
-    /// Internal: returns the comparison of which a window is a side, if both sides are intact.
-    #[doc(hidden)]
+    /// Returns the comparison of which a window is a side, if both sides are intact.
     #[must_use]
     pub fn comparison_of(&self, window: WindowId) -> Option<Comparison> {
         let window = self.window(window)?;
@@ -30,8 +29,7 @@ impl State {
             .then_some(comparison)
     }
 
-    /// Internal: returns every comparison once.
-    #[doc(hidden)]
+    /// Returns every comparison once.
     pub fn comparisons(&self) -> impl Iterator<Item = Comparison> {
         self.sides()
             .filter_map(|id| self.comparison_of(id).filter(|it| it.windows[1] == id))
@@ -42,16 +40,14 @@ impl State {
         self.sides.iter().copied()
     }
 
-    /// Internal: returns whether a window exists only for a comparison.
-    #[doc(hidden)]
+    /// Returns whether a window exists only for a comparison.
     #[must_use]
     pub fn is_side(&self, window: WindowId) -> bool {
         self.window(window)
             .is_some_and(|window| COMPARISON.exists(window) || PRIVATE_COMPARISON.exists(window))
     }
 
-    /// Internal: returns whether a window is a side whose text is fixed or has a window of its own.
-    #[doc(hidden)]
+    /// Returns whether a window is a side whose text is fixed or has a window of its own.
     pub fn is_spare_side(&self, window: WindowId) -> bool {
         let body = self
             .buffer_of(ViewId::Body(window))
@@ -59,29 +55,25 @@ impl State {
         body.is_some_and(|id| self.is_fixed(id) || self.own_windows_of(id).next().is_some())
     }
 
-    /// Internal: returns the windows of a buffer that are not sides of comparisons.
-    #[doc(hidden)]
+    /// Returns the windows of a buffer that are not sides of comparisons.
     pub fn own_windows_of(&self, id: BufferId) -> impl Iterator<Item = WindowId> {
         self.windows_of(id).filter(|window| !self.is_side(*window))
     }
 
-    /// Internal: returns whether a buffer is a comparison's read-only text or a built-in list.
-    #[doc(hidden)]
+    /// Returns whether a buffer is a comparison's read-only text or a built-in list.
     #[must_use]
     pub fn is_fixed(&self, id: BufferId) -> bool {
         self.buffer(id).is_some_and(Buffer::is_fixed)
     }
 
-    /// Internal: returns whether a buffer's text may be sent to the tool that colours previews.
-    #[doc(hidden)]
+    /// Returns whether a buffer's text may be sent to the tool that colours previews.
     #[must_use]
     pub fn may_highlight(&self, id: BufferId) -> bool {
         self.buffer(id)
             .is_some_and(|it| !it.is_private() || MAY_HIGHLIGHT.get(it).is_some())
     }
 
-    /// Internal: returns the command line that runs when the user moves to another row of a panel.
-    #[doc(hidden)]
+    /// Returns the command line that runs when the user moves to another row of a panel.
     #[must_use]
     pub fn follow_command(&self, panel: BufferId) -> Option<&str> {
         let dock = self.dock(panel)?;
@@ -99,9 +91,8 @@ impl State {
         line.filter(|it| !it.is_empty())
     }
 
-    /// Internal: returns the keys and command lines of a built-in list, or of the list to which a
+    /// Returns the keys and command lines of a built-in list, or of the list to which a
     /// fixed text belongs.
-    #[doc(hidden)]
     #[must_use]
     pub fn list_keys(&self, id: BufferId) -> Vec<(&str, &str)> {
         let window = self.windows_of(id).next().filter(|_| self.is_fixed(id));
@@ -109,8 +100,7 @@ impl State {
         keys.unwrap_or_default()
     }
 
-    /// Internal: returns the built-in list that a window shows, or that its comparison belongs to.
-    #[doc(hidden)]
+    /// Returns the built-in list that a window shows, or that its comparison belongs to.
     #[must_use]
     pub fn list_of(&self, window: WindowId) -> Option<BufferId> {
         let id = match self.comparison_of(window) {
@@ -120,9 +110,8 @@ impl State {
         (self.is_fixed(id) && self.dock(id).is_some()).then_some(id)
     }
 
-    /// Internal: returns the windows of the comparisons with a name, or of the list with that name
+    /// Returns the windows of the comparisons with a name, or of the list with that name
     /// and then its comparisons.
-    #[doc(hidden)]
     #[must_use]
     pub fn windows_of_comparison(&self, name: &str) -> Vec<WindowId> {
         let list = self
@@ -135,8 +124,7 @@ impl State {
         list.chain(named.flat_map(|it| it.windows)).collect()
     }
 
-    /// Internal: returns the buffers that are open only in those windows.
-    #[doc(hidden)]
+    /// Returns the buffers that are open only in those windows.
     #[must_use]
     pub fn buffers_of_comparison(&self, name: &str) -> Vec<BufferId> {
         let windows = self.windows_of_comparison(name);
@@ -148,9 +136,8 @@ impl State {
             .collect()
     }
 
-    /// Internal: returns the comparison that a new one replaces. Only an update may replace that of
+    /// Returns the comparison that a new one replaces. Only an update may replace that of
     /// another UI which is still attached.
-    #[doc(hidden)]
     pub fn replaced_comparison(
         &self,
         new: &Description,

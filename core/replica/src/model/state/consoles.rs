@@ -10,8 +10,7 @@ use crate::model::panel::Dock;
 use crate::model::records::{CONSOLE_FIELD, CONSOLE_TRANSCRIPT};
 
 impl State {
-    /// Internal: returns the owner and the place of a transcript or a field.
-    #[doc(hidden)]
+    /// Returns the owner and the place of a transcript or a field.
     #[must_use]
     pub fn console(&self, id: BufferId) -> Option<Dock<'_>> {
         let buffer = self
@@ -22,24 +21,21 @@ impl State {
             .or_else(|| CONSOLE_FIELD.get(buffer))
     }
 
-    /// Internal: returns the owner and the place of a panel's or a console's body.
-    #[doc(hidden)]
+    /// Returns the owner and the place of a panel's or a console's body.
     #[must_use]
     pub fn any_dock_of(&self, view: ViewId) -> Option<Dock<'_>> {
         let id = self.buffer_of(view)?;
         self.dock(id).or_else(|| self.console(id))
     }
 
-    /// Internal: returns whether a view is the field of a console.
-    #[doc(hidden)]
+    /// Returns whether a view is the field of a console.
     #[must_use]
     pub fn is_field(&self, view: ViewId) -> bool {
         let buffer = self.buffer_of(view).and_then(|id| self.buffer(id));
         buffer.is_some_and(|it| it.kind() == BufferKind::Scratch && CONSOLE_FIELD.get(it).is_some())
     }
 
-    /// Internal: returns the transcript and the field of a tool's console.
-    #[doc(hidden)]
+    /// Returns the transcript and the field of a tool's console.
     #[must_use]
     pub fn console_named(&self, name: &str, tool: &str) -> Option<[BufferId; 2]> {
         let ids = [
@@ -49,8 +45,7 @@ impl State {
         self.is_free_for_console(name, tool).then_some(ids)
     }
 
-    /// Internal: returns whether a console's names are unused, or already those of its parts.
-    #[doc(hidden)]
+    /// Returns whether a console's names are unused, or already those of its parts.
     #[must_use]
     pub fn is_free_for_console(&self, name: &str, tool: &str) -> bool {
         let field = format!("{name}{FIELD_SUFFIX}");
@@ -61,8 +56,7 @@ impl State {
         })
     }
 
-    /// Internal: returns the windows of a transcript and of its field, given either.
-    #[doc(hidden)]
+    /// Returns the windows of a transcript and of its field, given either.
     #[must_use]
     pub fn console_windows(&self, window: WindowId) -> Option<[WindowId; 2]> {
         let id = self.buffer_of(ViewId::Body(window))?;

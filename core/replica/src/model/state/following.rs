@@ -8,16 +8,14 @@ use crate::ids::{BufferId, Shard, WindowId};
 use crate::model::layout::Layout;
 
 impl State {
-    /// Internal: returns a bookmark for the changes that are still to come.
-    #[doc(hidden)]
+    /// Returns a bookmark for the changes that are still to come.
     #[must_use]
     pub fn bookmark(&self) -> Bookmark {
         self.changes.end()
     }
 
-    /// Internal: returns the buffers and terminals' texts that may have been created, changed or
+    /// Returns the buffers and terminals' texts that may have been created, changed or
     /// deleted since a bookmark, and moves it. `known` are those that the reader has data about.
-    #[doc(hidden)]
     pub fn changed_buffers(
         &self,
         bookmark: &mut Bookmark,
@@ -33,9 +31,8 @@ impl State {
         buffers.collect()
     }
 
-    /// Internal: like [`Self::changed_buffers`], for windows. A change to a window's buffers
+    /// Like [`Self::changed_buffers`], for windows. A change to a window's buffers
     /// counts, unless it is only to the text. A move within the layout does not.
-    #[doc(hidden)]
     pub fn changed_windows(
         &self,
         bookmark: &mut Bookmark,

@@ -7,23 +7,20 @@ use super::State;
 use crate::ids::{BufferId, Shard};
 
 impl State {
-    /// Internal: returns whether a file's text has yet to arrive. Until then, only its name, its
+    /// Returns whether a file's text has yet to arrive. Until then, only its name, its
     /// settings and whether it is modified are known.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaits_text(&self, id: BufferId) -> bool {
         self.is_placeholder(Shard::Buffer(id))
     }
 
-    /// Internal: returns whether a file or a terminal is only a placeholder.
-    #[doc(hidden)]
+    /// Returns whether a file or a terminal is only a placeholder.
     #[must_use]
     pub fn is_placeholder(&self, shard: Shard) -> bool {
         self.placeholders.contains(&shard)
     }
 
-    /// Internal: returns a copy with only the shards that have arrived.
-    #[doc(hidden)]
+    /// Returns a copy with only the shards that have arrived.
     #[must_use]
     pub fn without_placeholders(&self) -> Self {
         let mut state = self.clone();
@@ -32,8 +29,7 @@ impl State {
         state
     }
 
-    /// Internal: returns the shards that have yet to arrive.
-    #[doc(hidden)]
+    /// Returns the shards that have yet to arrive.
     pub fn placeholders(&self) -> impl Iterator<Item = Shard> {
         self.placeholders.iter().copied()
     }

@@ -141,8 +141,7 @@ impl Style {
 }
 
 impl TermRun {
-    /// Internal: returns the blanks that one tab has made.
-    #[doc(hidden)]
+    /// Returns the blanks that one tab has made.
     #[must_use]
     pub fn tab(width: usize) -> Self {
         Self {
@@ -151,8 +150,7 @@ impl TermRun {
         }
     }
 
-    /// Internal: returns whether it is the blanks that one tab has made.
-    #[doc(hidden)]
+    /// Returns whether it is the blanks that one tab has made.
     #[must_use]
     pub const fn is_tab(&self) -> bool {
         self.style == TAB

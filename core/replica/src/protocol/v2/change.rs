@@ -168,8 +168,7 @@ impl Change {
         empty_layer(top, base, encode_docking(DOCK_PREFIX, docking))
     }
 
-    /// Internal: returns a change that opens the console whose field a docking names.
-    #[doc(hidden)]
+    /// Returns a change that opens the console whose field a docking names.
     #[must_use]
     pub fn open_console(top: BufferId, docking: Docking<'_>) -> Self {
         empty_layer(
@@ -197,8 +196,7 @@ impl Change {
         })
     }
 
-    /// Internal: returns a change that opens a comparison. Propose it alone.
-    #[doc(hidden)]
+    /// Returns a change that opens a comparison. Propose it alone.
     #[must_use]
     pub fn compare(top: BufferId, comparing: &Comparing) -> Self {
         empty_layer(
@@ -208,8 +206,7 @@ impl Change {
         )
     }
 
-    /// Internal: returns the comparison that the change asks for, if it does.
-    #[doc(hidden)]
+    /// Returns the comparison that the change asks for, if it does.
     pub fn comparing(&self) -> Option<Comparing> {
         let Self::Annotate { layer, .. } = self else {
             return None;
@@ -217,8 +214,7 @@ impl Change {
         Comparing::decode(layer.strip_prefix(COMPARE_PREFIX)?)
     }
 
-    /// Internal: returns a change that gives a terminal a window, without moving the focus.
-    #[doc(hidden)]
+    /// Returns a change that gives a terminal a window, without moving the focus.
     #[must_use]
     pub fn add_terminal(top: BufferId, term: TermId) -> Self {
         empty_layer(
@@ -228,31 +224,27 @@ impl Change {
         )
     }
 
-    /// Internal: returns a change that shows a place beside the panel, console or terminal that has
+    /// Returns a change that shows a place beside the panel, console or terminal that has
     /// the keyboard. It travels as an `Open` with a reserved address.
-    #[doc(hidden)]
     #[must_use]
     pub fn open_beside(path: String, address: &str) -> Self {
         let address = format!("{BESIDE_PREFIX}{address}");
         Self::Open { path, address }
     }
 
-    /// Internal: decodes the address of such a change.
-    #[doc(hidden)]
+    /// Decodes the address of such a change.
     #[must_use]
     pub fn address_beside(address: &str) -> Option<&str> {
         address.strip_prefix(BESIDE_PREFIX)
     }
 
-    /// Internal: returns a change that closes a UI's comparison, or for `SERVER` all of a name.
-    #[doc(hidden)]
+    /// Returns a change that closes a UI's comparison, or for `SERVER` all of a name.
     #[must_use]
     pub fn end_comparison(top: BufferId, ui: AttachmentId, name: &str) -> Self {
         empty_layer(top, Version::default(), format!("{END_PREFIX}{ui}.{name}"))
     }
 
-    /// Internal: returns whether it opens a panel or a comparison that takes the keyboard.
-    #[doc(hidden)]
+    /// Returns whether it opens a panel or a comparison that takes the keyboard.
     pub fn takes_focus(&self) -> bool {
         self.docking().is_some_and(|it| it.takes_focus)
             || self.comparing().is_some_and(|it| it.mode == Mode::Focus)

@@ -8,15 +8,11 @@
 
 pub mod agent;
 pub mod call;
-#[doc(hidden)]
 pub mod catalogue;
-#[doc(hidden)]
 pub mod cause;
 pub mod channel;
-#[doc(hidden)]
 pub mod comparison;
 pub mod exec;
-#[doc(hidden)]
 pub mod feed;
 pub mod highlight;
 pub mod history;
@@ -24,15 +20,11 @@ pub mod overlay;
 pub mod payload;
 pub mod presence;
 pub mod shell;
-#[doc(hidden)]
 pub mod sudo;
 pub mod terminal;
-#[doc(hidden)]
 pub mod timeline;
 pub mod trust;
-#[doc(hidden)]
 pub mod typed;
-#[doc(hidden)]
 pub mod versions;
 
 use alloc::string::String;
@@ -53,7 +45,6 @@ pub const UPGRADE_COMMAND: &str = "apex daemon restart";
 
 /// A request to the daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Request {
     /// A request from a newer client that this build cannot decode. It is always refused.
     Unknown,
@@ -158,42 +149,31 @@ pub enum Request {
     Restrict(super::SessionName),
     /// Tells the session's other UIs about this one.
     Presence(presence::PresenceRequest),
-    /// Internal: succeeds only if this absolute directory is in a trusted project.
-    #[doc(hidden)]
+    /// Succeeds only if this absolute directory is in a trusted project.
     RequireTrust(String),
-    /// Internal: controls the order in which a remote UI gets bulk data.
-    #[doc(hidden)]
+    /// Controls the order in which a remote UI gets bulk data.
     Feed(feed::FeedRequest),
-    /// Internal: like `FilePut`, through `sudo`. The error is `Denied` if a password may help.
-    #[doc(hidden)]
+    /// Like `FilePut`, through `sudo`. The error is `Denied` if a password may help.
     SudoSave(sudo::SudoSave, Epoch),
-    /// Internal: opens or closes a comparison.
-    #[doc(hidden)]
+    /// Opens or closes a comparison.
     Comparison(comparison::ComparisonRequest),
-    /// Internal: reads or changes the file history.
-    #[doc(hidden)]
+    /// Reads or changes the file history.
     Versions(versions::VersionRequest),
-    /// Internal: lists or installs the tools of catalogues.
-    #[doc(hidden)]
+    /// Lists or installs the tools of catalogues.
     Catalogue(catalogue::CatalogueRequest),
-    /// Internal: writes the name of a theme to the user's settings file.
-    #[doc(hidden)]
+    /// Writes the name of a theme to the user's settings file.
     KeepTheme(String),
-    /// Internal: uses the timeline of the project that contains an absolute directory.
-    #[doc(hidden)]
+    /// Uses the timeline of the project that contains an absolute directory.
     Timeline(String, timeline::TimelineRequest),
-    /// Internal: decides about one more host or folder for the tool of this name.
-    #[doc(hidden)]
+    /// Decides about one more host or folder for the tool of this name.
     SetAccess(String, Access, trust::Action),
-    /// Internal: writes a setting to the file of the project with this root, or else the user's.
-    #[doc(hidden)]
+    /// Writes a setting to the file of the project with this root, or else the user's.
     KeepSetting {
         key: String,
         value: String,
         root: Option<String>,
     },
-    /// Internal: says that the user waits for this tool, so it is compiled next. There is no reply.
-    #[doc(hidden)]
+    /// Says that the user waits for this tool, so it is compiled next. There is no reply.
     AwaitTool(String),
 }
 
@@ -250,17 +230,6 @@ impl Request {
     /// Returns the request that decides about a project's code, or with a tool about its files.
     #[must_use]
     pub fn set_trust(
-        tool: Option<String>,
-        action: trust::Action,
-        directory: String,
-        is_explicit: bool,
-    ) -> Self {
-        Self::set_trust_typed(tool, action, directory, is_explicit).request
-    }
-
-    /// Internal: [`Self::set_trust`] with the codec for its answer.
-    #[doc(hidden)]
-    pub fn set_trust_typed(
         tool: Option<String>,
         action: trust::Action,
         directory: String,
@@ -326,7 +295,3 @@ pub fn unsupported() -> ErrorMessage {
         alloc::format!("apexd is too old for this; run `{UPGRADE_COMMAND}`"),
     )
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::features::*;

@@ -4,11 +4,8 @@
 //! field for their kind. Parts of these texts therefore belong to the protocol and to the journal,
 //! and only this module matches them.
 
-#[doc(hidden)]
 pub mod advice;
-#[doc(hidden)]
 pub mod programs;
-#[doc(hidden)]
 pub mod unquoted;
 
 use alloc::format;
@@ -25,9 +22,8 @@ const ROLES_MARK: &str = "\troles: ";
 /// Starts a warning among the lines of the daemon's status.
 const WARNING_MARK: &str = "warning ";
 
-/// Internal: the message for a request that is made while the daemon is unreachable. A tool may
+/// The message for a request that is made while the daemon is unreachable. A tool may
 /// pass it on within its own.
-#[doc(hidden)]
 pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";
 
 /// Tells a deliberate stop from a temporary refusal, which has the same code.
@@ -41,7 +37,6 @@ const RELEASED_PREFIXES: [&str; 3] = [
 
 /// A kind of warning that the daemon withdraws when its cause is gone, even after a restart.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Warning {
     /// `plumbing.toml` is invalid.
     Plumbing,
@@ -51,11 +46,9 @@ pub enum Warning {
     Settings,
     /// A project's `settings.toml` has a mistake, or a setting that it may not make.
     ProjectSettings,
-    /// Internal: the file history is damaged, or cannot be written.
-    #[doc(hidden)]
+    /// The file history is damaged, or cannot be written.
     History,
-    /// Internal: some tools are not ready yet.
-    #[doc(hidden)]
+    /// Some tools are not ready yet.
     Compiling,
 }
 
@@ -90,61 +83,25 @@ impl Warning {
     }
 }
 
-/// Internal: the reason why a write is not allowed.
-///
-/// The released errors have no variant for it, so there it is the name of a missing right.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Denial {
-    Fixed,
-    Panel,
-    Console,
-    /// The daemon would journal private text.
-    Private,
-}
-
-impl Denial {
-    /// Returns its name in released errors.
-    pub(crate) const fn missing_right(self) -> &'static str {
-        match self {
-            Self::Fixed => "write access to the text",
-            Self::Panel => "write access to the panel",
-            Self::Console => "write access to the console",
-            Self::Private => "support for private buffers",
-        }
-    }
-
-    /// Reverses [`Self::missing_right`].
-    pub(crate) fn of_missing(what: &str) -> Option<Self> {
-        let all = [Self::Fixed, Self::Panel, Self::Console, Self::Private];
-        all.into_iter()
-            .find(|denial| denial.missing_right() == what)
-    }
-}
-
-/// Internal: returns the line of the daemon's status for a warning.
-#[doc(hidden)]
+/// Returns the line of the daemon's status for a warning.
 #[must_use]
 pub fn status_line(warning: &str) -> String {
     format!("{WARNING_MARK}{warning}")
 }
 
-/// Internal: returns the warning in a line of the daemon's status, if it has one.
-#[doc(hidden)]
+/// Returns the warning in a line of the daemon's status, if it has one.
 #[must_use]
 pub fn warning_in(line: &str) -> Option<&str> {
     line.strip_prefix(WARNING_MARK)
 }
 
-/// Internal: rewords [`OFFLINE`] in a message, so that it stays true after reconnecting.
-#[doc(hidden)]
+/// Rewords [`OFFLINE`] in a message, so that it stays true after reconnecting.
 #[must_use]
 pub fn outlasting_outage(message: &str) -> String {
     message.replace(OFFLINE, "not done, because apexd was disconnected")
 }
 
-/// Internal: returns whether a message sends the user to the window with recovered text.
-#[doc(hidden)]
+/// Returns whether a message sends the user to the window with recovered text.
 #[must_use]
 pub fn mentions_recovered(message: &str) -> bool {
     message.contains("+Recovered")
@@ -165,7 +122,6 @@ pub fn is_optional_permission(line: &str) -> bool {
 
 /// Whether a tool can run commands, and if not, why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Availability {
     /// It runs, or is about to.
     Running,
@@ -195,27 +151,23 @@ impl Availability {
 }
 
 impl ToolInfo {
-    /// Internal: starts the note of a running tool that has no instance in any session.
-    #[doc(hidden)]
+    /// Starts the note of a running tool that has no instance in any session.
     pub const ASLEEP_NOTE: &str = "asleep until it is needed";
 
-    /// Internal: returns whether it has that note.
-    #[doc(hidden)]
+    /// Returns whether it has that note.
     #[must_use]
     pub fn is_asleep(&self) -> bool {
         self.note.starts_with(Self::ASLEEP_NOTE)
     }
 
-    /// Internal: adds the roles that the tool has to its note.
-    #[doc(hidden)]
+    /// Adds the roles that the tool has to its note.
     pub fn note_roles(&mut self, roles: &[String]) {
         if !roles.is_empty() {
             self.note = format!("{}{ROLES_MARK}{}", self.note, roles.join("; "));
         }
     }
 
-    /// Internal: returns the note without the roles, and the roles.
-    #[doc(hidden)]
+    /// Returns the note without the roles, and the roles.
     pub fn split_note(&self) -> (&str, impl Iterator<Item = &str>) {
         let (note, roles) = self
             .note
@@ -254,9 +206,8 @@ impl ToolLoad {
 }
 
 impl ErrorMessage {
-    /// Internal: adds how to overwrite a file that changed on disk, unless the daemon has already
+    /// Adds how to overwrite a file that changed on disk, unless the daemon has already
     /// said so.
-    #[doc(hidden)]
     pub fn advise_overwrite(&mut self) {
         if !self.message.contains("Put!") {
             self.message.push_str("; Put! in its window overwrites it");

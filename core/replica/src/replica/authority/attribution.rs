@@ -23,31 +23,27 @@ const COMMAND_COUNT_MAX: usize = 1024;
 
 /// Finding causes.
 impl Authority {
-    /// Internal: sets the cause of what a tool, a script or the daemon does next.
-    #[doc(hidden)]
+    /// Sets the cause of what a tool, a script or the daemon does next.
     pub fn act_for(&mut self, client: AttachmentId, cause: Option<Cause>) {
         let clients = &mut self.causes.clients;
         clients.retain(|id, _| *id != client && self.node.is_attached(*id));
         clients.extend(cause.map(|cause| (client, cause)));
     }
 
-    /// Internal: sets the command that a tool is serving.
-    #[doc(hidden)]
+    /// Sets the command that a tool is serving.
     pub fn serve(&mut self, tool: AttachmentId, command: Option<ExecId>) {
         let cause = command.and_then(|id| self.causes.commands.get(&id));
         self.act_for(tool, cause.copied());
     }
 
-    /// Internal: returns the cause of a program that a tool has started for a command.
-    #[doc(hidden)]
+    /// Returns the cause of a program that a tool has started for a command.
     #[must_use]
     pub fn cause_of_program(&self, command: ExecId) -> Option<Cause> {
         let cause = self.causes.commands.get(&command)?;
         Some(Cause::new(cause.ui, cause.request))
     }
 
-    /// Internal: returns the cause of a client's request.
-    #[doc(hidden)]
+    /// Returns the cause of a client's request.
     #[must_use]
     pub fn cause_of(&self, client: AttachmentId, request: RequestId) -> Option<Cause> {
         if self.attachments.is_ui(client) {
@@ -56,8 +52,7 @@ impl Authority {
         self.live(self.causes.clients.get(&client))
     }
 
-    /// Internal: records the cause of a command in the metalog.
-    #[doc(hidden)]
+    /// Records the cause of a command in the metalog.
     pub fn note_command(&mut self, id: ExecId, cause: Option<Cause>) {
         let commands = &mut self.causes.commands;
         commands.extend(cause.map(|cause| (id, cause)));
@@ -234,8 +229,7 @@ impl Authority {
         }
     }
 
-    /// Internal: tells a UI the cause of something that it will receive.
-    #[doc(hidden)]
+    /// Tells a UI the cause of something that it will receive.
     pub fn announce(&self, ui: AttachmentId, cause: Cause, what: Subject, out: &mut Vec<Output>) {
         if let Some(connection) = self.connection_of(ui)
             && self.attachments.is_ui(ui)

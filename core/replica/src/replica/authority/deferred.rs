@@ -10,8 +10,7 @@ use crate::ids::{AttachmentId, ConnectionId, Millis, Shard};
 use crate::model::proposal::{Change, Proposal};
 
 impl Authority {
-    /// Internal: sets the buffers that a UI has yet to receive. It gets no lease of one until then.
-    #[doc(hidden)]
+    /// Sets the buffers that a UI has yet to receive. It gets no lease of one until then.
     pub fn set_deferred(
         &mut self,
         now: Millis,

@@ -9,7 +9,7 @@ use super::proposals::Part;
 use super::round_trips::PROBE;
 use super::turns::Turn;
 use super::{Authority, Output};
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, ProposalId, SERVER, Shard};
 use crate::limits;
 use crate::model::entry::MetaOp;
@@ -28,8 +28,7 @@ impl Authority {
         self.attachments.offer_sharing(connection);
     }
 
-    /// Internal: gives the sharing UIs more time if their links are slow.
-    #[doc(hidden)]
+    /// Gives the sharing UIs more time if their links are slow.
     pub fn measure_round_trips(&mut self) {
         if self.round_trips.is_enabled {
             return;
@@ -65,15 +64,6 @@ impl Authority {
     #[must_use]
     pub fn can_lead(&self, ui: AttachmentId) -> bool {
         self.node.log().is_held_by(Shard::Layout, ui) || self.is_shared() && self.is_available(ui)
-    }
-
-    /// Moves the lead to a sharing UI without waiting for the leading one to be idle. Does nothing
-    /// for a UI that cannot have it.
-    pub fn request_lead(&mut self, now: Millis, ui: AttachmentId, out: &mut Vec<Output>) {
-        if self.leading_ui() != Some(ui) && self.shares(ui) && self.can_lead(ui) {
-            self.turns.request(ui, [Shard::Layout]);
-            self.settle(now, out);
-        }
     }
 
     /// Asks a sharing UI for a sign of life. It is suspended unless it gives one in time.
@@ -189,13 +179,13 @@ impl Authority {
         let holder = |shard| {
             let holder = node.log().lease(shard)?.holder;
             let shares = |id| sharing::shares(node.state(), id);
-            let is_forced = canary::is_input_on(InputCanary::ExclusiveIgnored);
+            let is_forced = canary::is_on(Canary::ExclusiveIgnored);
             (is_forced || shares(holder) && shares(leader)).then_some(holder)
         };
         let Some(turn) = self.turns.start(now, holder) else {
             return false;
         };
-        if self.is_shared() || canary::is_input_on(InputCanary::ExclusiveIgnored) {
+        if self.is_shared() || canary::is_on(Canary::ExclusiveIgnored) {
             self.carry_out_turn(now, &turn);
         }
         true
@@ -280,7 +270,7 @@ impl Authority {
     /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose
     /// all the time, so they wait for the only UI, which may be slow or offline.
     fn is_impatient(&self, author: AttachmentId, holder: AttachmentId) -> bool {
-        let is_due = author != holder && !canary::is_input_on(InputCanary::NeverSuspended);
+        let is_due = author != holder && !canary::is_on(Canary::NeverSuspended);
         is_due && self.shares(holder) && (self.is_user(author) || self.has_ui_besides(holder))
     }
 

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use super::attachments::{Attachments, Role};
 use super::reservations::Reservations;
 use super::round_trips::RoundTrips;
-use crate::canary::{self, Canary, InputCanary};
+use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, Epoch, Millis, SERVER, Seq, Shard};
 use crate::limits;
 use crate::model::entry::{BufferKind, MetaOp};
@@ -377,7 +377,7 @@ impl LeaseChange<'_> {
     /// Asks the holder to release a shard to a UI. A pending transfer keeps its deadline.
     fn begin_transfer(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
         let mut deadline = now.after(self.round_trips.patience_ms(self.lease(shard).holder));
-        if canary::is_input_on(InputCanary::DeadlineDoubled) {
+        if canary::is_on(Canary::DeadlineDoubled) {
             deadline = deadline.after(limits::TRANSFER_MS);
         }
         match self.leases.state(shard).waiter() {

@@ -60,8 +60,7 @@ impl Authority {
         self.durability.take_items()
     }
 
-    /// Internal: returns whether a reply waits for the journal to be synced.
-    #[doc(hidden)]
+    /// Returns whether a reply waits for the journal to be synced.
     #[must_use]
     pub fn awaits_sync(&self) -> bool {
         self.durability.has_replies()

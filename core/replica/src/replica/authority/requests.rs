@@ -146,8 +146,7 @@ impl Authority {
         self.durability.send_when_synced(reply, out);
     }
 
-    /// Internal: lets the daemon continue, and fails the subcommands that wait for the journal.
-    #[doc(hidden)]
+    /// Lets the daemon continue, and fails the subcommands that wait for the journal.
     pub fn note_journal_failure(&mut self, error: &ErrorMessage, out: &mut Vec<Output>) {
         self.durability.release_own_outcomes(out);
         self.durability.stall(&self.attachments, out);

@@ -9,7 +9,7 @@
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, Millis, Shard};
 use crate::limits;
 
@@ -126,7 +126,7 @@ impl Turns {
         now: Millis,
         holder: impl Fn(Shard) -> Option<AttachmentId>,
     ) -> Option<Turn> {
-        if canary::is_input_on(InputCanary::TypistIgnored) {
+        if canary::is_on(Canary::TypistIgnored) {
             return None;
         }
         let mut seen = BTreeSet::new();
@@ -156,7 +156,7 @@ impl Turns {
         let mut activities = self.activities.iter();
         let active = activities.find(|it| it.ui == holder && it.is_in(shard));
         let idle_at = active.map(|activity| activity.at.after(limits::IDLE_MS));
-        let idle_at = idle_at.filter(|_| !canary::is_input_on(InputCanary::IdleIgnored));
+        let idle_at = idle_at.filter(|_| !canary::is_on(Canary::IdleIgnored));
         idle_at.max(self.kept_until.get(&shard).copied())
     }
 }

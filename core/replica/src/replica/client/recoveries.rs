@@ -248,7 +248,7 @@ pub fn recovery(directory: &str, name: &str, text: &str) -> Change {
 
 /// Like [`recovery`], for text that was typed in a private buffer.
 #[must_use]
-pub fn private_recovery(directory: &str, name: &str, text: &str) -> Change {
+fn private_recovery(directory: &str, name: &str, text: &str) -> Change {
     Change::Append {
         name: private::recovered_name(directory),
         text: format!("typed in {name} but not applied:\n{text}\n"),

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::history::Draft;
 use super::patch::Patch;
 use super::stroke::{self, NO_GROUP, Stroke};
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
@@ -89,7 +89,7 @@ impl Evidence {
 
     /// Returns how many of the steps are in a buffer. `patch` has a stroke for each.
     pub(in crate::replica) fn count(&self, patch: &Patch, buffer: &Buffer) -> usize {
-        if self.sent_count == 0 || canary::is_input_on(InputCanary::ArrivalIgnored) {
+        if self.sent_count == 0 || canary::is_on(Canary::ArrivalIgnored) {
             return 0;
         }
         let sent = &patch.strokes[..self.sent_count];

@@ -17,7 +17,7 @@ use self::late::Edited;
 use self::ruling::{Ruling, Verdict};
 use super::patch::Patch;
 use super::stroke::{self, Stroke};
-use crate::canary::{self, InputCanary};
+use crate::canary::{self, Canary};
 use crate::model::entry::BufferKind;
 use crate::sort::Sort;
 use crate::text::conflict::Conflict;
@@ -140,7 +140,7 @@ fn merge_hunks(
     } else {
         Ruling::by_hunk(&sides.ours, sides.verdicts())
     };
-    if canary::is_input_on(InputCanary::AllOrNothing) && !ruling.disputed.is_empty() {
+    if canary::is_on(Canary::AllOrNothing) && !ruling.disputed.is_empty() {
         ruling = Ruling::by_hunk(&sides.ours, vec![Verdict::Conflict; sides.ours.len()]);
     }
 
@@ -289,7 +289,7 @@ impl Sides<'_> {
     }
 
     fn judge_hunk(&self, hunk: &Splice) -> Verdict {
-        let is_forgotten = hunk.text.is_empty() && canary::is_input_on(InputCanary::DeletionsLost);
+        let is_forgotten = hunk.text.is_empty() && canary::is_on(Canary::DeletionsLost);
         if is_forgotten || hunk.text == self.base.piece(hunk.at) {
             return Verdict::Needless;
         }

@@ -1,4 +1,4 @@
-//! Internal: the rules for who may write a buffer.
+//! The rules for who may write a buffer.
 
 use alloc::string::ToString;
 use core::fmt;
@@ -10,8 +10,20 @@ use crate::model::proposal::Refusal;
 use crate::model::records::CONSOLE_FIELD;
 use crate::model::role::Role;
 use crate::model::state::State;
-pub use crate::protocol::v2::wording::Denial;
 use crate::replica::private;
+
+/// The reason why a write is not allowed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Denial {
+    /// The buffer is a fixed text, such as a side of a comparison.
+    Fixed,
+    /// It is another tool's panel.
+    Panel,
+    /// It is a part of another tool's console.
+    Console,
+    /// The daemon would journal private text.
+    Private,
+}
 
 impl fmt::Display for Denial {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -30,10 +42,7 @@ impl core::error::Error for Denial {}
 
 impl From<Denial> for Refusal {
     fn from(denial: Denial) -> Self {
-        match denial {
-            Denial::Private => Self::NotFound(denial.missing_right().into()),
-            Denial::Fixed | Denial::Panel | Denial::Console => Self::Refused(denial.to_string()),
-        }
+        Self::Refused(denial.to_string())
     }
 }
 

@@ -123,9 +123,8 @@ impl Store {
         removed
     }
 
-    /// Internal: takes the layers in which Undo has put signs back. A store that did not see the
+    /// Takes the layers in which Undo has put signs back. A store that did not see the
     /// deletion has them elsewhere.
-    #[doc(hidden)]
     pub fn take_restored(&mut self) -> BTreeSet<LayerId> {
         core::mem::take(&mut self.restored)
     }

@@ -32,9 +32,8 @@ impl Node {
         state
     }
 
-    /// Internal: like [`State::changed_buffers`], with the buffers that have a draft. The anchors
+    /// Like [`State::changed_buffers`], with the buffers that have a draft. The anchors
     /// in all other buffers need no update.
-    #[doc(hidden)]
     pub fn changed_buffers(
         &self,
         bookmark: &mut Bookmark,

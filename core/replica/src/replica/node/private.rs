@@ -22,8 +22,7 @@ impl Salt {
 }
 
 impl Node {
-    /// Internal: fails if the daemon would journal a private buffer like any other.
-    #[doc(hidden)]
+    /// Fails if the daemon would journal a private buffer like any other.
     pub const fn require_private_support(&self) -> Result<(), Denial> {
         if !self.daemon_features.has(Feature::PrivateBuffers) {
             return Err(Denial::Private);

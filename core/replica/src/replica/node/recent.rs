@@ -17,7 +17,7 @@ use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
 /// An entry's sequence number and the splices that it applied.
-pub type ChangeOf<'a> = (Seq, &'a [Splice]);
+pub(crate) type ChangeOf<'a> = (Seq, &'a [Splice]);
 
 /// The reason why an edit cannot be rebased onto the current version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,7 +154,11 @@ impl Node {
     /// Returns a buffer's version at entry `after` and all later changes, in order. Returns `None`
     /// if some are no longer retained.
     #[must_use]
-    pub fn changes_after(&self, id: BufferId, after: Seq) -> Option<(Version, Vec<ChangeOf<'_>>)> {
+    pub(crate) fn changes_after(
+        &self,
+        id: BufferId,
+        after: Seq,
+    ) -> Option<(Version, Vec<ChangeOf<'_>>)> {
         let version = self.state.buffer(id)?.version();
         let Some(recent) = self.recent.get(&id) else {
             return Some((version, Vec::new()));

@@ -3,15 +3,13 @@
 use alloc::string::{String, ToString};
 
 use super::NodeError;
-use super::access::Denial;
 use crate::model::proposal::Refusal;
 
 /// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
-        NodeError::Missing(what) => {
-            Denial::of_missing(what).map_or_else(|| Refusal::NotFound(what.into()), Refusal::from)
-        }
+        NodeError::Missing(what) => Refusal::NotFound(what.into()),
+        NodeError::Denied(denial) => denial.into(),
         NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
             Refusal::Retry(String::from("the leader is changing"))
         }

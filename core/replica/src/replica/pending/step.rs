@@ -22,7 +22,6 @@ pub trait Task {
 
 /// The kinds of task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Role {
     /// Changes the text at the view's selections.
     Edit,

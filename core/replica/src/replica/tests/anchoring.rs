@@ -6,7 +6,7 @@ use crate::replica::anchor::{Anchor, Gravity};
 fn replace(node: &mut Node, view: ViewId, at: Span, text: &str) {
     let group = node.new_group();
     let splice = Splice::new(at, text);
-    node.replace(view, splice, Span::at(0), group).unwrap();
+    buffers::replace(node, view, splice, Span::at(0), group).unwrap();
 }
 
 #[test]
@@ -23,8 +23,8 @@ fn gravity_decides_about_insertions_at_the_ends_and_undo_reverses_them() {
         replace(node, view, Span::at(4), ">");
         replace(node, view, Span::at(2), "<");
         assert_eq!(anchor.exact(node), Some(expected), "{gravity:?}");
-        node.undo(view).unwrap();
-        node.undo(view).unwrap();
+        undo::step(node, view, Direction::Back).unwrap();
+        undo::step(node, view, Direction::Back).unwrap();
         assert_eq!(anchor.exact(node), Some(Span::new(2, 4)), "{gravity:?}");
     }
 }

@@ -22,7 +22,7 @@ fn only_a_partly_closed_window_causes_a_scan_for_repairs() {
     let node = world.node(ui);
     let windows = ["/tmp/a", "/tmp/b"].map(|name| {
         let buffer = node.new_buffer(BufferKind::File, name).unwrap();
-        node.new_window(buffer, Placement::Active).unwrap()
+        windows::new_window(node, buffer, Placement::Active).unwrap()
     });
     let needs_scan = |node: &mut Node| {
         let damage = &mut node.trackers.layout;
@@ -31,7 +31,7 @@ fn only_a_partly_closed_window_causes_a_scan_for_repairs() {
         damage.check_deletions(&node.state);
         damage.needs_repair
     };
-    crate::replica::windows::close_window(node, windows[0]).unwrap();
+    windows::close_window(node, windows[0]).unwrap();
     assert!(!needs_scan(node));
     node.append_layout(LayoutOp::WindowDel(windows[1])).unwrap();
     node.delete_shard(Shard::Window(windows[1])).unwrap();
@@ -47,7 +47,7 @@ fn opening_a_file_does_not_scan_other_windows_for_repairs() {
     node.append_buffer(other, BufferOp::ViewDel(view)).unwrap();
     node.trackers.layout.needs_repair = false;
     let new = node.new_buffer(BufferKind::File, "/tmp/new").unwrap();
-    node.new_window(new, Placement::Active).unwrap();
+    windows::new_window(node, new, Placement::Active).unwrap();
     assert!(!node.trackers.layout.needs_repair);
     world.flush(ui);
     assert!(is_shown(&world, new));
@@ -58,7 +58,7 @@ fn opening_a_file_does_not_scan_other_windows_for_repairs() {
 #[test]
 fn a_window_can_be_created_while_nothing_has_the_focus() {
     let (mut world, ui, ..) = with_tool();
-    world.node(ui).focus(None).unwrap();
+    windows::focus(world.node(ui), None).unwrap();
     let (buffer, _) = world.open(ui, "/tmp/new");
     assert!(is_shown(&world, buffer));
     world.check();
@@ -72,8 +72,8 @@ fn a_window_or_column_with_two_leaders_cannot_be_closed() {
     let before = columns(&world);
     world.request_lease(second, Shard::Window(window), false);
     let node = world.node(first);
-    assert!(node.close_window(window).is_err());
-    assert!(node.close_column(before[0].0).is_err());
+    assert!(windows::close_window(node, window).is_err());
+    assert!(windows::close_column(node, before[0].0).is_err());
     world.flush(first);
     assert_eq!(columns(&world), before);
     world.check();
@@ -84,16 +84,16 @@ fn a_column_closed_by_an_expired_ui_stays_only_if_it_has_a_new_window() {
     for is_used in [false, true] {
         let (mut world, first, _, buffer, _) = with_tool();
         let column = columns(&world)[0].0;
-        let beside = world.node(first).new_column().unwrap();
+        let beside = windows::new_column(world.node(first)).unwrap();
         world.flush(first);
         world.cut(first);
-        world.node(first).close_column(column).unwrap();
+        windows::close_column(world.node(first), column).unwrap();
         world.pass(GRACE_UI_MS);
         let second = world.ui();
         if is_used {
             let node = world.node(second);
             let fresh = node.new_buffer(BufferKind::File, "/tmp/y").unwrap();
-            node.new_window(fresh, Placement::Column(column)).unwrap();
+            windows::new_window(node, fresh, Placement::Column(column)).unwrap();
             world.flush(second);
         }
         world.detach(second);
@@ -112,8 +112,8 @@ fn a_buffer_keeps_its_window_if_the_replacement_was_never_created() {
     let (mut world, ui, _, buffer, view) = with_tool();
     world.cut(ui);
     let node = world.node(ui);
-    let second = node.zerox(view.window().unwrap()).unwrap();
-    node.close_window(view.window().unwrap()).unwrap();
+    let second = windows::zerox(node, view.window().unwrap()).unwrap();
+    windows::close_window(node, view.window().unwrap()).unwrap();
     world.type_text(ui, ViewId::Body(second), "!");
     world.pass(GRACE_UI_MS);
     world.rejoin(ui);
@@ -141,10 +141,7 @@ fn edits_in_a_window_that_was_never_created_are_shown() {
     world.settle();
     assert!(!is_shown(&world, opened));
     world.freeze(first);
-    let window = world
-        .node(first)
-        .new_window(opened, Placement::Active)
-        .unwrap();
+    let window = windows::new_window(world.node(first), opened, Placement::Active).unwrap();
     world.type_text(first, ViewId::Body(window), "typed");
     let second = world.steal();
     world.wake(first);

@@ -1,7 +1,7 @@
 //! Undo and Redo with several sharing UIs, against a reference that tracks unique characters.
 
 use super::*;
-use crate::replica::undo::{self, Direction, Stepped};
+use crate::replica::undo::Stepped;
 
 const UI_COUNT: usize = 3;
 const STEP_COUNT: usize = 60;
@@ -99,7 +99,7 @@ impl Session {
         let open = stacks.open.filter(|_| is_continued && can_redo.is_none());
         let group = open.unwrap_or_else(|| node.new_group());
         let splice = Splice::new(at, text);
-        node.replace(self.view, splice, Span::at(0), group).unwrap();
+        buffers::replace(node, self.view, splice, Span::at(0), group).unwrap();
         self.world.flush(*ui);
         if open.is_none() {
             stacks
@@ -197,7 +197,7 @@ fn with_shared_group() -> (World, [usize; 2], [(BufferId, ViewId); 2]) {
     let files = ["/tmp/a", "/tmp/b"].map(|name| world.open(first, name));
     let group = world.node(first).new_group();
     for (_, view) in files {
-        world.node(first).type_text(view, "11", group).unwrap();
+        buffers::type_text(world.node(first), view, "11", group).unwrap();
     }
     world.flush(first);
     let second = world.sharing_ui();
@@ -255,7 +255,7 @@ fn a_rename_is_undone_beneath_another_uis_edit() {
 fn a_new_ui_owns_the_steps_of_a_disconnected_one_until_that_returns() {
     let (mut world, [first, second], [(buffer, _), _]) = with_shared_group();
     let can_undo = |world: &mut World, ui| {
-        let group = world.node(ui).next_group(buffer, Direction::Back);
+        let group = undo::next_group(world.node(ui), buffer, Direction::Back);
         group.is_some()
     };
     world.cut(first);

@@ -1,6 +1,7 @@
 //! Each limit is accepted, and one more is refused atomically, with a message.
 
 use super::*;
+use crate::replica::judge;
 
 use crate::model::entry::Exec;
 use crate::protocol::wire::WireError;
@@ -35,7 +36,7 @@ fn propose(node: &mut Node, id: BufferId, texts: &[String]) -> Result<(), String
     let base = node.state.buffer(id).unwrap().version().raw();
     let changes = texts.iter().map(|text| edit(id, base, (0, 0), text));
     let proposal = proposal(SERVER, node.new_proposal(), changes.collect());
-    to_message(node.decide(&proposal).0)
+    to_message(judge::decide(node, &proposal).0)
 }
 
 const ROWS: [Row; 10] = [
@@ -257,11 +258,11 @@ fn a_pasted_text_of_any_length_arrives_and_is_one_step_of_undo() {
     assert!(text.len() > limits::ENTRY_LEN_MAX);
     let node = world.node(ui);
     let group = node.new_group();
-    node.type_text(view, "old", group).unwrap();
-    node.select(view, Span::new(0, 3)).unwrap();
+    buffers::type_text(node, view, "old", group).unwrap();
+    buffers::select(node, view, Span::new(0, 3)).unwrap();
     let group = node.new_group();
-    node.paste(view, &text, group).unwrap();
     let all = Span::new(0, text.chars().count() as u64);
+    buffers::replace(node, view, Splice::new(Span::new(0, 3), &*text), all, group).unwrap();
     assert_eq!(node.view(view).unwrap().dot, all);
     world.peer(ui).flush();
     for message in &world.peer(ui).to_daemon {

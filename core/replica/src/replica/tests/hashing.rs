@@ -3,6 +3,7 @@
 use super::*;
 use crate::dice::Dice;
 use crate::model::entry::ChainHash;
+use crate::replica::judge;
 
 const VIEW: ViewId = ViewId::Top;
 
@@ -111,7 +112,7 @@ impl Pair {
         ];
         let proposal = proposal(AttachmentId::new(1), ProposalId::new(1), changes);
         let before = self.leader.state().shard_hash(self.shard());
-        assert!(self.leader.decide(&proposal).0.is_err());
+        assert!(judge::decide(&mut self.leader, &proposal).0.is_err());
         assert_eq!(self.leader.state().shard_hash(self.shard()), before);
     }
 }
@@ -156,7 +157,7 @@ fn shards_of_all_kinds_are_hashed_again_when_they_have_new_entries() {
     };
     let before = hashes(node);
     assert_eq!(hashes(node), before);
-    node.focus(Some(ViewId::Top)).unwrap();
+    windows::focus(node, Some(ViewId::Top)).unwrap();
     let after = hashes(node);
     for ((shard, before), after) in shards.iter().zip(before).zip(after) {
         assert_eq!(before == after, *shard != Shard::Layout, "{shard}");

@@ -10,7 +10,7 @@ fn a_new_session_is_laid_out_before_any_ui_exists() {
     let state = world.state();
     let layout = state.layout().unwrap();
     let window = layout.windows().next().unwrap();
-    let tag = world.authority.node().tag_text(window).unwrap();
+    let tag = tags::text(world.authority.node(), window).unwrap();
     assert_eq!(tag, "/home/ Del Snarf Get | Look ");
     assert_eq!(layout.focus, Some(ViewId::Body(window)));
     assert_eq!(state.meta().label, "main");
@@ -37,12 +37,12 @@ fn a_ui_types_without_waiting_and_followers_end_equal() {
 fn tags_show_the_available_commands() {
     let (mut world, ui, _, view) = opened();
     let window = view.window().unwrap();
-    let tag = |world: &mut World| world.node(ui).tag_text(window).unwrap();
+    let tag = |world: &mut World| tags::text(world.node(ui), window).unwrap();
     assert_eq!(tag(&mut world), "/tmp/x Del Snarf | Look ");
     world.type_text(ui, view, "a");
     assert_eq!(tag(&mut world), "/tmp/x Del Snarf Undo Put | Look ");
-    world.node(ui).undo(view).unwrap();
-    world.node(ui).refresh_tags().unwrap();
+    undo::step(world.node(ui), view, Direction::Back).unwrap();
+    tags::refresh(world.node(ui)).unwrap();
     assert_eq!(tag(&mut world), "/tmp/x Del Snarf Redo | Look ");
     world.flush(ui);
     world.check();
@@ -57,15 +57,15 @@ fn a_tag_is_right_after_every_step() {
     for step in 0..400 {
         let group = node.new_group();
         match dice.below(6) {
-            0 => drop(node.undo(view)),
-            1 => drop(node.redo(view)),
+            0 => drop(undo::step(node, view, Direction::Back)),
+            1 => drop(undo::step(node, view, Direction::Forth)),
             2 => drop(node.append_buffer(buffer, saved(node.state().buffer(buffer).unwrap()))),
-            _ => node.type_text(view, "a", group).unwrap(),
+            _ => buffers::type_text(node, view, "a", group).unwrap(),
         }
-        node.refresh_tags().unwrap();
+        tags::refresh(node).unwrap();
         let mark = node.log().mark(tag);
         node.trackers.stale_tags.mark(buffer);
-        node.refresh_tags().unwrap();
+        tags::refresh(node).unwrap();
         assert_eq!(node.log().mark(tag), mark, "step {step}");
     }
 }
@@ -77,18 +77,18 @@ fn editing_the_name_in_a_tag_renames_the_buffer_and_undo_takes_it_back() {
     let tag = ViewId::Tag(window);
     let node = world.node(ui);
     let group = node.new_group();
-    node.select(tag, Span::at(6)).unwrap();
-    node.type_text(tag, "yz w", group).unwrap();
-    node.refresh_tags().unwrap();
-    let typed = node.tag_text(window).unwrap();
+    buffers::select(node, tag, Span::at(6)).unwrap();
+    buffers::type_text(node, tag, "yz w", group).unwrap();
+    tags::refresh(node).unwrap();
+    let typed = tags::text(node, window).unwrap();
     assert!(typed.starts_with("/tmp/xyz w Del"));
-    node.commit_rename().unwrap();
-    node.refresh_tags().unwrap();
+    tags::commit_rename(node).unwrap();
+    tags::refresh(node).unwrap();
     assert_eq!(node.state().buffer(buffer).unwrap().name(), "/tmp/xyz w");
     assert!(node.state().buffer(buffer).unwrap().is_modified());
-    node.undo(view).unwrap();
-    node.refresh_tags().unwrap();
-    let undone = node.tag_text(window).unwrap();
+    undo::step(node, view, Direction::Back).unwrap();
+    tags::refresh(node).unwrap();
+    let undone = tags::text(node, window).unwrap();
     assert_eq!(undone, "/tmp/x Del Snarf Redo | Look ");
     world.flush(ui);
     world.check();
@@ -120,12 +120,12 @@ fn a_buffer_closes_with_its_last_window() {
     let (mut world, ui, buffer, view) = opened();
     world.type_text(ui, view, "abc");
     let node = world.node(ui);
-    let second = node.zerox(view.window().unwrap()).unwrap();
-    node.select(ViewId::Body(second), Span::new(0, 1)).unwrap();
+    let second = windows::zerox(node, view.window().unwrap()).unwrap();
+    buffers::select(node, ViewId::Body(second), Span::new(0, 1)).unwrap();
     assert_eq!(node.view(view).unwrap().dot, Span::at(3), "its own dot");
-    node.close_window(view.window().unwrap()).unwrap();
+    windows::close_window(node, view.window().unwrap()).unwrap();
     assert!(node.state().buffer(buffer).is_some());
-    node.close_window(second).unwrap();
+    windows::close_window(node, second).unwrap();
     assert!(node.state().buffer(buffer).is_none());
     world.flush(ui);
     world.check();
@@ -136,14 +136,14 @@ fn columns_come_and_go_with_their_windows() {
     let mut world = World::new();
     let ui = world.ui();
     let node = world.node(ui);
-    let column = node.new_column().unwrap();
+    let column = windows::new_column(node).unwrap();
     let buffer = node.new_buffer(BufferKind::File, "").unwrap();
-    node.new_window(buffer, Placement::Column(column)).unwrap();
-    node.append_scratch("/tmp/+Errors", "one\n").unwrap();
-    node.append_scratch("/tmp/+Errors", "two\n").unwrap();
+    windows::new_window(node, buffer, Placement::Column(column)).unwrap();
+    windows::append_scratch(node, "/tmp/+Errors", "one\n").unwrap();
+    windows::append_scratch(node, "/tmp/+Errors", "two\n").unwrap();
     let errors = node.state().buffer_named("/tmp/+Errors").unwrap();
     assert_eq!(text(node, errors), "one\ntwo\n");
-    node.close_column(column).unwrap();
+    windows::close_column(node, column).unwrap();
     assert_eq!(node.state().layout().unwrap().columns.len(), 1);
     world.flush(ui);
     world.check();
@@ -157,14 +157,27 @@ fn one_undo_covers_the_buffers_of_one_command_and_reports_what_cannot_follow() {
     let (b, view_b) = world.open(ui, "/tmp/b");
     let node = world.node(ui);
     let group = node.new_group();
-    node.type_text(view_a, "1", group).unwrap();
-    node.type_text(view_b, "1", group).unwrap();
+    buffers::type_text(node, view_a, "1", group).unwrap();
+    buffers::type_text(node, view_b, "1", group).unwrap();
     let group = node.new_group();
-    node.type_text(view_a, "2", group).unwrap();
-    assert_eq!(node.undo(view_b).unwrap().buffers, [b], "a has changed");
-    assert_eq!(node.undo(view_a).unwrap().buffers, [a]);
-    assert_eq!(node.undo(view_a).unwrap().buffers, [a]);
-    assert_eq!(node.redo(view_b).unwrap().buffers, [a, b]);
+    buffers::type_text(node, view_a, "2", group).unwrap();
+    assert_eq!(
+        undo::step(node, view_b, Direction::Back).unwrap().buffers,
+        [b],
+        "a has changed"
+    );
+    assert_eq!(
+        undo::step(node, view_a, Direction::Back).unwrap().buffers,
+        [a]
+    );
+    assert_eq!(
+        undo::step(node, view_a, Direction::Back).unwrap().buffers,
+        [a]
+    );
+    assert_eq!(
+        undo::step(node, view_b, Direction::Forth).unwrap().buffers,
+        [a, b]
+    );
     world.flush(ui);
     assert_eq!([world.text(a), world.text(b)], ["1", "1"]);
     world.check();
@@ -206,9 +219,9 @@ fn bad_appends_are_rejected_with_their_code_and_change_nothing() {
 fn a_window_without_a_view_can_be_typed_and_selected_in() {
     let (mut world, ui, buffer, view) = opened();
     type Act = fn(&mut Node, ViewId) -> Result<(), NodeError>;
-    let type_text: Act = |node, view| node.type_text(view, "ab", GroupId::new(1));
-    let select: Act = |node, view| node.select(view, Span::new(1, 2));
-    let scroll: Act = |node, view| node.set_origin(view, 1);
+    let type_text: Act = |node, view| buffers::type_text(node, view, "ab", GroupId::new(1));
+    let select: Act = |node, view| buffers::select(node, view, Span::new(1, 2));
+    let scroll: Act = |node, view| buffers::set_origin(node, view, 1);
     for (act, dot) in [
         (type_text, Span::at(2)),
         (select, Span::new(1, 2)),
@@ -259,7 +272,7 @@ fn a_window_on_a_loading_buffer_gets_its_view_with_the_lease() {
         world.pass(1);
         let node = world.node(ui);
         assert!(!node.leads(Shard::Buffer(buffer)));
-        let window = node.new_window(buffer, Placement::Active).unwrap();
+        let window = windows::new_window(node, buffer, Placement::Active).unwrap();
         world.flush(ui);
         world.peer(ui).is_asleep = is_dropped;
         world.authority.grant_to_leading_ui(Shard::Buffer(buffer));

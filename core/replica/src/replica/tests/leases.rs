@@ -256,7 +256,7 @@ fn a_watching_ui_follows_and_changes_nothing_until_it_takes_over() {
     assert!(!world.is_leading(watcher));
     let node = world.node(watcher);
     let group = node.new_group();
-    assert!(node.type_text(view, "b", group).is_err());
+    assert!(buffers::type_text(node, view, "b", group).is_err());
     world.send(watcher, Client::take_over(false));
     assert!(world.is_leading(watcher));
     world.type_and_run(watcher, view, "b");

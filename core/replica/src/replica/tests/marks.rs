@@ -71,7 +71,7 @@ fn with_watcher() -> (World, usize, usize, BufferId, ViewId) {
     let (buffer, view) = world.open(ui, "/tmp/x");
     world.type_and_run(ui, view, "abc");
     let watcher = world.watcher();
-    world.node(ui).select(view, Span::at(0)).unwrap();
+    buffers::select(world.node(ui), view, Span::at(0)).unwrap();
     world.flush(ui);
     (world, ui, watcher, buffer, view)
 }
@@ -219,7 +219,7 @@ fn a_replica_that_keeps_diverging_stops_resyncing_and_reports_it_once() {
     let (mut world, ui, watcher, buffer, view) = with_watcher();
     let mut resyncs = 0;
     for _ in 0..2 * DIVERGED_COUNT_MAX {
-        world.node(ui).select(view, Span::at(0)).unwrap();
+        buffers::select(world.node(ui), view, Span::at(0)).unwrap();
         world.flush(ui);
         world.peer(watcher).is_asleep = true;
         world.type_and_run(ui, view, "d");
@@ -239,7 +239,7 @@ fn fill(world: &mut World, index: usize, view: ViewId, len: u64) {
     let node = world.node(index);
     let group = node.new_group();
     let splice = Splice::new(Span::at(0), text);
-    node.replace(view, splice, Span::at(0), group).unwrap();
+    buffers::replace(node, view, splice, Span::at(0), group).unwrap();
     world.flush(index);
 }
 

@@ -10,7 +10,7 @@ fn scene() -> (World, usize, BufferId, WindowId) {
 }
 
 fn tag(world: &World, window: WindowId) -> String {
-    world.authority.node().tag_text(window).unwrap()
+    tags::text(world.authority.node(), window).unwrap()
 }
 
 fn type_at_end(world: &mut World, index: usize, view: ViewId, text: &str) {
@@ -21,8 +21,8 @@ fn type_at_end(world: &mut World, index: usize, view: ViewId, text: &str) {
 fn retype_name(world: &mut World, index: usize, window: WindowId, name: &str) {
     let tag = ViewId::Tag(window);
     let node = world.node(index);
-    let text = node.tag_text(window).unwrap();
-    let old = tags::tag_name(&text).chars().count() as u64;
+    let text = tags::text(node, window).unwrap();
+    let old = crate::replica::tag_text::tag_name(&text).chars().count() as u64;
     world.type_at(index, tag, Span::new(0, old), name);
 }
 
@@ -41,8 +41,8 @@ fn a_tail_in_a_tag_is_applied_to_the_tag() {
     // The editor's part changes on both sides.
     let body = ViewId::Body(window);
     type_at_end(&mut world, first, body, "1");
-    world.node(first).undo(body).unwrap();
-    world.node(first).refresh_tags().unwrap();
+    undo::step(world.node(first), body, Direction::Back).unwrap();
+    tags::refresh(world.node(first)).unwrap();
     type_at_end(&mut world, first, ViewId::Tag(window), "two");
     type_at_end(&mut world, first, ViewId::Top, "three");
     let second = world.steal();
@@ -61,7 +61,7 @@ fn a_tail_in_the_tag_of_a_closed_window_goes_to_recovered() {
     let (mut world, first, _, window) = scene();
     type_at_end(&mut world, first, ViewId::Tag(window), "one");
     let second = world.steal();
-    world.node(second).close_window(window).unwrap();
+    windows::close_window(world.node(second), window).unwrap();
     world.peer(second).flush();
     world.wake(first);
     let want = "typed in /tmp/x and overtaken:\none\n";
@@ -84,7 +84,7 @@ fn the_editors_part_of_a_tag_is_not_recovered() {
 fn an_overtaken_rename_is_applied() {
     let (mut world, first, buffer, window) = scene();
     retype_name(&mut world, first, window, "/tmp/new");
-    world.node(first).commit_rename().unwrap();
+    tags::commit_rename(world.node(first)).unwrap();
     world.peer(first).flush();
     let second = world.steal();
     type_at_end(&mut world, second, ViewId::Body(window), "#");
@@ -108,7 +108,7 @@ fn a_name_being_typed_during_a_takeover_is_applied() {
         let second = world.join_as(hello(takeover));
         type_at_end(&mut world, second, ViewId::Body(window), "#");
         world.wake(first);
-        world.node(first).commit_rename().unwrap();
+        tags::commit_rename(world.node(first)).unwrap();
         check_renamed(&world, buffer, window);
     }
 }
@@ -123,7 +123,7 @@ fn a_name_being_typed_survives_a_snapshot() {
     world.run();
     type_at_end(&mut world, first, ViewId::Body(window), "1");
     assert!(tag(&world, window).starts_with("/tmp/new Del"));
-    world.node(first).commit_rename().unwrap();
+    tags::commit_rename(world.node(first)).unwrap();
     world.flush(first);
     assert_eq!(world.buffer(buffer).name(), "/tmp/new");
     world.check();
@@ -136,7 +136,7 @@ fn a_rename_after_a_release_goes_to_the_next_leader() {
     let second = world.ui();
     let node = world.node(first);
     assert!(!node.leads(Shard::Buffer(buffer)), "nobody has it yet");
-    node.commit_rename().unwrap();
+    tags::commit_rename(node).unwrap();
     assert!(world.client(first).is_recovering(), "it must not exit yet");
     world.peer(first).flush();
     assert!(
@@ -154,18 +154,17 @@ fn a_rename_after_a_release_goes_to_the_next_leader() {
 fn typing_in_a_tag_that_still_has_the_old_name_does_not_rename_again() {
     let (mut world, first, buffer, window) = scene();
     let other = Placement::Active;
-    let other = world.node(first).new_window(buffer, other).unwrap();
+    let other = windows::new_window(world.node(first), buffer, other).unwrap();
     retype_name(&mut world, first, window, "/tmp/new");
     let node = world.node(first);
-    node.commit_rename().unwrap();
+    tags::commit_rename(node).unwrap();
     // The tags are rewritten with the next entries that go out.
     let group = node.new_group();
-    let end = node.tag_text(other).unwrap().chars().count() as u64;
+    let end = tags::text(node, other).unwrap().chars().count() as u64;
     let splice = Splice::new(Span::at(end), "w");
-    node.replace(ViewId::Tag(other), splice, Span::at(end + 1), group)
-        .unwrap();
-    node.commit_rename().unwrap();
-    node.refresh_tags().unwrap();
+    buffers::replace(node, ViewId::Tag(other), splice, Span::at(end + 1), group).unwrap();
+    tags::commit_rename(node).unwrap();
+    tags::refresh(node).unwrap();
     world.peer(first).flush();
     world.wake(first);
     assert_eq!(world.buffer(buffer).name(), "/tmp/new");

@@ -188,8 +188,8 @@ fn a_proposal_is_one_append_and_too_large_a_one_is_refused() {
     world.peer(first).is_held = true;
     let node = world.node(first);
     let group = node.new_group();
-    node.type_text(view, &text, group).unwrap();
-    node.type_text(view, &text, group).unwrap();
+    buffers::type_text(node, view, &text, group).unwrap();
+    buffers::type_text(node, view, &text, group).unwrap();
     let id = world.propose(tool, &changes[..3]);
     let appends = world
         .peer(first)
@@ -418,7 +418,7 @@ fn a_proposal_is_refused_if_its_buffer_is_closed_before_its_entries_arrive() {
     world.peer(first).is_held = true;
     let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
     let window = view.window().unwrap();
-    world.node(first).close_window(window).unwrap();
+    windows::close_window(world.node(first), window).unwrap();
     world.cut(first);
     world.wake_and_rejoin(first);
     assert!(world.state().buffer(buffer).is_none());
@@ -452,8 +452,13 @@ fn undoing_and_redoing_a_proposal_does_not_make_it_typing() {
     let id = world.propose(tool, [edit(buffer, 6, (0, 0), "#")]);
     world.type_text(first, view, "1");
     let node = world.node(first);
-    for step in [Node::undo, Node::undo, Node::redo, Node::redo] {
-        step(node, view).unwrap();
+    for direction in [
+        Direction::Back,
+        Direction::Back,
+        Direction::Forth,
+        Direction::Forth,
+    ] {
+        undo::step(node, view, direction).unwrap();
     }
     world.peer(first).flush();
     world.pass(PROPOSAL_DECIDE_MS);

@@ -130,7 +130,7 @@ fn a_put_saves_the_edited_version_unless_the_user_has_typed_since() {
     let id = world.propose(tool, vec![edit(buffer, 6, (6, 6), "\n"), put(6)]);
     world.outcome(tool, id).unwrap().unwrap();
     let (version, cause) = (Version::new(7), SaveCause::Tool);
-    let save = decide::FollowUp::Put {
+    let save = crate::replica::judge::FollowUp::Put {
         buffer,
         version,
         cause,
@@ -350,9 +350,9 @@ fn a_tools_tag_segment_is_left_of_the_bar_and_leaves_with_it() {
             .unwrap();
     };
     let tag = |world: &mut World| {
-        world.node(ui).refresh_tags().unwrap();
+        tags::refresh(world.node(ui)).unwrap();
         world.run();
-        world.node(ui).tag_text(window).unwrap()
+        tags::text(world.node(ui), window).unwrap()
     };
     let plain = tag(&mut world);
     let with = |words: &str| plain.replacen(" |", &format!("{words} |"), 1);

@@ -54,8 +54,8 @@ const STEPS: [fn(&mut World, BufferId, ViewId); 9] = [
     |world, buffer, _| _ = insert(world, buffer, "1"),
     |world, buffer, _| {
         let node = world.node(UI);
-        let view = ViewId::Body(node.new_window(buffer, Placement::Active).unwrap());
-        node.type_text(view, "W", GroupId::new(7)).unwrap();
+        let view = ViewId::Body(windows::new_window(node, buffer, Placement::Active).unwrap());
+        buffers::type_text(node, view, "W", GroupId::new(7)).unwrap();
         world.flush(UI);
     },
     |world, _, _| {

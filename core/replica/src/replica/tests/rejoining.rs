@@ -296,7 +296,7 @@ fn a_window_closed_by_an_expired_ui_stays_if_it_was_edited_since() {
         let (mut world, ui, buffer, view) = with_text("abc");
         world.cut(ui);
         let window = view.window().unwrap();
-        world.node(ui).close_window(window).unwrap();
+        windows::close_window(world.node(ui), window).unwrap();
         world.pass(GRACE_UI_MS);
         let second = world.ui();
         if is_typed {

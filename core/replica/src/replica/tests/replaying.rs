@@ -99,7 +99,7 @@ fn a_copy_has_the_same_text_and_undo_history_but_no_attachments() {
     assert_eq!(lease.holder, SERVER);
     assert!(lease.epoch > truth.log().lease(shard).unwrap().epoch);
     assert_eq!(copy.begin_journal().incarnations, [ids(70).1]);
-    copy.node_mut().undo(view).unwrap();
+    undo::step(copy.node_mut(), view, Direction::Back).unwrap();
     let text = copy.node().state().buffer(buffer).unwrap().text();
     assert_eq!(text.to_string(), "ab");
 }

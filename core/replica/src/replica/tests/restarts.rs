@@ -170,7 +170,7 @@ fn only_the_edited_lines_of_a_lost_buffer_are_recovered() {
     world.authority.grant_to_leading_ui(Shard::Buffer(buffer));
     world.pass(0);
     let node = world.node(UI);
-    let window = node.new_window(buffer, Placement::Active).unwrap();
+    let window = windows::new_window(node, buffer, Placement::Active).unwrap();
     world.flush(UI);
     world.type_and_run(UI, ViewId::Body(window), "typed");
     world.crash(Some(0));

@@ -1,7 +1,7 @@
 //! Undo over several buffers: the cases of edwood#383, and who leads what.
 
 use super::*;
-use crate::replica::node::undoing::{Direction, Undone};
+use crate::replica::undo::Undone;
 
 /// What the user does in one step of a case.
 #[derive(Clone, Copy, Debug)]
@@ -102,13 +102,13 @@ fn undo_across_buffers_follows_edwood_383_and_names_the_diverged_ones() {
             let group = node.new_group();
             let undone = match act {
                 Do::Both(text) => {
-                    node.type_text(view_a, text, group).unwrap();
-                    node.type_text(view_b, text, group).unwrap();
+                    buffers::type_text(node, view_a, text, group).unwrap();
+                    buffers::type_text(node, view_b, text, group).unwrap();
                     Undone::default()
                 }
                 Do::A(text) => {
-                    node.select(view_a, Span::at(u64::MAX)).unwrap();
-                    node.type_text(view_a, text, group).unwrap();
+                    buffers::select(node, view_a, Span::at(u64::MAX)).unwrap();
+                    buffers::type_text(node, view_a, text, group).unwrap();
                     Undone::default()
                 }
                 Do::Name(name) => {
@@ -117,10 +117,10 @@ fn undo_across_buffers_follows_edwood_383_and_names_the_diverged_ones() {
                         .unwrap();
                     Undone::default()
                 }
-                Do::UndoA => node.undo(view_a).unwrap(),
-                Do::UndoB => node.undo(view_b).unwrap(),
-                Do::RedoA => node.redo(view_a).unwrap(),
-                Do::RedoB => node.redo(view_b).unwrap(),
+                Do::UndoA => undo::step(node, view_a, Direction::Back).unwrap(),
+                Do::UndoB => undo::step(node, view_b, Direction::Back).unwrap(),
+                Do::RedoA => undo::step(node, view_a, Direction::Forth).unwrap(),
+                Do::RedoB => undo::step(node, view_b, Direction::Forth).unwrap(),
             };
             world.flush(ui);
             let at = format!("{case}, row {row}: {act:?}");
@@ -142,8 +142,8 @@ fn shared() -> (World, [usize; 2], [BufferId; 2], [ViewId; 2]) {
     let (b, view_b) = world.open(first, "b");
     let node = world.node(first);
     let group = node.new_group();
-    node.type_text(view_a, "1", group).unwrap();
-    node.type_text(view_b, "1", group).unwrap();
+    buffers::type_text(node, view_a, "1", group).unwrap();
+    buffers::type_text(node, view_b, "1", group).unwrap();
     world.peer(first).flush();
     let second = world.watcher();
     world.request_lease(second, Shard::Buffer(b), false);

@@ -1,4 +1,4 @@
-//! Internal: takes back all unsaved edits of one UI, with an edit that can itself be undone.
+//! Takes back all unsaved edits of one UI, with an edit that can itself be undone.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

@@ -23,7 +23,6 @@ const VISIBLE_COUNT_MAX: u64 = 1 << 15;
 
 /// Something that a viewer may do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ViewerRequest {
     /// Joins under a name. The rest of the `Hello` is ignored.
     Hello(String),

@@ -1,4 +1,4 @@
-//! Internal: reading a command text code point by code point: blanks, numbers, patterns.
+//! Reading a command text code point by code point: blanks, numbers, patterns.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;

@@ -5,7 +5,6 @@ use core::fmt;
 
 /// How patterns and addresses are read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Dialect {
     /// sam's syntax, with CR and the BOM as ordinary characters. Tools use this.
     Raw,

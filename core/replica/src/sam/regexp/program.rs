@@ -9,7 +9,7 @@ use crate::text::lines::BOM;
 use crate::text::{Span, Text};
 
 /// Most submatches that a replacement can name.
-pub const SUBMATCH_COUNT: usize = 9;
+pub(crate) const SUBMATCH_COUNT: usize = 9;
 
 /// What `\1` to `\9` stand for; none where the group took no part.
 pub type Submatches = [Option<Span>; SUBMATCH_COUNT];

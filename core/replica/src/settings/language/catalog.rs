@@ -100,8 +100,7 @@ impl<'a> Languages<'a> {
         value.filter(|value| !value.is_empty())
     }
 
-    /// Internal: returns whether a language's property comes from the settings.
-    #[doc(hidden)]
+    /// Returns whether a language's property comes from the settings.
     #[must_use]
     pub fn is_set(&self, language: &str, property: Property) -> bool {
         let mut lineage = self.lineage(language);

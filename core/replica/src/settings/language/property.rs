@@ -5,7 +5,6 @@ macro_rules! properties {
     ($(#[doc = $help:literal] $name:ident = $key:literal,)*) => {
         /// A property of a language. A list is separated by spaces.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum Property {
             $(#[doc = $help] $name,)*
         }

@@ -111,7 +111,7 @@ impl Marks {
 
     /// Returns the first rank whose position lies behind `q`; [`Self::count`] if none does.
     #[must_use]
-    pub fn rank_behind(&self, q: u64) -> usize {
+    pub(crate) fn rank_behind(&self, q: u64) -> usize {
         let (mut child, mut rank, mut left) = (&self.root, 0, q);
         if child.sum <= q {
             return self.count;
@@ -154,7 +154,7 @@ impl Marks {
 
     /// Returns as many marks, all at 0.
     #[must_use]
-    pub const fn at_zero(&self) -> Self {
+    pub(crate) const fn at_zero(&self) -> Self {
         Self {
             root: FLAT,
             height: self.height,

@@ -259,7 +259,7 @@ impl Files {
                 let lines = locate::locate(&directory, &mentions);
                 TypedShellRequest::locate_from().encode(&Lines(lines))
             }),
-            _ => ctx.answer(&reply, Err(extension::unsupported())),
+            FileRequest::Timeline(..) => ctx.answer(&reply, Err(extension::unsupported())),
         }
         self.continue_reloads(ctx);
     }

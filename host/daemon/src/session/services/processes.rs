@@ -17,7 +17,6 @@ use apex_replica::model::proposal::Change;
 use apex_replica::protocol::request::ProcessRequest;
 use apex_replica::protocol::v2::extension::cause::Cause;
 use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, TypedShellRequest};
-use apex_replica::protocol::v2::extension::unsupported;
 use apex_replica::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run,
 };
@@ -130,7 +129,6 @@ impl Processes {
                 self.launcher.environments.clear_overrides();
                 TypedShellRequest::reset_variables().encode(&())
             }
-            _ => Err(unsupported()),
         };
 
         let started = match answer {

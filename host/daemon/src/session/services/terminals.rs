@@ -21,7 +21,6 @@ use apex_replica::model::term::Frame;
 use apex_replica::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
 use apex_replica::protocol::v2::extension::cause::Cause;
 use apex_replica::protocol::v2::extension::terminal::{Activity, Input};
-use apex_replica::protocol::v2::extension::unsupported;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_replica::replica::authority::Output;
 use apex_replica::replica::private::COMMAND_PLACEHOLDER;
@@ -255,7 +254,6 @@ impl Terminals {
                 self.follow_typist(ctx, term);
                 return;
             }
-            _ => Err(unsupported()),
         };
         ctx.answer(reply, answer);
     }

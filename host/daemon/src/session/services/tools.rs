@@ -19,7 +19,7 @@ use apex_replica::model::records::Setting;
 use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::ToolRequest;
 use apex_replica::protocol::v2::ErrorCode;
-use apex_replica::protocol::v2::extension::{self, channel::ToTool};
+use apex_replica::protocol::v2::extension::channel::ToTool;
 use tokio::task::JoinSet;
 
 use self::decorations::Decorations;
@@ -179,7 +179,6 @@ impl Tools {
             }
             ToolRequest::Await(name) => ctx.await_tool(&name),
             ToolRequest::Reset => self.leases.release(reply.attachment, None),
-            _ => ctx.answer(&reply, Err(extension::unsupported())),
         }
     }
 

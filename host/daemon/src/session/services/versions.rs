@@ -141,7 +141,7 @@ pub(in crate::session) fn admit(ctx: &mut Context, reply: &Reply, is_for_tools: 
         Role::Editor | Role::Command => true,
         // The tool host has checked the permission.
         Role::Tool => matches!(reply.peer(), Some(Peer::Local(_))) && is_for_tools,
-        _ => false,
+        Role::Agent => false,
     };
     if !is_allowed {
         let message = "only the user and permitted tools can use the file history";

@@ -1,4 +1,4 @@
-//! Internal: hashes a growing file without reading its start again.
+//! Hashes a growing file without reading its start again.
 //!
 //! Nothing proves that the start is unchanged, so the result is then an assumption. It is made only
 //! for a large file that has kept its identity and its former end, and only for a few seconds after

@@ -11,7 +11,7 @@ use std::path::Path;
 use std::process::Output;
 use std::time::Duration;
 
-use apex_replica::model::records::internal::Unwritable;
+use apex_replica::model::records::Unwritable;
 use apex_replica::protocol::v2::extension::sudo::PASSWORD_LEN_MAX;
 use apex_sys::xdg;
 use rustix::fs::Access;

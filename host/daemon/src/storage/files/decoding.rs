@@ -1,4 +1,4 @@
-//! Internal: chooses the encoding in which a file is read.
+//! Chooses the encoding in which a file is read.
 
 use std::os::unix::fs::FileExt as _;
 

@@ -37,9 +37,8 @@ impl KnownFiles {
         lock(&self.0).known.insert(buffer, (path, known));
     }
 
-    /// Internal: lets the next reload assume that a file has only grown. The caller must check
+    /// Lets the next reload assume that a file has only grown. The caller must check
     /// that later.
-    #[doc(hidden)]
     pub fn assume_growth(&self, buffer: BufferId) {
         lock(&self.0).growing.insert(buffer);
     }

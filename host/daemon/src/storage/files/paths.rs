@@ -1,4 +1,4 @@
-//! Internal: resolves names as the kernel does. Most functions read the file system and may block.
+//! Resolves names as the kernel does. Most functions read the file system and may block.
 
 use std::io;
 use std::path::{Component, PathBuf};

@@ -147,7 +147,7 @@ impl Folder for Directory {
 
 /// A directory's files as they were when they were opened. Later appends and removals do not show.
 #[derive(Debug)]
-pub struct OpenFiles {
+pub(crate) struct OpenFiles {
     path: PathBuf,
     /// Each file, with its length at that time.
     files: BTreeMap<String, (File, u64)>,

@@ -34,7 +34,7 @@ const CHECKPOINT_LEN_MIN: u64 = 8 << 20;
 const WRITE_LEN_MAX: usize = 1 << 20;
 
 /// A journal's files, or the failure because of which they lack part of the session.
-pub type FilesResult = Result<OpenFiles, Arc<str>>;
+pub(crate) type FilesResult = Result<OpenFiles, Arc<str>>;
 
 /// A report from the journal's thread.
 #[derive(Clone, Debug, Default)]
@@ -74,7 +74,7 @@ enum Message {
 
 /// The session's handle to its journal's thread.
 #[derive(Debug)]
-pub struct JournalWriter {
+pub(crate) struct JournalWriter {
     queue: Sender<Message>,
     /// A queue rather than a shared value, so that neither side waits for a lock.
     pub(crate) reports: mpsc::UnboundedReceiver<Progress>,
@@ -101,7 +101,7 @@ impl JournalWriter {
     }
 
     /// Queues the next items.
-    pub fn put(&self, items: Vec<(Place, Item)>) {
+    pub(crate) fn put(&self, items: Vec<(Place, Item)>) {
         self.put_until(Goal::Synced, items);
     }
 
@@ -111,7 +111,7 @@ impl JournalWriter {
     }
 
     /// Queues a checkpoint, which replaces all items before it.
-    pub fn checkpoint(&self, checkpoint: Checkpoint) {
+    pub(crate) fn checkpoint(&self, checkpoint: Checkpoint) {
         self.send(Message::Checkpoint(Box::new(checkpoint)));
     }
 
@@ -145,7 +145,7 @@ impl JournalWriter {
 
     /// Returns the size of the newest checkpoint and the items after it, in bytes.
     #[must_use]
-    pub const fn file_len(&self) -> u64 {
+    pub(crate) const fn file_len(&self) -> u64 {
         self.len
     }
 

@@ -119,8 +119,10 @@ pub(super) fn is_for(tool: &str, is_declared: bool, exec: &Exec, state: &State) 
 /// after the daemon chose this one, whose script would wait for ever. Otherwise it is ignored.
 pub(super) fn disown(exec: &Exec) -> CommandRequest {
     let message = "interrupted: another tool took over the command; check whether it took effect";
-    let mut report = Report::default();
-    report.error = Some(ErrorMessage::new(ErrorCode::Retry, message));
+    let report = Report {
+        error: Some(ErrorMessage::new(ErrorCode::Retry, message)),
+        ..Report::default()
+    };
     CommandRequest::ToolFinished(exec.id, report)
 }
 

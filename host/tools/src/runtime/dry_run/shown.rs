@@ -38,7 +38,6 @@ fn decoration(layer: &Layer, item: &Item) -> String {
         Kind::Conceal => "conceal",
         Kind::Ghost => "ghost",
         Kind::Pinned => "pinned",
-        _ => "other",
     };
     let mut line = format!("  #{},#{} {kind}", item.at.q0, item.at.q1);
     let has_style = !matches!(item.kind, Kind::Diagnostic(_)) && !item.kind.is_fold();

@@ -102,7 +102,7 @@ impl Job {
                 };
                 blocks.iter().take(BLOCK_COUNT_MAX).map(job).collect()
             }
-            _ => Vec::new(),
+            Source::Code(_) => Vec::new(),
         }
     }
 

@@ -3,7 +3,11 @@ use apex_replica::model::entry::{ApplyLimits, AttachmentKind, BufferOp, MetaOp, 
 use apex_replica::model::panel::{self, Side};
 use apex_replica::model::proposal::{Atomicity, Proposal};
 use apex_replica::replica::authority::{Authority, Genesis};
+use apex_replica::replica::buffers;
+use apex_replica::replica::judge;
 use apex_replica::replica::node::Node;
+use apex_replica::replica::rewriting;
+use apex_replica::replica::windows;
 use apex_replica::text::edit;
 use apex_replica::text::{Span, Text};
 
@@ -53,7 +57,7 @@ impl Link {
             limits: ApplyLimits::default(),
         });
         let mut node = authority.node().clone();
-        node.init_session("/t/", "").unwrap();
+        windows::init_session(&mut node, "/t/", "").unwrap();
         let id = node.state().meta().next_attachment();
         let (kind, name) = (AttachmentKind::Tool, DOCK.tool.into());
         node.append_meta(MetaOp::Attach { id, kind, name }).unwrap();
@@ -90,7 +94,7 @@ impl Link {
     /// Decides on the oldest proposal, or lets it time out.
     fn decide(&mut self, arrives: bool) {
         let proposal = self.sent.pop_front().unwrap();
-        let is_accepted = arrives && self.node.decide(&proposal).0.is_ok();
+        let is_accepted = arrives && judge::decide(&mut self.node, &proposal).0.is_ok();
         let state = self.node.state();
         assert!(self.panel.decided(state, proposal.id, is_accepted));
         let changes = self.panel.follow(state);
@@ -105,7 +109,7 @@ impl Link {
 
     fn view(&self) -> ViewId {
         let id = self.node.state().buffer_named(NAME).unwrap();
-        ViewId::Body(self.node.window_of_buffer(id).unwrap())
+        ViewId::Body(windows::window_of_buffer(&self.node, id).unwrap())
     }
 
     fn text(&self) -> &Text {
@@ -114,7 +118,8 @@ impl Link {
 
     fn select(&mut self, row: u64) {
         let at = Span::at(panel::cursor(self.text(), row));
-        self.node.select(self.view(), at).unwrap();
+        let view = self.view();
+        buffers::select(&mut self.node, view, at).unwrap();
     }
 
     /// Returns the command that the user would run now.
@@ -244,7 +249,7 @@ fn a_foreign_edit_gives_no_row_and_is_repaired() {
     let mut link = Link::new("a b");
     link.settle();
     let (id, typed) = (link.exec().buffer, edit::Splice::new(Span::at(0), "x\n"));
-    assert!(link.node.set_scratch_text(id, "x").is_err());
+    assert!(rewriting::set_scratch_text(&mut link.node, id, "x").is_err());
     // An older UI does not know that the buffer is read-only.
     let (splices, group, dot) = (typed.into(), None, None);
     let op = BufferOp::Edit {
@@ -292,7 +297,7 @@ fn only_show_reopens_a_closed_panel() {
 
     link.update("b", None);
     let window = link.view().window().unwrap();
-    link.node.close_window(window).unwrap();
+    windows::close_window(&mut link.node, window).unwrap();
     link.settle();
     assert!(link.panel.is_gone(link.node.state()));
 }

@@ -215,7 +215,9 @@ impl ToolKeymaps {
             Scope::Window(window) => view == ViewId::Body(*window) && map.covers(buffer),
             Scope::Everywhere => is_panel || map.covers(buffer),
             Scope::Vim(mode) => vim == Some(layer_of(*mode)) && map.covers(buffer),
-            _ => self.mode.as_ref().is_some_and(|mode| map.is_mode(mode)) && map.covers(buffer),
+            Scope::Mode(_) => {
+                self.mode.as_ref().is_some_and(|mode| map.is_mode(mode)) && map.covers(buffer)
+            }
         };
         let mut found: Vec<_> = self.all.iter().filter(applies).collect();
         found.retain(|map| tools::is_open_to(ws, view, map.tool));
@@ -383,7 +385,7 @@ impl ToolKeymap {
             }
             Scope::Everywhere => "every window".into(),
             Scope::Vim(mode) => format!("vim's {} mode", mode.name()),
-            _ => format!("the mode {}", self.mode().unwrap_or_default()),
+            Scope::Mode(_) => format!("the mode {}", self.mode().unwrap_or_default()),
         };
         format!("{} in {place}", tools::name(ws, self.tool))
     }

@@ -17,7 +17,7 @@ use apex_replica::replica::windows::{Placement, close_window, scratch_window};
 use apex_replica::replica::{buffers, rewriting};
 use apex_replica::text::Span;
 
-pub use self::keys::{menu_of, menu_reference};
+pub use self::keys::menu_of;
 use self::topics::{Destination, OVERVIEW};
 use super::key_help;
 use crate::app::bindings::Bindings;

@@ -102,7 +102,7 @@ fn text(ws: &Workspace, bindings: &Bindings) -> String {
 
 /// Returns the keys of a keymap's actions, group by group, with advice for a newcomer.
 #[must_use]
-pub fn key_table(keymap: &Keymap) -> String {
+pub(crate) fn key_table(keymap: &Keymap) -> String {
     let no_tools = Layer::default();
     let [editor, terminal] = [Scope::Editor(None), Scope::Terminal].map(|scope| {
         keymap

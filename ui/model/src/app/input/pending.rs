@@ -31,7 +31,6 @@ impl Turn {
         let (view, task) = match ws.pending.next(&mut session.client, &mut session.outbox)? {
             Due::Ready(view, task) => (Some(view), task),
             Due::Closed(task) | Due::Displaced(task) => (None, task),
-            _ => return None,
         };
         Some((Self::new(ws, view), view, task))
     }
@@ -229,7 +228,7 @@ pub(crate) fn take_result(ws: &mut Workspace) -> Result {
             Notice::Full => {
                 fail("too many queued keystrokes; wait for this buffer's leader to respond")
             }
-            _ => continue,
+            Notice::Arrived(_) => continue,
         };
     }
     result

@@ -8,7 +8,7 @@ use super::Router;
 use crate::app::commands::key_help;
 use crate::app::commands::running::{Goal, Interest, Row};
 use crate::app::events::Effect;
-use crate::app::failure::{Failure, Result, fail};
+use crate::app::failure::{Failure, Result};
 use crate::app::input::pending;
 use crate::app::input::queue::Paste;
 use crate::app::intent::Intent;
@@ -359,7 +359,6 @@ impl Router {
                 ws.effects.push(Effect::OpenUrl(url));
             }
             UiCommand::Grants => questions::show_grants(ws)?,
-            other => return fail(format!("this UI does not support {other:?}")),
         }
         Ok(())
     }

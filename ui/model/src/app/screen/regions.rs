@@ -9,7 +9,6 @@ use crate::layout::Rect;
 
 /// The body of a visible window.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Region {
     /// The window.
     pub window: WindowId,
@@ -23,11 +22,9 @@ pub struct Region {
     pub is_focused: bool,
     /// Whether it shows a terminal.
     pub is_terminal: bool,
-    /// Internal: whether it is a tool's panel.
-    #[doc(hidden)]
+    /// Whether it is a tool's panel.
     pub is_panel: bool,
-    /// Internal: the words by which the user knows it.
-    #[doc(hidden)]
+    /// The words by which the user knows it.
     pub label: String,
 }
 

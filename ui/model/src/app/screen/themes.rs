@@ -12,7 +12,7 @@ use crate::app::failure::{Result, fail};
 use crate::app::settings::save;
 use crate::app::workspace::Workspace;
 use crate::theme::scheme::Scheme;
-use crate::theme::{self, Files, Surroundings, Theme, ThemeError, rgb};
+use crate::theme::{self, Files, Surroundings, ThemeError, rgb};
 
 #[derive(Debug, Default)]
 pub(crate) struct Themes {
@@ -159,14 +159,6 @@ pub(crate) fn current(ws: &Workspace) -> &str {
 
 fn default(ws: &Workspace) -> &'static str {
     if ws.session.is_acme() { "acme" } else { "auto" }
-}
-
-/// Returns the session's theme for a front end that knows only [`Theme`].
-pub(crate) fn built_in(ws: &Workspace) -> Theme {
-    ws.session
-        .setting(THEME)
-        .and_then(Theme::named)
-        .unwrap_or_default()
 }
 
 /// Changes a setting, and returns the request unless it already has the value.

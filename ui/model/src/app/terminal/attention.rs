@@ -59,7 +59,7 @@ fn alert(ws: &Workspace, window: WindowId) -> Option<Alert> {
 const fn describe(alert: Alert) -> (&'static str, &'static str) {
     match alert {
         Alert::Finished => ("✓", "finished"),
-        _ => ("!", "rang"),
+        Alert::Bell => ("!", "rang"),
     }
 }
 

@@ -156,7 +156,7 @@ fn editorconfig_overrides_detection() {
         ("editorconfig.indent_style", "space"),
         ("editorconfig.indent_size", "3"),
     ] {
-        ws.node_mut().set_buffer(buffer, key, Some(value)).unwrap();
+        buffers::set_buffer(ws.node_mut(), buffer, key, Some(value)).unwrap();
     }
     world.act(0, "key Tab");
     assert_eq!(world.shown(0, view), "\ta\n   |");

@@ -118,7 +118,7 @@ fn an_included_name_is_looked_for_where_incl_says() {
 fn a_theme_is_chosen_for_the_session() {
     let mut world = World::new(80, 24);
     execute(&mut world, "Theme dark");
-    assert_eq!(world.uis[0].app.theme().name(), "dark");
+    assert_eq!(world.uis[0].app.ws.session.setting("theme"), Some("dark"));
     execute(&mut world, "Theme pink");
     assert!(
         world.status(0).contains("Theme lists them"),

@@ -58,7 +58,9 @@ fn neither_ui_moves_the_other_in_one_window() {
         run(&mut world, ui, "Put");
         assert_eq!(place(&world, 0, view), first);
         assert_eq!(place(&world, 1, view), second);
-        let logged = world.authority.node().selected(view).unwrap();
+        let node = world.authority.node();
+        let buffer = node.state().buffer(node.buffer_of(view).unwrap()).unwrap();
+        let logged = buffer.text().slice(node.view(view).unwrap().dot);
         assert_eq!(logged, place(&world, ui, view).1);
     }
     world.check_hashes();

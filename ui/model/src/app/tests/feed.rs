@@ -8,6 +8,7 @@ use apex_replica::protocol::v2::Welcome;
 use apex_replica::protocol::v2::extension::feed::FeedRequest;
 use apex_replica::protocol::wire;
 use apex_replica::replica::feed::{Feed, NOT_ARRIVED};
+use apex_replica::replica::terminals::append_term;
 
 use super::*;
 use crate::input::key::Code;
@@ -425,7 +426,7 @@ fn a_hidden_terminal_sends_only_its_screen_until_it_is_shown() {
     let mut world = World::new(120, 24);
     let term = terminals::start(&mut world, "make");
     let node = world.uis[0].app.ws.node_mut();
-    let window = node.new_window(term.text(), Placement::Active).unwrap();
+    let window = new_window(node, term.text(), Placement::Active).unwrap();
     world.open("/t/long", &filler());
     let mut world = alone(world);
     world.free_link();
@@ -437,7 +438,7 @@ fn a_hidden_terminal_sends_only_its_screen_until_it_is_shown() {
     });
     let output = vec![TermOp::Scrolled(vec![line; 100]); 50];
     for op in output.into_iter().chain([TermOp::Bell]) {
-        world.authority.node_mut().append_term(term, op).unwrap();
+        append_term(world.authority.node_mut(), term, op).unwrap();
         world.pass(100);
     }
     world.pass(1000);

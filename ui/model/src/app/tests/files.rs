@@ -378,7 +378,7 @@ fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() 
     let (mut world, _) = reading("one\ntwo\n");
     let node = world.uis[0].app.ws.node_mut();
     let buffer = node.state().buffer_named("/t/big").unwrap();
-    node.new_window(buffer, Placement::Active).unwrap();
+    new_window(node, buffer, Placement::Active).unwrap();
     close_unawaited(&mut world);
     world.act(0, "type cd");
     world.act(0, "b1 f big\ntype x");

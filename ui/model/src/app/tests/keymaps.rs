@@ -46,7 +46,7 @@ fn every_action_has_one_name_and_keys_of_its_own() {
 #[test]
 fn the_help_names_every_key_and_fits_in_80_columns() {
     let keymap = default_keymap();
-    let help = key_table(&keymap);
+    let help = crate::app::commands::key_help::key_table(&keymap);
     assert!(
         help.contains("Ctrl-S                save the file\n"),
         "{help}"

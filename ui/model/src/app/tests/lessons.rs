@@ -2,6 +2,7 @@
 //! `tests/all/lessons.rs` lists them all.
 
 use super::*;
+use apex_replica::replica::windows;
 
 /// Opens a window on a text, executes `Edit` with a script, and returns the body.
 fn edited(before: &str, script: &str) -> String {
@@ -128,7 +129,7 @@ fn names_with_blanks_are_opened_from_a_selection() {
         .state()
         .buffer_named("/t/a b/c d.txt");
     let buffer = found.expect("it is open");
-    let window = world.uis[0].app.ws.node().window_of_buffer(buffer).unwrap();
+    let window = windows::window_of_buffer(world.uis[0].app.ws.node(), buffer).unwrap();
     let shown = world.shown(0, ViewId::Body(window));
     assert_eq!(shown, "one\ntwo\n«three\n»");
 }

@@ -51,8 +51,8 @@ fn open(text: &str, eol: Option<&str>, is_displaced: bool) -> (World, ViewId) {
     let view = world.uis[0].app.ws.focus.unwrap();
     let node = world.uis[0].app.ws.node_mut();
     let buffer = node.buffer_of(view).unwrap();
-    node.set_buffer(buffer, "eol", eol).unwrap();
-    node.set_buffer(buffer, "indent", Some("on")).unwrap();
+    buffers::set_buffer(node, buffer, "eol", eol).unwrap();
+    buffers::set_buffer(node, buffer, "indent", Some("on")).unwrap();
     world.run();
     if is_displaced {
         world.join(40, 30, Takeover::Transfer);

@@ -57,7 +57,7 @@ impl World {
     fn show_terminal(&mut self) {
         let term = terminals::start(self, "sh");
         let ws = &mut self.uis[0].app.ws;
-        let window = ws.node_mut().new_window(term.text(), Placement::Active);
+        let window = new_window(ws.node_mut(), term.text(), Placement::Active);
         crate::app::windows::show(ws, window.unwrap());
         self.event(0, Event::Due);
     }

@@ -2,16 +2,12 @@
 
 use super::random::{Dice, seeds};
 use super::*;
+use apex_replica::replica::windows;
 
 /// Starts in the project /t with files that each contain their name in capitals.
 pub(super) fn project(width: u16, height: u16, files: &[&str]) -> World {
     let mut world = World::new(width, height);
-    world.uis[0]
-        .app
-        .ws
-        .node_mut()
-        .set_user_directory("/t")
-        .unwrap();
+    windows::set_user_directory(world.uis[0].app.ws.node_mut(), "/t").unwrap();
     for name in files {
         let text = format!("{}\n", name.to_uppercase());
         world.disk.insert(format!("/t/{name}"), text);

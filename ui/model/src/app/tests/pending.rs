@@ -1,6 +1,7 @@
 //! The order and placement of input through start-up, loading, jobs and takeovers.
 
 use apex_replica::limits::{GRACE_UI_MS, TRANSFER_MS};
+use apex_replica::replica::windows;
 
 use super::random::Dice;
 use super::*;
@@ -647,7 +648,7 @@ fn a_list_of_selections_lasts_until_something_sets_the_dot() {
 fn cursors_in_every_view_follow_a_tools_edit_and_its_undo() {
     let mut world = World::new(80, 40);
     let window = world.open("/t/f", "|a  a");
-    let other = ViewId::Body(world.uis[0].app.ws.node_mut().zerox(window).unwrap());
+    let other = ViewId::Body(windows::zerox(world.uis[0].app.ws.node_mut(), window).unwrap());
     let ws = &mut world.uis[0].app.ws;
     let selections = ws.selections(other).with(Span::at(4).into());
     ws.set_selections(other, selections);

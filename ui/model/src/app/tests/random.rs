@@ -195,14 +195,14 @@ fn all_that_was_done_to_a_text_can_be_undone() {
         let view = ViewId::Body(window);
         let typed = world.uis[0].app.ws.node_mut();
         let group = typed.new_group();
-        typed
-            .replace(
-                view,
-                Splice::new(Span::at(0), first.as_str()),
-                Span::at(0),
-                group,
-            )
-            .unwrap();
+        buffers::replace(
+            typed,
+            view,
+            Splice::new(Span::at(0), first.as_str()),
+            Span::at(0),
+            group,
+        )
+        .unwrap();
         world.run();
         for _ in 0..COUNT / 5 {
             let input = match dice.below(20) {

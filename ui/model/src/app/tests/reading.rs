@@ -1,6 +1,7 @@
 //! Long lines, guides, and the context around the cursor.
 
 use apex_replica::model::records::WINDOWLESS;
+use apex_replica::replica::windows;
 
 use super::random::Dice;
 use super::*;
@@ -381,7 +382,7 @@ fn a_file_that_an_edit_opens_starts_at_the_change() {
         base,
         splices: splices.into(),
     }]);
-    let window = world.authority.node().window_of_buffer(buffer).unwrap();
+    let window = windows::window_of_buffer(world.authority.node(), buffer).unwrap();
     let (_, _, shown) = world.uis[0].app.ws.text(ViewId::Body(window)).unwrap();
     assert_eq!((shown.dot, shown.origin), (Span::at(400), 388));
     world.check_hashes();

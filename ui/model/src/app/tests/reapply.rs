@@ -1,6 +1,7 @@
 //! `Reapply` on the conflicts in `+Recovered`.
 
 use super::*;
+use apex_replica::replica::windows;
 
 const FILE: &str = "/t/f";
 const RECOVERED: &str = "/t/+Recovered";
@@ -15,7 +16,7 @@ fn block(line: u64, current: &str, yours: &str) -> String {
 fn recover(world: &mut World, name: &str, blocks: &str) -> ViewId {
     let app = &mut world.uis[0].app;
     let text = format!("{HEADING}{blocks}");
-    let (_, window) = app.ws.node_mut().append_scratch(name, &text).unwrap();
+    let (_, window) = windows::append_scratch(app.ws.node_mut(), name, &text).unwrap();
     app.ws.set_focus(ViewId::Body(window));
     app.settle();
     world.run();

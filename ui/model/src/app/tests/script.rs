@@ -1,6 +1,7 @@
 //! `Edit`, pipes and addresses, as a user meets them.
 
 use super::*;
+use apex_replica::replica::windows;
 
 impl World {
     /// Runs what the tests know of a shell.
@@ -402,7 +403,7 @@ fn windows_are_opened_and_closed() {
     let is_shown = |world: &World, name: &str| {
         let node = world.authority.node();
         let buffer = node.state().buffer_named(name);
-        buffer.is_some_and(|buffer| node.window_of_buffer(buffer).is_some())
+        buffer.is_some_and(|buffer| windows::window_of_buffer(node, buffer).is_some())
     };
     assert!(is_shown(&world, "/t/b.txt"));
     assert!(!is_shown(&world, "/t/c.txt") && !is_shown(&world, "/t/d.txt"));

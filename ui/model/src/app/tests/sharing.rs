@@ -2,6 +2,7 @@
 
 use apex_replica::ids::AttachmentId;
 use apex_replica::limits::{IDLE_MS, TRANSFER_MS};
+use apex_replica::replica::windows;
 
 use super::*;
 
@@ -100,7 +101,7 @@ fn the_logged_focus_follows_the_ui_that_acted_last() {
         world.act(ui, "key Right");
         world.pass(IDLE_MS);
         assert_eq!(world.ui_that_holds(Shard::Layout), Some(ui));
-        let focus = world.authority.node().focus_view();
+        let focus = windows::focus_view(world.authority.node());
         assert_eq!(focus, world.uis[ui].app.ws.focus);
     }
     assert_eq!(world.focused_name(1), "/t/b");

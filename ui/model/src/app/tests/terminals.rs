@@ -7,6 +7,8 @@ use apex_replica::model::term::{Frame, mode};
 use apex_replica::protocol::event;
 use apex_replica::protocol::v2::SessionInfo;
 use apex_replica::protocol::v2::extension::terminal::Activity;
+use apex_replica::replica::terminals;
+use apex_replica::replica::windows;
 
 use super::*;
 use crate::app::terminal::attention;
@@ -25,7 +27,7 @@ impl Rig {
         let file = world.open("/t/notes.txt", "|");
         let term = start(&mut world, command);
         let node = world.uis[0].app.ws.node_mut();
-        let window = node.new_window(term.text(), Placement::Active).unwrap();
+        let window = new_window(node, term.text(), Placement::Active).unwrap();
         let mut rig = Self {
             world,
             file,
@@ -43,7 +45,7 @@ impl Rig {
 
     fn apply(&mut self, op: TermOp) {
         let node = self.world.authority.node_mut();
-        node.append_term(self.term, op).unwrap();
+        terminals::append_term(node, self.term, op).unwrap();
         publish(&mut self.world);
     }
 
@@ -115,7 +117,7 @@ impl Rig {
 
 pub(super) fn start(world: &mut World, command: &str) -> TermId {
     let node = world.authority.node_mut();
-    let (term, _) = node.new_term((40, 5), command.into(), "/t".into()).unwrap();
+    let (term, _) = new_term(node, (40, 5), command.into(), "/t".into()).unwrap();
     publish(world);
     term
 }
@@ -217,7 +219,7 @@ fn the_outer_title_follows_the_focus_and_has_no_control_characters() {
     let title = |rig: &Rig| rig.world.uis[0].title.clone().unwrap();
     assert_eq!(title(&rig), "sh [main]");
     let ws = &mut rig.world.uis[0].app.ws;
-    ws.node_mut().set_user_directory("/src/shop/").unwrap();
+    windows::set_user_directory(ws.node_mut(), "/src/shop/").unwrap();
     rig.show(rig.file);
     assert_eq!(title(&rig), "notes.txt - shop [main]");
     rig.world.open("/t/a\x07\x1b[2J\u{9c}b", "|");
@@ -287,7 +289,10 @@ fn enter_restarts_a_shell_in_its_window_and_later_keys_wait_for_it() {
     };
     rig.reply(&extension::Request::RestartShell(rig.term), Ok(opened));
     assert_eq!(rig.input(new), "^[A\r");
-    assert_eq!(rig.world.authority.node().unseen_terms(), [rig.term]);
+    assert_eq!(
+        terminals::unseen_terms(rig.world.authority.node()),
+        [rig.term]
+    );
     assert!(!rig.world.tag(rig.window).contains("ended"));
     rig.world.check_hashes();
 }
@@ -449,7 +454,7 @@ fn a_smaller_window_keeps_the_cursor_in_view() {
     ] {
         frame.cursor = (row, column, true);
         let node = rig.world.authority.node_mut();
-        node.show_frame(rig.term, &frame).unwrap();
+        terminals::show_frame(node, rig.term, &frame).unwrap();
         publish(&mut rig.world);
         rig.world.check_frame(0);
         let grid = rig.world.uis[0].app.grid();

@@ -20,6 +20,7 @@ use apex_replica::model::records::{COMMAND, Setting, TOOL_KEYMAP, TOOL_KEYS, WIN
 use apex_replica::protocol::v2::extension::call::{Origin, SelectionList, Step};
 use apex_replica::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_replica::protocol::v2::extension::overlay::{Completion, Event as Overlay, Update};
+use apex_replica::replica::windows;
 use apex_replica::selection::{Selection, Selections};
 
 use super::*;
@@ -159,7 +160,7 @@ impl Rig {
         self.world.run();
         let ws = &mut self.world.uis[0].app.ws;
         let buffer = ws.state().buffer_named(&name).unwrap();
-        let view = ViewId::Body(ws.node().window_of_buffer(buffer).unwrap());
+        let view = ViewId::Body(windows::window_of_buffer(ws.node(), buffer).unwrap());
         ws.set_focus(view);
         ws.set_dot(view, Span::at(0));
         self.world.update(0, Event::Due);

@@ -143,7 +143,8 @@ fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
     assert!(rig.shows("Allow this tool to change files?") && rig.shows("Alt-Shift-Y yes"));
     assert!(rig.shows("/project  tree wants to change files") && !rig.shows("code"));
     rig.act(YES);
-    let expected = extension::Request::set_trust(Some("tree".into()), Action::Trust, root, true);
+    let expected =
+        extension::Request::set_trust(Some("tree".into()), Action::Trust, root, true).request;
     let (id, sent) = rig.world.uis[0].requests.pop().unwrap();
     assert_eq!(sent, expected);
     rig.reply(id, Answer::Done);

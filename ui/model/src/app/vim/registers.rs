@@ -140,7 +140,7 @@ fn joined(old: &Clip, new: &Clip) -> Clip {
     let parts = match shape {
         Shape::Lines => [old.text(), ending(old), new.text(), ending(new)],
         Shape::Block => [old.text(), "\n", new.text(), ""],
-        _ => [old.text(), "", new.text(), ""],
+        Shape::Characters => [old.text(), "", new.text(), ""],
     };
     Clip::new(parts.concat(), shape)
 }

@@ -44,7 +44,6 @@ const PLACEHOLDER: &str = "The preview appears here while the file is open.\n";
 
 /// The place on the screen where a front end shows a window's [`Media`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Embed {
     /// The window.
     pub window: WindowId,

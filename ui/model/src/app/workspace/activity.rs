@@ -58,7 +58,6 @@ impl Activities {
                     self.notifications.insert(term, text.clone());
                     return Some((term, text));
                 }
-                _ => {}
             },
             _ => {}
         }

@@ -25,11 +25,9 @@ const UNCONFIRMED_LEN_MAX: usize = 64 << 20;
 /// How input travels.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Transport {
-    /// The front end may not send extension requests, so input is not tracked.
-    #[default]
-    Untracked,
     /// The daemon is too old to recognize repeated input.
     Plain,
+    #[default]
     Numbered,
 }
 
@@ -129,9 +127,7 @@ impl Delivery {
                 stream.take_back(out);
                 stream.send(*term, self.transport, out);
             }
-            if self.transport == Transport::Untracked {
-                stream.confirm(stream.sent_len);
-            } else if stream.sent_len > 0 && stream.awaited_len.is_none() {
+            if stream.sent_len > 0 && stream.awaited_len.is_none() {
                 if is_due {
                     stream.awaited_len = Some(stream.sent_len);
                     stream.send(*term, self.transport, out);

@@ -75,8 +75,7 @@ impl Problem {
         self.is_duplicate
     }
 
-    /// Internal: returns whether the line is valid, although it has no effect.
-    #[doc(hidden)]
+    /// Returns whether the line is valid, although it has no effect.
     #[must_use]
     pub const fn is_valid(&self) -> bool {
         self.is_duplicate || self.is_unreachable

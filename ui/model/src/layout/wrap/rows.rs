@@ -12,7 +12,7 @@ use super::decor::{Decor, Inlay, Virtual, width_of};
 use super::ghost::{self, Spill};
 
 /// Code points after which a line is broken whatever its width.
-pub const SEGMENT_COUNT: u64 = 1 << 14;
+pub(crate) const SEGMENT_COUNT: u64 = 1 << 14;
 /// The most cells of one inline text.
 const INLAY_WIDTH_MAX: u16 = 256;
 
@@ -116,7 +116,7 @@ impl Row {
 
     /// Returns the position nearest to a cell of this row.
     #[must_use]
-    pub fn position_at(&self, column: u16) -> u64 {
+    pub(crate) fn position_at(&self, column: u16) -> u64 {
         for glyph in &self.glyphs {
             if column < glyph.column + glyph.width || glyph.shown == Shown::Newline {
                 return glyph.q;

@@ -2,6 +2,7 @@
 
 use apex_replica::text::cluster;
 
+use super::rows::SEGMENT_COUNT;
 use super::*;
 
 const SHAPE: Shape = Shape {
@@ -9,6 +10,10 @@ const SHAPE: Shape = Shape {
     tab: 4,
     is_of_cells: false,
 };
+
+fn row_start(text: &Text, q: u64, shape: Shape) -> u64 {
+    Flow::from(shape).row_start(text, q)
+}
 
 fn show(text: &Text, from: u64, shape: Shape) -> Vec<String> {
     rows(text, from, shape, 100)

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use apex_replica::ids::{Shard, ViewId};
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::UNWRITABLE;
-use apex_replica::model::records::internal::Unwritable;
+use apex_replica::model::records::Unwritable;
 use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::sudo::SudoSave;

@@ -21,7 +21,6 @@ pub enum Root {
 
 /// Encoded by index: add variants at the end only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum AgentRequest {
     /// The payload is the canonical root, a `String`.
     Root,
@@ -69,13 +68,11 @@ answer_types! {
     recreate: Recreate(buffer: BufferId, version: Version) -> ();
 }
 
-/// Internal: the default encoding.
-#[doc(hidden)]
+/// The default encoding.
 impl Payload for File {}
 
 /// How a file differs from what its buffer last loaded or saved. Add variants at the end only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum OnDisk {
     /// It has other contents, or cannot be read.
     Changed,
@@ -130,7 +127,3 @@ pub struct Match {
     /// The line, shortened if it is long.
     pub text: String,
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::agent::*;

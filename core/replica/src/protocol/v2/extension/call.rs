@@ -19,7 +19,6 @@ pub const SELECTION_COUNT_MAX: usize = 4096;
 
 /// The context of a command that only its UI knows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Origin {
     /// The request that carries the command's entry. It identifies the command to the UI.
     pub request: RequestId,
@@ -56,7 +55,6 @@ fn name_of(exec: &Exec) -> &str {
 
 /// A view's selections at one version of its buffer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SelectionList {
     /// The buffer.
     pub buffer: BufferId,
@@ -104,7 +102,6 @@ impl SelectionList {
 
 /// Something that a command does in its UI. Encoded by index: add variants at the end only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Step {
     /// The command has finished, so the keys that were typed after it can follow.
     Finish,
@@ -114,36 +111,28 @@ pub enum Step {
     Action(String),
     /// Enters one of the tool's modes, or leaves it if the name is empty.
     Mode(String),
-    /// Internal: the command has failed. `Finish` follows, because older UIs skip this.
-    #[doc(hidden)]
+    /// The command has failed. `Finish` follows, because older UIs skip this.
     Fail,
-    /// Internal: the command continues in the background, so later keys need not wait for it.
-    #[doc(hidden)]
+    /// The command continues in the background, so later keys need not wait for it.
     Background,
-    /// Internal: the tool has no instance to take the command now. `Finish` follows.
-    #[doc(hidden)]
+    /// The tool has no instance to take the command now. `Finish` follows.
     Missed,
-    /// Internal: the command waits for a key, in a mode with this name.
-    #[doc(hidden)]
+    /// The command waits for a key, in a mode with this name.
     ReadKey(Reader, String),
-    /// Internal: the command declines its key.
-    #[doc(hidden)]
+    /// The command declines its key.
     PassKey,
-    /// Internal: completes a motion.
-    #[doc(hidden)]
+    /// Completes a motion.
     Move(Destination),
 }
 
-/// Internal: a command that waits for a key.
-#[doc(hidden)]
+/// A command that waits for a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reader {
     pub tool: AttachmentId,
     pub call: ExecId,
 }
 
-/// Internal: the end of a motion. `wit/1.3/input.wit` documents the fields.
-#[doc(hidden)]
+/// The end of a motion. `wit/1.3/input.wit` documents the fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
     pub buffer: BufferId,
@@ -152,8 +141,7 @@ pub struct Destination {
     pub reach: Reach,
 }
 
-/// Internal: the text that an operator takes up to a [`Destination`].
-#[doc(hidden)]
+/// The text that an operator takes up to a [`Destination`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reach {
     Exclusive,

@@ -1,4 +1,4 @@
-//! Internal: lists and installs the tools of the user's catalogues.
+//! Lists and installs the tools of the user's catalogues.
 
 use alloc::string::String;
 use alloc::vec::Vec;

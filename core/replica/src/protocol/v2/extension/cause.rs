@@ -1,4 +1,4 @@
-//! Internal: tells UIs which command has caused something. See `docs/internals/causes.md`.
+//! Tells UIs which command has caused something. See `docs/internals/causes.md`.
 //!
 //! These types are encoded by position: add variants at the end, and never change fields.
 

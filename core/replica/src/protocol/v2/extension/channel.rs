@@ -7,8 +7,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-/// Internal: both kinds of question have it.
-#[doc(hidden)]
+/// Both kinds of question have it.
 pub use super::overlay::ToolQuestion;
 use super::typed::{AnswerCodec, Payload};
 use super::{call, overlay, payload};
@@ -19,7 +18,6 @@ use crate::protocol::v2::{Answer, ErrorMessage};
 
 /// A message to a UI, carried in a reply to [`super::Request::OpenChannel`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum ToUi {
     /// The UI fell behind, and its subscription has ended. It must subscribe again.
     Overflowed,
@@ -41,20 +39,16 @@ pub enum ToUi {
     },
     /// A tool's proposals up to this one are decided.
     Decided(AttachmentId, ProposalId),
-    /// Internal: the dialog or popup that this tool opens next belongs to the command with this
+    /// The dialog or popup that this tool opens next belongs to the command with this
     /// request in its origin.
-    #[doc(hidden)]
     Opens(AttachmentId, RequestId),
-    /// Internal: replaces all of a tool's segments.
-    #[doc(hidden)]
+    /// Replaces all of a tool's segments.
     Segments(AttachmentId, Vec<StatusSegment>),
-    /// Internal: replaces all of a tool's open questions.
-    #[doc(hidden)]
+    /// Replaces all of a tool's open questions.
     Questions(AttachmentId, Vec<ToolQuestion>),
 }
 
-/// Internal: a text in the top row. `wit/1.3/status.wit` documents the fields.
-#[doc(hidden)]
+/// A text in the top row. `wit/1.3/status.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusSegment {
     /// Ends in a slash.
@@ -65,7 +59,6 @@ pub struct StatusSegment {
 
 /// A message from a UI to tools.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum ToTool {
     /// The UI's subscription has ended or was replaced. The daemon sends this on the UI's behalf.
     Disconnected,
@@ -75,17 +68,13 @@ pub enum ToTool {
     Viewports(Vec<Viewport>),
     /// The origin of a command for this tool, whose entry follows.
     Origin(AttachmentId, call::Origin),
-    /// Internal: answers the [`overlay::SecretQuestion`] with this id. `Debug` does not show it.
-    #[doc(hidden)]
+    /// Answers the [`overlay::SecretQuestion`] with this id. `Debug` does not show it.
     Secret(AttachmentId, u64, Bytes),
-    /// Internal: answers [`call::Step::ReadKey`] with a key's name, or with none if the mode ended.
-    #[doc(hidden)]
+    /// Answers [`call::Step::ReadKey`] with a key's name, or with none if the mode ended.
     Key(call::Reader, Option<String>),
-    /// Internal: the mode of this tool's keymaps that the UI is in now.
-    #[doc(hidden)]
+    /// The mode of this tool's keymaps that the UI is in now.
     Mode(AttachmentId, Option<String>),
-    /// Internal: answers the [`ToolQuestion`] with this id by the index of a choice.
-    #[doc(hidden)]
+    /// Answers the [`ToolQuestion`] with this id by the index of a choice.
     Choice(AttachmentId, u64, usize),
 }
 

@@ -1,4 +1,4 @@
-//! Internal: the requests that open and close comparisons.
+//! The requests that open and close comparisons.
 //!
 //! These types are encoded by position: add variants at the end, and never change fields.
 

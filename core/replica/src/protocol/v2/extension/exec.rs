@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 /// How to run a script's text. Encoded by index: add variants at the end only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Mode {
     /// Execute it.
     Execute,
@@ -20,9 +19,8 @@ pub enum Mode {
     Wait,
     /// Look it up.
     Look,
-    /// Internal: run a built-in command outside any window, even if a tool has its name. It is not
+    /// Run a built-in command outside any window, even if a tool has its name. It is not
     /// logged. Needs the feature `versions`.
-    #[doc(hidden)]
     BuiltIn,
 }
 
@@ -39,7 +37,6 @@ pub struct Submission {
 
 /// The result of a command.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Report {
     /// Text for standard output.
     pub output: String,
@@ -55,7 +52,6 @@ pub struct Report {
 
 /// A reply to one of the command requests, carried in an [`Answer::Piece`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Packet {
     /// To the leading UI: run a command and report its result under this id.
     Run(u64, Submission),

@@ -1,4 +1,4 @@
-//! Internal: the messages by which a remote UI gets bulk data last. See `docs/internals/link.md`.
+//! The messages by which a remote UI gets bulk data last. See `docs/internals/link.md`.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

@@ -17,7 +17,6 @@ pub type StyledSpan = (Span, String);
 
 /// The code to colour. The answer has a list of styled spans for each line or block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Source {
     /// The lines of a preview, which the daemon reads itself. A byte order mark does not count.
     File {

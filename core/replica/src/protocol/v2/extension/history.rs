@@ -13,7 +13,6 @@ use crate::text::edit::Splice;
 
 /// Encoded by index: add variants at the end only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum HistoryRequest {
     /// Lists recent changes whose author contains this word. The payload is a `String`.
     List(String),
@@ -46,8 +45,7 @@ pub struct Reversal {
 pub struct ChangeId(pub GroupId);
 
 impl ChangeId {
-    /// Internal: parses the form that users see.
-    #[doc(hidden)]
+    /// Parses the form that users see.
     pub fn parse(text: &str) -> Option<Self> {
         let (author, counter) = text.split_once('.')?;
         let (author, counter): (u64, u64) = (author.parse().ok()?, counter.parse().ok()?);

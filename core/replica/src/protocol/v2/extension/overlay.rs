@@ -1,7 +1,6 @@
 //! Popups, prompts, pickers and completions on the [channel](super::channel).
 //!
 //! These types are encoded by position, so their fields cannot change.
-#![expect(missing_docs, reason = "wit/1.1/overlays.wit documents the fields")]
 
 use alloc::format;
 use alloc::string::String;
@@ -23,7 +22,6 @@ pub const PREVIEW_LINE_LEN_MAX: usize = 512;
 
 /// A change that a tool makes to its overlays.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Update {
     Popup(u64, Popup),
     Prompt {
@@ -69,20 +67,16 @@ pub enum Update {
     },
     /// Answers the [`Event::Highlight`] with this id. Each list is sorted and has no overlaps.
     Highlighted(u64, Vec<Vec<StyledSpan>>),
-    /// Internal: only a UI with [`Feature::Secrets`] decodes it.
-    #[doc(hidden)]
+    /// Only a UI with [`Feature::Secrets`] decodes it.
     Secret(SecretQuestion),
-    /// Internal: the next steps of a command. The answer is that of a picker with the question's
+    /// The next steps of a command. The answer is that of a picker with the question's
     /// id. Only a UI with [`Feature::Offers`] decodes it.
-    #[doc(hidden)]
     Offer(ToolQuestion),
-    /// Internal: answers an [`Event::Hover`], so only a UI that has sent one receives it.
-    #[doc(hidden)]
+    /// Answers an [`Event::Hover`], so only a UI that has sent one receives it.
     Hover(HoverAnswer),
 }
 
-/// Internal: the place where the pointer rests.
-#[doc(hidden)]
+/// The place where the pointer rests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoverRequest {
     pub id: u64,
@@ -91,8 +85,7 @@ pub struct HoverRequest {
     pub position: u64,
 }
 
-/// Internal: a tool's text about that place. `wit/1.5/hovers.wit` documents the fields.
-#[doc(hidden)]
+/// A tool's text about that place. `wit/1.5/hovers.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoverAnswer {
     pub request: u64,
@@ -101,8 +94,7 @@ pub struct HoverAnswer {
     pub code: Vec<CodeBlock>,
 }
 
-/// Internal: a question with choices. `wit/1.3/questions.wit` documents the fields.
-#[doc(hidden)]
+/// A question with choices. `wit/1.3/questions.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToolQuestion {
     pub id: u64,
@@ -111,8 +103,7 @@ pub struct ToolQuestion {
     pub choices: Vec<String>,
 }
 
-/// Internal: a question whose answer is stored nowhere.
-#[doc(hidden)]
+/// A question whose answer is stored nowhere.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecretQuestion {
     /// All questions of one program have the same id, which is closed after the last.
@@ -128,7 +119,6 @@ pub struct SecretQuestion {
 
 /// The reason why a tool could not run a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Obstacle {
     /// The user has not decided whether to trust the project at `root`.
     Undecided { root: String, reason: String },
@@ -142,8 +132,7 @@ pub enum Obstacle {
         tool: String,
         may_change: bool,
     },
-    /// Internal: the user has not decided about a host or folder that this tool has asked for.
-    #[doc(hidden)]
+    /// The user has not decided about a host or folder that this tool has asked for.
     AccessUndecided { tool: String, access: Access },
 }
 
@@ -161,7 +150,6 @@ impl Obstacle {
 
 /// The user's input to a tool's overlays.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Event {
     Query {
         id: u64,
@@ -186,8 +174,7 @@ pub enum Event {
         buffer: BufferId,
         version: Version,
     },
-    /// Internal: it goes only to tools that provide hovers, which an older daemon has none of.
-    #[doc(hidden)]
+    /// It goes only to tools that provide hovers, which an older daemon has none of.
     Hover(HoverRequest),
 }
 
@@ -298,7 +285,3 @@ pub struct Resolution {
     pub base: Version,
     pub extra: Vec<Splice>,
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::overlay::*;

@@ -20,7 +20,6 @@ pub const NAME_COUNT_MAX: usize = 16;
 
 /// A UI's message about itself. Variants are encoded by index: add new ones at the end only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum PresenceRequest {
     /// Joins under this name, or else under that of its `Hello`, up to an `@`. Each reply is a
     /// [`super::payload`] with every [`Participant`]. There is none while the UI is alone.
@@ -37,7 +36,6 @@ answer_types! {
 
 /// A connected UI.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Participant {
     /// Its attachment, or the id of a viewer.
     pub id: AttachmentId,
@@ -51,7 +49,6 @@ pub struct Participant {
 
 /// The place where a UI's user is working.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Position {
     /// The window that had the focus last.
     pub window: Option<WindowId>,

@@ -14,9 +14,8 @@ use crate::protocol::v2::Run;
 /// The name of the window in a project root that shows the latest build.
 pub const BUILD_WINDOW: &str = "+Build";
 
-/// Internal: among the variables of a command, this one has the user's `$SHELL` run it. An older
+/// Among the variables of a command, this one has the user's `$SHELL` run it. An older
 /// daemon uses `sh` all the same.
-#[doc(hidden)]
 pub const USER_SHELL: &str = "APEX_USER_SHELL";
 
 /// The environment of a client process on the daemon's machine.
@@ -46,7 +45,6 @@ pub struct Mention {
 
 /// What a program's output tells about the files that one of its lines names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Origin {
     /// Where the program may have run, in groups of equally likely directories, the likeliest
     /// first. Each is absolute, starts with `~/`, or is relative to the window's directory.
@@ -58,8 +56,7 @@ pub struct Origin {
 }
 
 impl Origin {
-    /// Internal: returns the origin with these parts.
-    #[doc(hidden)]
+    /// Returns the origin with these parts.
     #[must_use]
     pub const fn new(directories: Vec<Vec<String>>, reach: Reach, convention: Convention) -> Self {
         Self {
@@ -72,7 +69,6 @@ impl Origin {
 
 /// Where a file may be if it is not in a directory of its [`Origin`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Reach {
     /// Nowhere.
     Directories,
@@ -85,7 +81,6 @@ pub enum Reach {
 
 /// What a program's paths are relative to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Convention {
     /// Its working directory.
     #[default]
@@ -100,7 +95,6 @@ pub enum Convention {
 
 /// A request to the daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum ShellRequest {
     /// Before `Hello`: the connection's environment.
     Login(Login),

@@ -1,4 +1,4 @@
-//! Internal: saving a file that the user may not write.
+//! Saving a file that the user may not write.
 
 use alloc::string::String;
 

@@ -33,7 +33,6 @@ pub struct Input {
 ///
 /// Variants are encoded by index: add new ones at the end only. A UI skips those it does not know.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Activity {
     /// The shell is now running this program in the foreground, or none.
     Running(Option<String>),

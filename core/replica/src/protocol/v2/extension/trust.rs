@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// A change to the trust of a project. Encoded by index: add variants at the end only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Action {
     /// Lets tools run the project's code.
     Trust,
@@ -13,7 +12,3 @@ pub enum Action {
     /// Forgets the decision, so that the daemon asks again.
     Revoke,
 }
-
-#[cfg(not(apex_without_compat))]
-#[doc(hidden)]
-pub use crate::compat::records::trust::*;

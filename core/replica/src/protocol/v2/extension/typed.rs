@@ -1,4 +1,4 @@
-//! Internal: pairs each request with the type of its answer.
+//! Pairs each request with the type of its answer.
 //!
 //! On the wire, a request is a variant of an enum and nothing says which answer belongs to it. So
 //! each enum of requests is followed by a table, in which a row names one answer's type:
@@ -236,8 +236,7 @@ macro_rules! answer_types {
             -> $answer:ty;
         )*
     ) => {
-        /// Internal: a request's fields in order, and then the codec for its answer.
-        #[doc(hidden)]
+        /// A request's fields in order, and then the codec for its answer.
         #[derive(Debug)]
         pub enum $typed {
             $($variant(
@@ -249,8 +248,7 @@ macro_rules! answer_types {
 
         impl $typed {
             $(
-                /// Internal: returns the row's codec, where the request is no longer at hand.
-                #[doc(hidden)]
+                /// Returns the row's codec, where the request is no longer at hand.
                 #[inline]
                 pub const fn $constructor(
                 ) -> $crate::protocol::v2::extension::typed::AnswerCodec<$answer> {
@@ -261,8 +259,7 @@ macro_rules! answer_types {
 
         impl $requests {
             $(
-                /// Internal: returns the request with the codec for its answer.
-                #[doc(hidden)]
+                /// Returns the request with the codec for its answer.
                 #[inline]
                 pub const fn $constructor(
                     $($($item: $item_type),*)?
@@ -273,8 +270,7 @@ macro_rules! answer_types {
                 }
             )*
 
-            /// Internal: adds the codec with which the daemon answers.
-            #[doc(hidden)]
+            /// Adds the codec with which the daemon answers.
             #[inline]
             pub fn into_typed(self) -> $typed {
                 match self {

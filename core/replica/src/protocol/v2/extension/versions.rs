@@ -1,4 +1,4 @@
-//! Internal: the requests to a session's file history.
+//! The requests to a session's file history.
 //!
 //! Paths are absolute, and times are milliseconds since 1970. The field names of the answers are
 //! also their JSON form.

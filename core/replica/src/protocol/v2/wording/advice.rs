@@ -1,4 +1,4 @@
-//! Internal: the parts of a message.
+//! The parts of a message.
 //!
 //! A message says what failed, and after a semicolon what to do, with commands in backticks. It
 //! may come from any release of the daemon, or from a tool, so the text is all that there is.

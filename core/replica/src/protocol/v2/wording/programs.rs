@@ -1,4 +1,4 @@
-//! Internal: the lines in which one of apex's programs reports a failure to another.
+//! The lines in which one of apex's programs reports a failure to another.
 //!
 //! They arrive on standard error, often through ssh, and perhaps from another release.
 

@@ -1,4 +1,4 @@
-//! Internal: advice that was released without backticks around its commands.
+//! Advice that was released without backticks around its commands.
 //!
 //! Scripts may match these messages and older daemons still send them, so they keep their wording.
 //! A new message quotes its commands, and needs no row here.

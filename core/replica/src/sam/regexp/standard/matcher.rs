@@ -84,7 +84,7 @@ impl Matcher {
 
     /// Returns whether the pattern asks for a CR, and so sees a CRLF as two characters.
     #[must_use]
-    pub const fn keeps_cr(&self) -> bool {
+    pub(crate) const fn keeps_cr(&self) -> bool {
         self.keeps_cr
     }
 

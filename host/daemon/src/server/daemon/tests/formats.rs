@@ -2,7 +2,11 @@
 
 use apex_replica::model::format::{Eol, FormatError, Reformat};
 use apex_replica::protocol::v2::Query;
+use apex_replica::replica::buffers;
+use apex_replica::replica::undo;
+use apex_replica::replica::undo::Direction;
 use apex_replica::text::Span;
+use apex_replica::text::edit::Splice;
 
 use super::harness::{Editor, TestDaemon};
 use crate::storage::disk::testing::assert_fails;
@@ -35,7 +39,7 @@ impl Editor {
 
     fn encoding(&mut self, name: &str) -> Result<(), FormatError> {
         let change = Reformat::encoding(self.buffer(), name)?;
-        self.ui.node().reformat(self.id, change).unwrap();
+        undo::reformat(self.ui.node(), self.id, change).unwrap();
         Ok(())
     }
 }
@@ -86,8 +90,14 @@ async fn edit_at_random(seed: usize) {
             model.remove(at);
             let (node, at) = (editor.ui.node(), at as u64);
             let group = node.new_group();
-            node.delete(editor.view, Span::new(at, at + 1), group)
-                .unwrap();
+            buffers::replace(
+                node,
+                editor.view,
+                Splice::new(Span::new(at, at + 1), ""),
+                Span::at(at),
+                group,
+            )
+            .unwrap();
         } else {
             model.insert(at, symbols[below(4)]);
             editor.insert(at, &model[at].0.to_string());
@@ -144,11 +154,11 @@ async fn a_conversion_is_one_undo_step_that_includes_its_setting() {
         assert!(editor.buffer().is_modified());
         editor.undo();
         assert_eq!(editor.put().await.unwrap(), before);
-        editor.ui.node().redo(editor.view).unwrap();
+        undo::step(editor.ui.node(), editor.view, Direction::Forth).unwrap();
         assert_eq!(editor.put().await.unwrap(), expected);
     }
     let change = Reformat::eol(editor.buffer().text(), Eol::Crlf);
-    editor.ui.node().reformat(editor.id, change).unwrap();
+    undo::reformat(editor.ui.node(), editor.id, change).unwrap();
     assert_eq!(editor.text(), "é\r\n");
     assert_eq!(editor.format(), [None, Some("crlf")]);
     editor.undo();

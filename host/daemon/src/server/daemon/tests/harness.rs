@@ -1,5 +1,9 @@
 //! A daemon without tools, and clients for it at three levels: messages, a replica, one open file.
 
+use apex_replica::replica::buffers;
+use apex_replica::replica::undo;
+use apex_replica::replica::undo::Direction;
+use apex_replica::replica::windows;
 use std::fs;
 use std::time::Duration;
 
@@ -15,7 +19,7 @@ use apex_replica::protocol::v2::{
 use apex_replica::protocol::wire::{self, Frames, Preamble, PreambleReader};
 use apex_replica::replica::client::{Client, ClientEvent};
 use apex_replica::replica::node::Node;
-use apex_replica::replica::node::windows::Placement;
+use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -409,16 +413,15 @@ impl Attachment {
     pub(super) async fn open_window(&mut self, path: &str) -> (BufferId, ViewId) {
         let (buffer, _) = self.open(path).await.unwrap();
         self.until(|ui| ui.leads(buffer)).await;
-        let column = Placement::Column(self.node().active_column().unwrap().id);
-        let window = self.node().new_window(buffer, column).unwrap();
+        let column = Placement::Column(windows::active_column(self.node()).unwrap().id);
+        let window = windows::new_window(self.node(), buffer, column).unwrap();
         (buffer, ViewId::Body(window))
     }
 
     pub(super) fn insert(&mut self, view: ViewId, at: u64, text: &str) {
         let (node, at) = (self.node(), Span::at(at));
         let group = node.new_group();
-        node.replace(view, Splice::new(at, text), at, group)
-            .unwrap();
+        buffers::replace(node, view, Splice::new(at, text), at, group).unwrap();
     }
 
     pub(super) async fn request_get(&mut self, buffer: BufferId) -> RequestId {
@@ -505,7 +508,7 @@ impl Editor {
     }
 
     pub(super) fn undo(&mut self) {
-        self.ui.node().undo(self.view).unwrap();
+        undo::step(self.ui.node(), self.view, Direction::Back).unwrap();
     }
 
     pub(super) async fn get(&mut self) -> Response {

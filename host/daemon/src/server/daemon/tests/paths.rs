@@ -1,5 +1,6 @@
 //! One buffer for each canonical path, and names resolved as the kernel resolves them.
 
+use apex_replica::replica::buffers;
 use std::fs;
 use std::os::unix::fs::symlink;
 
@@ -82,7 +83,7 @@ async fn a_put_reaches_all_hard_links_and_backs_up_only_files_that_are_not_priva
         let (path, link) = (daemon.write(name, "old"), format!("{name}.link"));
         fs::hard_link(&path, daemon.path(&link)).unwrap();
         let (buffer, view) = ui.open_window(&path).await;
-        ui.node().set_buffer(buffer, "private", private).unwrap();
+        buffers::set_buffer(ui.node(), buffer, "private", private).unwrap();
         ui.insert(view, 0, "c");
         ui.put(buffer, false).await.unwrap();
         assert_eq!(daemon.read(&link), b"cold");

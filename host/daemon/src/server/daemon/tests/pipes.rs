@@ -5,6 +5,7 @@ use apex_replica::limits::YIELD_LEN_MAX;
 use apex_replica::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput,
 };
+use apex_replica::replica::buffers;
 use apex_replica::text::Span;
 
 use super::harness::Editor;
@@ -29,8 +30,8 @@ impl Editor {
     fn type_over(&mut self, at: Span, text: &str) {
         let node = self.ui.node();
         let group = node.new_group();
-        node.select(self.view, at).unwrap();
-        node.type_text(self.view, text, group).unwrap();
+        buffers::select(node, self.view, at).unwrap();
+        buffers::type_text(node, self.view, text, group).unwrap();
     }
 
     async fn start(

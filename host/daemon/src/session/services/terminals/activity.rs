@@ -45,7 +45,7 @@ impl Activities {
             Activity::Notification(text) if subscribers.is_empty() => {
                 self.missed.insert(term, text);
             }
-            _ => {}
+            Activity::Notification(_) => {}
         }
     }
 

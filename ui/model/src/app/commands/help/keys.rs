@@ -161,15 +161,7 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
     sections
 }
 
-/// Internal: returns [`menu_of`] a session with the tools of 0.5.0.
-#[doc(hidden)]
-#[must_use]
-pub fn menu_reference(keymap: &Keymap) -> String {
-    menu_of(&State::new(), keymap)
-}
-
-/// Internal: returns a session's whole menu, as a Markdown table for the manual.
-#[doc(hidden)]
+/// Returns a session's whole menu, as a Markdown table for the manual.
 #[must_use]
 pub fn menu_of(state: &State, keymap: &Keymap) -> String {
     let rows = Table::new(state, &Site::anywhere(state.meta()), keymap.actions());

@@ -89,9 +89,9 @@ enum Topic {
 impl Topic {
     fn request(&self, action: Action) -> Request {
         match self {
-            Self::Code { root } => Request::set_trust(None, action, root.clone(), true),
+            Self::Code { root } => Request::set_trust(None, action, root.clone(), true).request,
             Self::Files { tool, root } => {
-                Request::set_trust(Some(tool.clone()), action, root.clone(), true)
+                Request::set_trust(Some(tool.clone()), action, root.clone(), true).request
             }
             Self::Access { tool, access } => {
                 Request::SetAccess(tool.clone(), access.clone(), action)

@@ -169,8 +169,10 @@ fn a_project_without_a_file_shows_its_keys_and_its_recent_and_changed_files() {
         world.pass(0);
     };
     answer_last(&mut world, Answer::Done);
-    let mut report = Report::default();
-    report.output = "/t/c.rs\n".into();
+    let report = Report {
+        output: "/t/c.rs\n".into(),
+        ..Report::default()
+    };
     answer_last(&mut world, Packet::Finished(report).to_answer());
     let text = screen(&world, 0).join("\n");
     for shown in [

@@ -177,7 +177,7 @@ fn held_text_is_a_possible_secret_only_on_its_way_to_a_place_for_one() {
             if has_terminal {
                 let term = terminals::start(&mut network.world, "sh");
                 let node = network.world.uis[1].app.ws.node_mut();
-                node.new_window(term.text(), Placement::Active).unwrap();
+                new_window(node, term.text(), Placement::Active).unwrap();
                 network.world.event(1, Event::Due);
             }
 

@@ -47,10 +47,12 @@ pub(super) struct Tool {
 impl Tool {
     pub(super) fn attach(world: &mut World) -> Self {
         let id = tool_keys::attach(world, CONNECTION, "t");
-        let mut binding = Binding::default();
-        binding.keys = "q".into();
-        binding.command = "Stamp".into();
-        binding.mode = Some(String::new());
+        let binding = Binding {
+            keys: "q".into(),
+            command: "Stamp".into(),
+            action: String::new(),
+            mode: Some(String::new()),
+        };
         let mut menu = Keymap::new(Scope::Mode("menu".into()));
         menu.readable = vec!["/t/*".into()];
         menu.bindable = vec!["*.txt".into()];

@@ -202,7 +202,7 @@ fn in_acme_the_focus_returns_to_the_file_when_a_list_closes_with_its_comparison(
     let ws = &mut rig.world.uis[0].app.ws;
     let side = ws.comparisons.shown().unwrap().window();
     for window in [ws.focused_window().unwrap(), side] {
-        apex_replica::replica::windows::close_window(ws.node_mut(), window).unwrap();
+        windows::close_window(ws.node_mut(), window).unwrap();
     }
     rig.world.event(0, Event::Due);
     assert_eq!(rig.keys("x"), "x|");

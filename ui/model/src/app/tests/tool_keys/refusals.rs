@@ -76,7 +76,7 @@ impl Rig {
     fn enter_terminal(&mut self) {
         let term = terminals::start(&mut self.world, "sh");
         let ws = &mut self.world.uis[0].app.ws;
-        let window = ws.node_mut().new_window(term.text(), Placement::Active);
+        let window = new_window(ws.node_mut(), term.text(), Placement::Active);
         crate::app::windows::show(ws, window.unwrap());
         self.world.event(0, Event::Due);
     }

@@ -1,5 +1,6 @@
 //! Key sequences with their results in vim. `docs/internals/vim.md` describes the files.
 
+use apex_replica::replica::windows;
 use std::fmt::Write as _;
 
 use apex_replica::settings::indent;
@@ -42,8 +43,8 @@ fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2], S
         vector.text.replace('\n', ending),
     );
     node.append_buffer(buffer, BufferOp::Load { text }).unwrap();
-    node.set_buffer(buffer, indent::SETTING, Some("4")).unwrap();
-    let window = node.new_window(buffer, Placement::Active).unwrap();
+    buffers::set_buffer(node, buffer, indent::SETTING, Some("4")).unwrap();
+    let window = new_window(node, buffer, Placement::Active).unwrap();
     let (view, [line, column]) = (ViewId::Body(window), vector.cursor);
     let start = app.ws.text(view).unwrap().1.text().line_start(line);
     app.ws.set_dot(view, Span::at(start + column));
@@ -70,7 +71,7 @@ fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2], S
         [text.line_of(q), q - text.line_start(text.line_of(q))],
         message,
     );
-    app.ws.node_mut().close_window(window).unwrap();
+    windows::close_window(app.ws.node_mut(), window).unwrap();
     world.run();
     result
 }

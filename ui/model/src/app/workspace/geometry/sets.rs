@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use apex_replica::ids::WindowId;
 use apex_replica::model::records::Codec as _;
-use apex_replica::model::records::internal::Windows;
+use apex_replica::model::records::Windows;
 
 /// Adds or removes a window. Returns whether the set has changed.
 pub(super) fn include(set: &mut BTreeSet<WindowId>, window: WindowId, is_member: bool) -> bool {

@@ -7,9 +7,13 @@ use apex_replica::model::records::{RECENT_PATHS, Scope};
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::shell::ShellRequest;
 use apex_replica::protocol::v2::{ClientMessage, Run};
-use apex_replica::replica::node::windows::Placement;
+use apex_replica::replica::buffers;
 use apex_replica::replica::private::errors_name;
+use apex_replica::replica::undo;
+use apex_replica::replica::undo::Direction;
 use apex_replica::replica::viewer::is_shown;
+use apex_replica::replica::windows;
+use apex_replica::replica::windows::Placement;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 use memchr::memmem::find;
@@ -27,15 +31,14 @@ impl Editor {
             .write(&format!("pass.{round}/SECRET"), "SECRET on disk");
         let (_, view) = self.ui.open_window(&path).await;
         self.ui.insert(view, 0, "SECRET typed");
-        self.ui.node().undo(view).unwrap();
+        undo::step(self.ui.node(), view, Direction::Back).unwrap();
         let path = self.daemon.write(&format!("SECRET{round}"), "SECRET too");
         let (id, open) = (self.ui.client.next_request(), Request::OpenPrivate(path));
         self.ui.peer.send_extension(id, open).await;
         self.ui.reply(id).await.unwrap();
 
         let node = self.ui.node();
-        node.append_scratch(&errors_name("/SECRET"), "SECRET output")
-            .unwrap();
+        windows::append_scratch(node, &errors_name("/SECRET"), "SECRET output").unwrap();
         let brief = node.new_buffer(BufferKind::File, "/brief").unwrap();
         node.make_private(brief).unwrap();
         let text = "SECRET, closed at once".into();
@@ -121,8 +124,7 @@ async fn no_byte_that_a_viewer_receives_holds_a_secret() {
     let node = editor.ui.node();
     for (at, text) in [(Span::at(0), "Local A=SECRET"), (Span::new(0, 14), "")] {
         let (splice, group) = (Splice::new(at, text), node.new_group());
-        node.replace(ViewId::Top, splice, Span::at(0), group)
-            .unwrap();
+        buffers::replace(node, ViewId::Top, splice, Span::at(0), group).unwrap();
     }
     editor.plant_buffers(1).await;
     editor.plant_metadata().await;
@@ -176,7 +178,7 @@ async fn a_buffer_that_becomes_private_is_taken_back() {
     let mut editor = Editor::open("").await;
     let node = editor.ui.node();
     let later: BufferId = node.new_buffer(BufferKind::File, "/later").unwrap();
-    let view = ViewId::Body(node.new_window(later, Placement::Active).unwrap());
+    let view = ViewId::Body(windows::new_window(node, later, Placement::Active).unwrap());
     editor.ui.insert(view, 0, "earlier");
     let mut viewer = editor.daemon.viewer(greedy_hello()).await;
     editor.pass_on(&mut viewer).await;

@@ -2,7 +2,7 @@
 
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{BufferKind, SaveCause};
-use apex_replica::model::records::internal::Unwritable;
+use apex_replica::model::records::Unwritable;
 use apex_replica::protocol::request::Save;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 
