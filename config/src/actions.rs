@@ -1,12 +1,8 @@
 //! The `actions` and `[titles]` of a manifest, which are a tool's rows in the table of
 //! what a user can do, and the words for its windows.
-//!
-//! They are published apart from `[commands]`, because a released UI drops a command's whole
-//! declaration if it has an unknown key.
 
 use apex_replica::model::meta::Meta;
-use apex_replica::model::records::{KNOWN_ACTIONS, TOOL_ACTIONS, TOOL_TITLES};
-use apex_replica::model::released_tools;
+use apex_replica::model::records::{TOOL_ACTIONS, TOOL_TITLES};
 use apex_replica::model::reserved::is_reserved;
 use apex_replica::settings::roles;
 use toml::{Table, Value};
@@ -303,37 +299,28 @@ fn line(value: &Value, len_max: usize) -> Option<&str> {
     (text.len() <= len_max && !text.contains(char::is_control)).then_some(text)
 }
 
-/// Returns the records for a valid manifest. `is_known` says that released UIs have its rows.
+/// Returns the records for a valid manifest.
 #[must_use]
-pub fn records(tool: &str, manifest: &Table, is_known: bool) -> Vec<(String, String)> {
+pub fn records(tool: &str, manifest: &Table) -> Vec<(String, String)> {
     let titles = manifest.get("titles").and_then(Value::as_table);
     let titles = titles.and_then(|titles| parse_titles(titles).ok());
     let mut records = Vec::from_iter(titles.map(|titles| TOOL_TITLES.at(tool).entry(titles)));
     if let Some(rows) = manifest.get("actions") {
         let table = Table::from_iter([("actions".into(), rows.clone())]);
-        let family = if is_known {
-            KNOWN_ACTIONS
-        } else {
-            TOOL_ACTIONS
-        };
-        records.push(family.at(tool).entry(&table.to_string()));
+        records.push(TOOL_ACTIONS.at(tool).entry(&table.to_string()));
     }
     records
 }
 
-/// Returns whether a tool has rows of its own. An older daemon leaves out those of released tools.
+/// Returns whether a tool has rows of its own.
 #[must_use]
 pub fn has_rows(meta: &Meta, tool: &str) -> bool {
     TOOL_ACTIONS.at(tool).get(meta).is_some()
-        || roles::is_bundled(meta, tool) && released_tools::named(tool).is_some()
 }
 
 /// Returns each tool's published rows.
 pub fn published(meta: &Meta) -> impl Iterator<Item = (&str, Row)> {
-    let records = KNOWN_ACTIONS
-        .members(meta)
-        .chain(TOOL_ACTIONS.members(meta));
-    records.flat_map(|(tool, record)| {
+    TOOL_ACTIONS.members(meta).flat_map(|(tool, record)| {
         let mut record: Table = record.parse().unwrap_or_default();
         let rows = match record.remove("actions") {
             Some(Value::Array(rows)) => rows,
@@ -375,7 +362,7 @@ mod tests {
                         in = 'help row'\nicon = 'go-1'";
         let mut meta = Meta::default();
         meta.settings
-            .extend(records("t", &manifest.parse().unwrap(), false));
+            .extend(records("t", &manifest.parse().unwrap()));
         let expected = Row {
             run: "Go far".into(),
             label: "Go".into(),

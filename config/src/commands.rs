@@ -1,21 +1,13 @@
 //! The `[commands]` table of a manifest, which tells UIs how a tool's commands behave.
 //!
-//! The daemon publishes each granted tool's table as a record. The table for compatibility stands
-//! in for a bundled tool that is not installed yet, and for a daemon that publishes none.
+//! The daemon publishes each granted tool's table as a record.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use apex_commands::exec::absence::{is_capitalized, will_offer};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::TOOL_COMMANDS;
-use apex_replica::model::released_tools::{self, ReleasedTool};
-use apex_replica::model::tool::ToolRole;
-use apex_replica::settings::roles;
 use toml::{Table, Value};
-
-use crate::actions::{self, Row};
-use crate::presets::ROLE_KEYS;
 
 const COMMAND_COUNT_MAX: usize = 128;
 const NAME_LEN_MAX: usize = 64;
@@ -55,29 +47,7 @@ pub struct Declaration {
 /// The values of `on`.
 const OCCASIONS: [&str; 3] = ["question", "transcript", "dismissal"];
 
-type Declarations = BTreeMap<String, Declaration>;
-
-struct Released {
-    tool: &'static ReleasedTool,
-    commands: Declarations,
-    rows: Vec<Row>,
-}
-
-static RELEASED: LazyLock<Vec<Released>> = LazyLock::new(|| {
-    let all: Table = released_tools::DECLARATIONS
-        .parse()
-        .expect("a test reads it");
-    let read = |tool: &'static ReleasedTool| {
-        let manifest = &all[tool.name];
-        Some(Released {
-            tool,
-            commands: parse(manifest["commands"].as_table()?).ok()?,
-            rows: actions::parse(manifest["actions"].as_array()?).ok()?,
-        })
-    };
-    let tools: Option<_> = released_tools::TOOLS.iter().map(read).collect();
-    tools.expect("a test reads it")
-});
+pub(crate) type Declarations = BTreeMap<String, Declaration>;
 
 /// Reads the table.
 ///
@@ -175,31 +145,9 @@ fn decode(record: &str) -> Declarations {
         .collect()
 }
 
-/// Returns the effect of a tool's command. A role's command has its usual effect by default, and a
-/// tool without the table may stand in for a bundled one.
-#[must_use]
-pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
-    let table = TOOL_COMMANDS.at(tool).get(meta).map(decode);
-    if let Some(declaration) = table.as_ref().and_then(|table| table.get(name)) {
-        return declaration.effect;
-    }
-
-    let released = RELEASED.iter().find(|it| it.commands.contains_key(name))?;
-    let usual = released.commands[name].effect;
-    if ToolRole::of_command(name).is_some_and(|role| roles::provides(meta, tool, role)) {
-        // A menu would swallow the next key, so a tool has to ask for that.
-        return usual.filter(|effect| *effect != Effect::Menu);
-    }
-    let is_namesake = released.tool.is_latecomer && meta.offers(tool, name);
-    usual.filter(|_| table.is_none() && !is_namesake)
-}
-
-/// Returns the first such command of the tools of 0.5.0.
-pub fn find_released(
-    is_wanted: impl Fn(&Declaration) -> bool,
-) -> Option<(&'static String, &'static Declaration)> {
-    let mut all = RELEASED.iter().flat_map(|it| &it.commands);
-    all.find(|(_, it)| is_wanted(it))
+/// Returns the table that the daemon has published for a tool.
+pub(crate) fn published(meta: &Meta, tool: &str) -> Option<Declarations> {
+    TOOL_COMMANDS.at(tool).get(meta).map(decode)
 }
 
 /// Returns the tool, name and declaration of each command that its tool offers, or is about to.
@@ -229,45 +177,19 @@ pub fn on(meta: &Meta, tool: &str, occasion: &str) -> Option<String> {
     (meta.offers(tool, &name) && !apex_commands::exec::is_reserved(&name)).then_some(name)
 }
 
-/// Returns the tool that had a command in 0.5.0.
-#[must_use]
-pub fn released_tool(name: &str) -> Option<&'static str> {
-    let found = RELEASED.iter().find(|it| it.commands.contains_key(name));
-    found.map(|it| it.tool.name)
-}
-
-/// Returns the rows of the tools of 0.5.0, each with its tool.
-pub fn released_rows() -> impl Iterator<Item = (&'static ReleasedTool, &'static Row)> {
-    RELEASED
-        .iter()
-        .flat_map(|released| released.rows.iter().map(|row| (released.tool, row)))
-}
-
-/// Returns the keys that people expect of a complete installation, with their commands.
-pub fn bundled_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
-    ROLE_KEYS.iter().copied().chain(released_tools::KEYS)
-}
-
 #[cfg(test)]
 mod tests {
     use apex_replica::ids::AttachmentId;
     use apex_replica::model::entry::AttachmentKind;
     use apex_replica::model::meta::Attachment;
     use apex_replica::model::records::{COMMAND, TOOL_STANDING, TOOL_WORDS};
-    use apex_replica::model::tool::{Launch, Standing};
+    use apex_replica::model::tool::{Launch, Standing, ToolRole};
 
     use super::*;
 
     #[test]
-    fn each_bundled_key_runs_a_declared_command() {
-        for (key, command) in bundled_keys() {
-            assert!(released_tool(command).is_some(), "{key}");
-        }
-    }
-
-    #[test]
     fn the_presets_run_only_the_commands_of_roles() {
-        use crate::presets::{STANDARD_KEYS, VIM_COMMANDS, VIM_KEYS};
+        use crate::presets::{ROLE_KEYS, STANDARD_KEYS, VIM_COMMANDS, VIM_KEYS};
 
         let pairs = [ROLE_KEYS, &STANDARD_KEYS, VIM_COMMANDS].concat();
         let of_vim = VIM_KEYS.iter().flat_map(|it| it.1).map(|it| it.2);
@@ -291,13 +213,6 @@ mod tests {
         meta.settings
             .extend(["Delete", "tidy"].map(|it| COMMAND.at(it).entry(("t", ""))));
         assert_eq!(Vec::from_iter(offered(&meta).map(|it| it.1)), ["tidy"]);
-        assert_eq!(effect(&meta, "t", "tidy"), Some(Effect::Menu));
-        assert_eq!(effect(&meta, "t", "Git"), None);
-        assert_eq!(effect(&meta, "git", "Git"), Some(Effect::Menu));
-        assert_eq!(effect(&meta, "test", "Test"), Some(Effect::Menu));
-        meta.settings
-            .extend([COMMAND.at("Test").entry(("mine", ""))]);
-        assert_eq!(effect(&meta, "mine", "Test"), None);
     }
 
     #[test]

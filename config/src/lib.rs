@@ -15,6 +15,8 @@ pub mod presets;
 
 pub mod commands;
 
+pub mod bundled;
+
 pub mod fallbacks;
 
 pub mod statements;

@@ -3,11 +3,11 @@
 //! Each line is kept as a setting whose key and value are still TOML, because a server's settings
 //! have types, and keys with dots.
 
-use apex_replica::model::released_tools;
+use apex_replica::model::bundled_tools;
 use toml::Value;
 
 /// The tool that reads the tables and may run their commands, besides those with the role `code`.
-pub const TOOL: &str = released_tools::LANGUAGE_CLIENT;
+pub const TOOL: &str = bundled_tools::LANGUAGE_CLIENT;
 
 const KEY_PREFIX: &str = "server.";
 

@@ -1,8 +1,8 @@
 //! The table of session settings. The palette, `apex set --help`, the template of `settings.toml`
 //! and the manual follow from it.
 
+use apex_replica::model::bundled_tools;
 use apex_replica::model::records::{self, Owner, Scope};
-use apex_replica::model::released_tools;
 pub use apex_replica::model::switch::truth;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
@@ -336,11 +336,11 @@ pub const SETTINGS: &[Setting] = &[
     Setting::of_role(ToolRole::Tests).help("The tool that runs tests."),
     Setting::of_role(ToolRole::Debug).help("The tool that debugs."),
     Setting::of_role(ToolRole::Agent).help("The tool that talks to a coding agent."),
-    Setting::of_tool(released_tools::SETTINGS[0]),
-    Setting::of_tool(released_tools::SETTINGS[1]),
-    Setting::of_tool(released_tools::SETTINGS[2]),
-    Setting::of_tool(released_tools::SETTINGS[3]),
-    Setting::of_tool(released_tools::SETTINGS[4]),
+    Setting::of_tool(bundled_tools::SETTINGS[0]),
+    Setting::of_tool(bundled_tools::SETTINGS[1]),
+    Setting::of_tool(bundled_tools::SETTINGS[2]),
+    Setting::of_tool(bundled_tools::SETTINGS[3]),
+    Setting::of_tool(bundled_tools::SETTINGS[4]),
 ];
 
 /// Returns the settings that tools get among a buffer's own.

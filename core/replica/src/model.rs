@@ -22,7 +22,7 @@ mod alerts;
 
 pub mod tool;
 
-pub mod released_tools;
+pub mod bundled_tools;
 
 pub mod access;
 

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use apex_config::settings::SETTINGS;
+use apex_core::model::bundled_tools;
 use apex_core::model::records::TOOLS_UNLISTED;
-use apex_core::model::released_tools;
 use apex_core::replica::private::PATTERNS_DEFAULT;
 use apex_core::settings::language::Property;
 use apex_tests::harness::home::program;
@@ -88,7 +88,7 @@ fn commands_and_keys_are_current() {
 #[test]
 fn the_menu_is_that_of_the_manifests() {
     let home = Home::new();
-    for tool in &released_tools::TOOLS {
+    for tool in &bundled_tools::TOOLS {
         home.install(tool.name);
     }
     home.ok(&["new", "main"]);

@@ -7,9 +7,10 @@ use apex_core::model::tool::ToolRole;
 
 use super::{Source, code, hold, root, without_tests};
 
-/// The table for compatibility, and the installers of tools, their grants and language packages.
-const EXEMPT: [&str; 5] = [
-    "core/replica/src/model/released_tools.rs",
+/// The tables of bundled tools, and the installers of tools, their grants and language packages.
+const EXEMPT: [&str; 6] = [
+    "config/src/bundled.rs",
+    "core/replica/src/model/bundled_tools.rs",
     "host/tools/src/packages/bundled.rs",
     "ui/cli/src/tool/bundled.rs",
     "ui/cli/src/language/",

@@ -53,7 +53,7 @@ pub(super) const AREAS: &[Area] = &[
     Area::unit(
         "core",
         &["config", "core", "tests/core-bench", "tests/vectors"],
-        &[],
+        &[CORE],
     ),
     Area::unit("simulator", &["tests/sim"], &[]),
     Area::unit("lease models", &["tests/model"], &[]),

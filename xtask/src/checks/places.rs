@@ -11,7 +11,20 @@ pub(super) const PROSE: Places = &[
     "CONTRIBUTING.md",
     "README.md",
 ];
-pub(super) const CORE: Places = &["core", "config"];
+/// `config` embeds the manifests of the tools with roles.
+pub(super) const CORE: Places = &[
+    "core",
+    "config",
+    "plugins/agent/agent.toml",
+    "plugins/debug/debug.toml",
+    "plugins/find/find.toml",
+    "plugins/fmt/fmt.toml",
+    "plugins/git/git.toml",
+    "plugins/lsp/lsp.toml",
+    "plugins/syntax/syntax.toml",
+    "plugins/test/test.toml",
+    "plugins/tree/tree.toml",
+];
 pub(super) const DAEMON: Places = &["host/daemon", "host/history", "host/src"];
 pub(super) const TOOL_HOST: Places = &["host/oci", "host/tools", "host/wasi"];
 pub(super) const MODEL: Places = &["ui/model"];

@@ -15,7 +15,7 @@ use apex_replica::model::records::{
 };
 use apex_replica::model::state::State;
 use apex_replica::model::tool::{Standing, ToolRole};
-use apex_replica::model::{preset, released_tools};
+use apex_replica::model::{bundled_tools, preset};
 use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Site};
 use apex_replica::text::name::quote;
@@ -182,7 +182,7 @@ pub fn remedy(tool: &str, standing: Standing) -> Option<String> {
             format!("{tool} needs permission; run Grants, or `apex tool grant {name}`")
         }
         // Wanting a command is no reason to change files on save.
-        Standing::Denied if tool == released_tools::FORMATTER => {
+        Standing::Denied if tool == bundled_tools::FORMATTER => {
             format!("{tool} is denied; run Grant {tool} needed")
         }
         Standing::Denied => format!("{tool} is denied; run Grant {tool}"),
@@ -203,7 +203,7 @@ fn explain(state: &State, tool: &str, word: &str) -> Option<String> {
     // Users of acme deny a bundled tool to get the names of their own scripts back.
     if standing == Standing::Denied
         && preset::is_acme(state)
-        && released_tools::named(tool).is_some()
+        && bundled_tools::named(tool).is_some()
     {
         return None;
     }

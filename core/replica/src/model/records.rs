@@ -90,9 +90,8 @@ registry! {
     TOOL_TITLES: Family<str, KeyBindings> = "tool-titles.*", Session, Daemon, Mirror;
     /// Exists for each granted tool that ships with the daemon.
     BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;
-    /// The `actions` of a tool whose rows a released UI has built in. Such a UI would
-    /// misplace them if they were in [`TOOL_ACTIONS`].
-    KNOWN_ACTIONS: Family<str, str> = "tool-rows.*", Session, Daemon, Mirror;
+    /// Only a journal of 0.6.0 has these. The daemon removes them when it has restored the session.
+    STORED_TOOL_ROWS: Family<str, str> = "tool-rows.*", Session, Daemon, Mirror;
     /// Exists until the daemon has read its plugin directories.
     TOOLS_UNLISTED: Record<str> = "tools.unlisted", Session, Daemon, Mirror;
     /// Exists for each installed tool.

@@ -5,7 +5,7 @@ use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Child, Stdio};
 
-use apex_config::{commands, keys, presets};
+use apex_config::{bundled, keys, presets};
 use apex_tests::harness::Home;
 use apex_tests::harness::home::{Patience, program, text};
 use apex_ui_model::default_keymap;
@@ -40,7 +40,7 @@ fn start_display(home: &Home) -> (Process, String) {
 }
 
 fn bound_keys() -> Vec<Key> {
-    let of_tools = commands::bundled_keys().chain(presets::STANDARD_KEYS);
+    let of_tools = bundled::keys().chain(presets::STANDARD_KEYS);
     let first_keys = of_tools.filter_map(|(keys, _)| keys.split(' ').next());
     let names = keys::SHORTCUTS.split(' ').chain(first_keys);
     names

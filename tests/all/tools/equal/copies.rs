@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use apex_core::model::released_tools::TOOLS;
+use apex_core::model::bundled_tools::TOOLS;
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::built;
 use apex_tests::harness::{Home, Pty};

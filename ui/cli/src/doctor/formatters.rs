@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_client::config;
-use apex_replica::model::released_tools::tables;
+use apex_replica::model::bundled_tools::tables;
 use serde::Deserialize;
 
 use super::programs::Programs;

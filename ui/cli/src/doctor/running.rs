@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use apex_client::config;
-use apex_replica::model::released_tools::tables;
+use apex_replica::model::bundled_tools::tables;
 use serde::Deserialize;
 use tokio::process::Command;
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use std::{env, fs};
 
 use apex_client::config;
-use apex_replica::model::released_tools::tables;
+use apex_replica::model::bundled_tools::tables;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::process::Command;

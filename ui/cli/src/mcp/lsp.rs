@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
-use apex_replica::model::released_tools::LANGUAGE_CLIENT;
+use apex_replica::model::bundled_tools::LANGUAGE_CLIENT;
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::v2::extension::Request;

@@ -168,7 +168,6 @@ impl Bindings {
     pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) -> bool {
         let families = [
             &records::TOOL_ACTIONS,
-            &records::KNOWN_ACTIONS,
             &records::TOOL_COMMANDS,
             &records::BUNDLED_TOOL,
         ];

@@ -89,7 +89,7 @@ impl Table {
             others,
         } = Declared::read(state, site);
         let (offered, missing): (Vec<_>, Vec<_>) =
-            of_tools::released(state).partition(|rows| rows.iter().any(|row| row.is_offered));
+            of_tools::unprovided(state).partition(|rows| rows.iter().any(|row| row.is_offered));
         standard.extend(offered.concat());
         standard.extend(of_tools::usual(state, site, &standard));
 

@@ -16,6 +16,7 @@ pub(super) mod viewports;
 use apex_commands::exec::absence::{Absence, is_capitalized, is_ready, will_offer};
 use apex_commands::exec::search::{is_word, run_at};
 use apex_commands::exec::{self, Invocation};
+use apex_config::bundled;
 use apex_config::commands::{self, Effect};
 use apex_replica::ids::{AttachmentId, ViewId};
 use apex_replica::model::records::Family;
@@ -116,7 +117,7 @@ pub(super) fn absent_tool<'a>(state: &'a State, name: &str, view: ViewId) -> Opt
     })
 }
 
-/// Guesses the tool of a command that nobody offers, from keys and from the released tools. An
+/// Guesses the tool of a command that nobody offers, from keys and from the bundled tools. An
 /// older daemon gives no more to go by.
 fn presumed_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
     if !is_capitalized(name) || exec::find(name).is_some() || state.meta().tool_of(name).is_some() {
@@ -133,7 +134,7 @@ fn presumed_tool<'a>(state: &'a State, name: &str) -> Option<&'a str> {
                 .then_some(tool)
         })
         // Users of acme may have scripts with these names.
-        .or_else(|| commands::released_tool(name).filter(|_| !preset::is_acme(state)))
+        .or_else(|| bundled::owner(name).filter(|_| !preset::is_acme(state)))
 }
 
 /// Returns the input for one of a tool's default keys, unless the command is not its own.
@@ -165,8 +166,7 @@ pub(super) fn input_for_key(state: &State, tool: &str, line: &str) -> Option<Inp
 /// Returns the command of an unbound key that would be bound if its tool were running.
 pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Intent> {
     let Input::Key(key) = input else { return None };
-    let (_, name) =
-        commands::bundled_keys().find(|(it, _)| Key::parse(it) == Ok(key.canonical()))?;
+    let (_, name) = bundled::keys().find(|(it, _)| Key::parse(it) == Ok(key.canonical()))?;
     absent_tool(ws.state(), name, ws.command_view())?;
     Some(Intent::command(ws.command_view(), name))
 }
@@ -301,7 +301,7 @@ impl ToolCommand {
             Some(Standing::Enabled { .. })
         );
         roles::is_bundled(meta, &self.tool)
-            || !is_enabled && commands::released_tool(self.name()) == Some(&self.tool)
+            || !is_enabled && bundled::owner(self.name()) == Some(&self.tool)
     }
 
     /// Returns whether going somewhere is all that it does. With arguments, it may do other work.
@@ -314,7 +314,7 @@ impl ToolCommand {
     }
 
     fn effect(&self, ws: &Workspace) -> Option<Effect> {
-        commands::effect(ws.state().meta(), &self.tool, self.name())
+        bundled::effect(ws.state().meta(), &self.tool, self.name())
     }
 
     /// Returns whether it has this effect and no arguments.

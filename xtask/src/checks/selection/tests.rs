@@ -126,7 +126,7 @@ fn a_change_of_code_reruns_the_areas_that_are_about_it() {
     for (paths, areas) in [
         ("docs/a.md docs/internals/a.md README.md", ""),
         (
-            "plugins/git/src/a.rs plugins/git/git.toml",
+            "plugins/git/src/a.rs plugins/git/Cargo.toml",
             "git, tools' libraries",
         ),
         ("plugins/formatting/a.rs", "lsp, tools' libraries"),

@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::access::{Access, AccessKind};
+use apex_replica::model::bundled_tools::{FORMATTER, TIDIER};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::{
     ACCESS_QUESTION, FILES_QUESTION, FORMATS_ON_SAVE, TOOL_STANDING, TRUST_QUESTION,
 };
-use apex_replica::model::released_tools::{FORMATTER, TIDIER};
 use apex_replica::model::reserved;
 use apex_replica::model::tool::Standing;
 use apex_replica::protocol::v2::extension::Request;

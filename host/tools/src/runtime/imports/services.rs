@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use apex_commands::exec::absence::is_starting;
 use apex_replica::limits::{MESSAGE_LEN_MAX, NAME_LEN_MAX};
+use apex_replica::model::bundled_tools;
 use apex_replica::model::records;
-use apex_replica::model::released_tools;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::claims;
 use apex_replica::settings::roles::{self, Site};
@@ -132,7 +132,7 @@ pub(crate) fn check_call(guest: &Guest, call: &Call) -> Result {
     buffer.map_or(Ok(()), |id| guest.readable(id).map(drop))
 }
 
-/// Returns the tool that has the role for which a name stands: a role's own, or a released tool's.
+/// Returns the tool that has the role for which a name stands: a role's own, or a bundled tool's.
 fn substitute<'a>(guest: &'a Guest, name: &str, buffer: Option<u64>) -> Option<&'a str> {
     let meta = guest.state.meta();
     let site = match buffer {
@@ -142,9 +142,9 @@ fn substitute<'a>(guest: &'a Guest, name: &str, buffer: Option<u64>) -> Option<&
 
     // A user's tool may have had the name first.
     let is_namesake = meta.has_tool(name) && !roles::is_standard(meta, name);
-    let released = || Some(released_tools::named(name)?.roles[0]);
+    let of_bundled = || Some(bundled_tools::named(name)?.roles[0]);
     let role = ToolRole::named(name)
-        .or_else(released)
+        .or_else(of_bundled)
         .filter(|_| !is_namesake);
     let highlights =
         role == Some(ToolRole::Highlight) || records::HIGHLIGHTER.at(name).get(meta).is_some();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use apex_replica::model::released_tools;
+use apex_replica::model::bundled_tools;
 
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version, conclude_update};
@@ -110,7 +110,7 @@ impl Slot {
     fn replaces_bundled(&self) -> bool {
         match &self.file {
             FileState::Filter { package: None, .. } => {
-                released_tools::named(&self.name).is_some_and(|it| it.is_latecomer)
+                bundled_tools::named(&self.name).is_some_and(|it| it.has_common_name)
             }
             FileState::Invalid { .. } => self.has_run,
             _ => self.status.is_granted() || self.has_run && self.status == GrantStatus::Changed,
@@ -463,7 +463,7 @@ fn assign_seats(slots: &mut [&mut Slot]) {
     };
     // `--plugins` may name a directory with another build of the bundled tools.
     let bundled = first(&|slot, it| slots.len() > 1 && it.is_bundled(&slot.path))
-        .or_else(|| first(&|slot, it| released_tools::is_id_of(&slot.name, &it.manifest.id)));
+        .or_else(|| first(&|slot, it| bundled_tools::is_id_of(&slot.name, &it.manifest.id)));
     // A copy with the same code, id and permissions would have the bundled tool's grant.
     let key = |slot: &Slot| slot.package().map(|it| it.key());
     let own = bundled.filter(|_| slots.len() > 1).and_then(|bundled| {

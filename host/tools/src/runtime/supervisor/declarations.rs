@@ -8,7 +8,7 @@ use apex_config::{actions, commands};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::state::State;
 use apex_replica::model::tool::{Standing, ToolRole};
-use apex_replica::model::{records, released_tools};
+use apex_replica::model::{bundled_tools, records};
 use apex_replica::settings::roles;
 
 use super::catalog::{FileState, Seat};
@@ -152,9 +152,8 @@ fn tables(tool: &Report<'_>, package: &Package) -> Vec<(String, String)> {
     let name = &*tool.slot.name;
     let manifest = package.manifest_text.parse().unwrap_or_default();
     let is_bundled = package.is_bundled(&tool.slot.path);
-    let is_known = is_bundled && released_tools::named(name).is_some();
 
-    let mut all = actions::records(name, &manifest, is_known);
+    let mut all = actions::records(name, &manifest);
     all.extend(keys::setting(name, &package.manifest.keys));
     all.extend(commands::record(name, &manifest));
     all.extend(is_bundled.then(|| records::BUNDLED_TOOL.at(name).entry("on")));
@@ -190,7 +189,7 @@ fn is_for_saving(tool: &Report<'_>) -> bool {
     let manifest = &package.manifest;
     // The first directory is the installation's, or the one that was named in its place.
     let is_original = || {
-        slot.rank == 0 && released_tools::is_id_of(&slot.name, &manifest.id)
+        slot.rank == 0 && bundled_tools::is_id_of(&slot.name, &manifest.id)
             || package.is_bundled(&slot.path)
     };
     let optional = manifest.wants.iter().filter(|want| want.is_optional);

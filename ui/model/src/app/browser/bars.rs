@@ -3,9 +3,9 @@
 use apex_config::actions::Place;
 use apex_config::icons;
 use apex_replica::ids::{ViewId, WindowId};
+use apex_replica::model::bundled_tools;
 use apex_replica::model::decoration::Severity;
 use apex_replica::model::entry::BufferKind;
-use apex_replica::model::released_tools;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::roles;
 use apex_replica::sort::Sort;
@@ -219,10 +219,10 @@ fn launcher(offers: Offers<'_>) -> Vec<Button> {
     // The views of roles come first. The others follow in the order of the table.
     rows.order_by_cached_key(|row| {
         let of_tool = || roles::roles_of(ws.state().meta(), &row.tool).min();
-        let released = || Some(released_tools::named(&row.tool)?.roles[0]);
+        let of_name = || Some(bundled_tools::named(&row.tool)?.roles[0]);
         let role = ToolRole::of_command(row.name())
             .or_else(of_tool)
-            .or_else(released);
+            .or_else(of_name);
         (role.is_none(), role)
     });
     let is_shown = |tool: &str| {

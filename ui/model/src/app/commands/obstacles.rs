@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use apex_commands::exec::Invocation;
 use apex_commands::exec::absence::is_starting;
-use apex_config::{commands, fallbacks};
+use apex_config::{bundled, commands, fallbacks};
 use apex_replica::ids::ViewId;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::v2::extension::overlay::Obstacle;
@@ -209,7 +209,7 @@ fn chain(ws: &Workspace, view: ViewId, command: &ToolCommand) -> VecDeque<ToolCo
     let is_fallback =
         |it: &commands::Declaration| it.fallback_for.as_deref() == Some(command.name());
     if declared.is_empty()
-        && let Some((name, it)) = commands::find_released(is_fallback)
+        && let Some((name, it)) = bundled::find_command(is_fallback)
     {
         chain.extend(fallback(ws, view, command, name, it.takes_lines));
     }

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use apex_commands::exec;
 use apex_commands::exec::absence::{is_capitalized, is_starting, will_offer};
 use apex_config::actions::{self, Condition, Place, Row as Listing, When};
+use apex_config::bundled;
 use apex_config::commands::{self, Declaration};
-use apex_replica::model::records::{COMMAND, TOOL_ACTIONS, TOOL_WORDS};
-use apex_replica::model::released_tools::{self, ReleasedTool};
+use apex_replica::model::bundled_tools::{self, BundledTool};
+use apex_replica::model::records::{COMMAND, TOOL_WORDS};
 use apex_replica::model::state::State;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::settings::roles::{self, Site};
@@ -102,16 +103,16 @@ pub(super) fn usual(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
         };
         let is_missing = |name: &&str| known.iter().all(|row| row.name() != *name);
         for name in role.commands().iter().copied().filter(is_missing) {
-            let mut all = commands::released_rows();
+            let mut all = bundled::rows();
             let found = all.find(|(_, it)| it.run == name && !it.places.is_empty());
-            let Some((released, listing)) = found.filter(|_| can_run(name)) else {
+            let Some((original, listing)) = found.filter(|_| can_run(name)) else {
                 continue;
             };
 
             let mut listing = listing.clone();
             if role == ToolRole::VersionControl {
                 listing.label =
-                    capitalized(&listing.label.to_lowercase().replace(released.name, tool));
+                    capitalized(&listing.label.to_lowercase().replace(original.name, tool));
             }
             listing.places.push(Place::Palette);
             rows.push(new_row(state, tool, listing, Input::command(name)));
@@ -120,26 +121,26 @@ pub(super) fn usual(state: &State, site: &Site<'_>, known: &[Row]) -> Vec<Row> {
     rows
 }
 
-/// Returns the rows of each released tool whose roles nobody provides. They apply to whichever tool
+/// Returns the rows of each bundled tool whose roles nobody provides. They apply to whichever tool
 /// offers their command, and otherwise let the familiar keys say what is missing.
-pub(super) fn released(state: &State) -> impl Iterator<Item = Vec<Row>> {
+pub(super) fn unprovided(state: &State) -> impl Iterator<Item = Vec<Row>> {
     let meta = state.meta();
-    let is_needed = move |tool: &&ReleasedTool| {
+    let is_needed = move |tool: &&BundledTool| {
         let is_provided = |role: &ToolRole| roles::providers(meta, *role).next().is_some();
-        let is_users = meta.has_tool(tool.name) && !roles::is_bundled(meta, tool.name);
-        let is_replaced =
-            is_users && tool.is_latecomer || TOOL_ACTIONS.at(tool.name).get(meta).is_some();
+        let is_namesake = tool.has_common_name && meta.has_tool(tool.name);
+        let is_replaced = !roles::is_bundled(meta, tool.name)
+            && (is_namesake || actions::has_rows(meta, tool.name));
         !is_replaced && !tool.roles.iter().any(is_provided)
     };
 
-    released_tools::TOOLS
+    bundled_tools::TOOLS
         .iter()
         .filter(is_needed)
         .map(move |tool| {
-            let listings = commands::released_rows().filter(|(own, _)| own.name == tool.name);
+            let listings = bundled::rows().filter(|(own, _)| own.name == tool.name);
             let rows = listings.filter_map(|(_, listing)| {
                 let owner = meta.tool_of(first_word(&listing.run));
-                let is_namesake = tool.is_latecomer && owner.is_some_and(|it| it != tool.name);
+                let is_namesake = tool.has_common_name && owner.is_some_and(|it| it != tool.name);
                 let input = Input::command(listing.run.clone());
                 (!is_namesake).then(|| Row {
                     is_offered: owner.is_some()

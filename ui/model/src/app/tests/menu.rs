@@ -10,9 +10,10 @@ mod screen;
 mod staples;
 
 use apex_config::actions::Place;
-use apex_config::commands::released_rows;
+use apex_config::bundled;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS};
+use apex_replica::model::records::{BUNDLED_TOOL, COMMAND, Setting, TOOL_ACTIONS, TOOL_ROLE};
+use apex_replica::model::tool::Coverage;
 use apex_replica::protocol::v2::extension::catalogue::{ListedTool, Listing, ToolState};
 use apex_replica::protocol::v2::extension::payload;
 
@@ -43,12 +44,19 @@ impl World {
     }
 
     fn add_bundled_tools(&mut self) {
-        let all = Vec::from_iter(released_rows().map(|(tool, row)| (tool.name, row)));
-        for rows in all.chunk_by(|a, b| a.0 == b.0) {
-            let names = rows.iter().filter_map(|row| row.1.run.split(' ').next());
-            self.record(BUNDLED_TOOL.at(rows[0].0).set("on"));
+        for (tool, manifest) in bundled::manifests() {
+            self.record(BUNDLED_TOOL.at(tool.name).set("on"));
+            for role in tool.roles {
+                self.record(TOOL_ROLE.at((*role, tool.name)).set(Coverage::default()));
+            }
+            for (key, value) in apex_config::actions::records(tool.name, &manifest) {
+                self.record(Setting::new(&key, Some(value)));
+            }
+
+            let rows = bundled::rows().filter(|(owner, _)| owner.name == tool.name);
+            let names = rows.filter_map(|(_, row)| row.run.split(' ').next());
             self.add_tool(
-                rows[0].0,
+                tool.name,
                 &Vec::from_iter(names.filter(|name| !name.is_empty())),
             );
         }

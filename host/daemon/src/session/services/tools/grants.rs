@@ -84,7 +84,7 @@ fn declarations(meta: &Meta, declared: &BTreeMap<String, String>) -> Vec<Setting
         mirror(&records::BUNDLED_TOOL, meta, declared),
         mirror(&records::TOOL_COMMANDS, meta, declared),
         mirror(&records::TOOL_ACTIONS, meta, declared),
-        mirror(&records::KNOWN_ACTIONS, meta, declared),
+        records::STORED_TOOL_ROWS.mirror(meta, &BTreeMap::new()),
         mirror(&records::TOOL_TITLES, meta, declared),
         mirror(&records::TOOL_KEYS, meta, declared),
         mirror(&records::DECLARED_LANGUAGES, meta, declared),

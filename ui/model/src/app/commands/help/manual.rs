@@ -6,16 +6,12 @@ use super::api;
 use crate::layout::markdown::{self, anchor};
 use crate::pages;
 
-/// Other names of pages and sections, which include the pages of earlier releases.
+/// Other names of pages and sections, which a reader may guess.
 const ALIASES: &[(&str, &str)] = &[
-    ("agent-conversations", "agents#the-agent-window"),
     ("building", "build-errors"),
     ("catalogues", "installing-tools#catalogues"),
-    ("debug-configurations", "debugging#configurations"),
-    ("drawing-tools", "screen#reading-code"),
     ("file-tree", "screen#the-file-tree"),
     ("finding", "search-and-replace#project-search"),
-    ("git-workflow", "git"),
     ("guide", "README#guide"),
     ("index", "README"),
     ("language-packages", "languages#language-packages"),
@@ -31,7 +27,6 @@ const ALIASES: &[(&str, &str)] = &[
     ("reading", "screen#reading-code"),
     ("scripting", "cli#scripting"),
     ("search", "search-and-replace"),
-    ("server-list", "language-servers#built-in-servers"),
     ("several-uis", "sessions#several-uis"),
     ("sharing-tools", "publishing"),
     ("shell", "terminals#the-environment"),
@@ -39,17 +34,6 @@ const ALIASES: &[(&str, &str)] = &[
     ("spelling", "editing#spelling"),
     ("syntax", "languages#syntax"),
     ("timeline", "history#the-timeline"),
-    ("tool-actions", "tool-manifest#actions"),
-    ("tool-comparisons", "tool-windows"),
-    ("tool-consoles", "tool-windows"),
-    ("tool-decorations", "tool-text"),
-    ("tool-input", "tool-keys"),
-    ("tool-interaction", "tool-keys"),
-    ("tool-languages", "compiled-tools"),
-    ("tool-panels", "tool-windows"),
-    ("tool-services", "tool-interface"),
-    ("tool-start", "tool-manifest#starting-on-demand"),
-    ("tool-streams", "tool-outside"),
     ("topics", "README"),
     ("writing-tools", "first-tool"),
 ];
@@ -127,26 +111,6 @@ fn matching_rows(table: &str, matches: impl Fn(&str) -> bool) -> Option<String> 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_released_name_has_a_page() {
-        let released = "README agent-conversations agents browser browser-access build-errors \
-            catalogues cli commands comparing compatibility concepts \
-            debug-configurations debugging drawing-tools edit-language editing \
-            file-tree files formatting getting-started git git-workflow history \
-            installation installing-tools key-bindings language-packages \
-            language-servers languages macos macros menu one-file-tools passwords \
-            performance pickers plumbing previews project-search projects reading \
-            remote running-tests screen scripting search-and-replace security \
-            server-list sessions settings several-uis sharing-tools shell snippets \
-            spelling syntax terminals testing-tools themes timeline tool-actions \
-            tool-comparisons tool-consoles tool-decorations tool-input \
-            tool-interaction tool-languages tool-panels tool-services tool-start \
-            tool-streams vim writing-tools building finding search topics";
-        for name in released.split(' ') {
-            assert!(page(name).is_some(), "{name}");
-        }
-    }
 
     #[test]
     fn names_are_unique_and_their_sections_exist() {

@@ -113,10 +113,7 @@ fn each_key_for_a_tool_is_in_the_table_once_and_runs_a_declared_command() {
         let rows =
             table::rows().filter(|row| matches!(row.meaning, Meaning::Command(it) if it == *name));
         assert_eq!(Vec::from_iter(rows.map(|row| row.keys)), [*keys]);
-        assert!(
-            apex_config::commands::released_tool(name).is_some(),
-            "{name}"
-        );
+        assert!(apex_config::bundled::owner(name).is_some(), "{name}");
     }
 }
 

@@ -1,35 +1,31 @@
-//! The table for compatibility, and the only place where the programs name a tool.
+//! What the names of the bundled tools stand for.
 //!
-//! It describes the tools that were bundled with 0.5.0, which had no roles. Users' settings and
-//! scripts, other tools' grants and older daemons and UIs still depend on those names. A new tool
-//! needs no row here.
+//! Everything else reaches a tool through its role. These are the bundled tools with roles, whose
+//! names also stand in users' settings, in scripts and in other tools' grants.
 
 use super::tool::ToolRole;
 
 #[derive(Debug)]
-pub struct ReleasedTool {
+pub struct BundledTool {
     pub name: &'static str,
     /// The roles that its name stands for.
     pub roles: &'static [ToolRole],
-    /// Whether users could give its name and commands to their own tools in earlier releases.
-    pub is_latecomer: bool,
+    /// Whether its name and commands are so ordinary that a user's tool with the same ones probably
+    /// does another job.
+    pub has_common_name: bool,
 }
 
-/// The tools whose commands and rows a UI of 0.5.0 has built in.
-pub const TOOLS: [ReleasedTool; 9] = [
-    tool("agent", &[ToolRole::Agent]).late(),
-    tool("debug", &[ToolRole::Debug]).late(),
+pub const TOOLS: [BundledTool; 9] = [
+    tool("agent", &[ToolRole::Agent]).common(),
+    tool("debug", &[ToolRole::Debug]).common(),
     tool("find", &[ToolRole::Files, ToolRole::Search]),
     tool(FORMATTER, &[ToolRole::Format]),
     tool("git", &[ToolRole::VersionControl]),
     tool(LANGUAGE_CLIENT, &[ToolRole::Code]),
     tool("syntax", &[ToolRole::Highlight]),
-    tool("test", &[ToolRole::Tests]).late(),
+    tool("test", &[ToolRole::Tests]).common(),
     tool("tree", &[ToolRole::Tree]),
 ];
-
-/// Their `actions` and `[commands]`, in a table for each tool.
-pub const DECLARATIONS: &str = include_str!("released_tools.toml");
 
 /// Their default keys whose commands belong to no role.
 pub const KEYS: [(&str, &str); 1] = [("Alt-Shift-M", "Git")];
@@ -69,7 +65,7 @@ pub mod tables {
 }
 
 #[must_use]
-pub fn named(name: &str) -> Option<&'static ReleasedTool> {
+pub fn named(name: &str) -> Option<&'static BundledTool> {
     TOOLS.iter().find(|tool| tool.name == name)
 }
 
@@ -79,17 +75,17 @@ pub fn is_id_of(name: &str, id: &str) -> bool {
     id.strip_prefix("org.apex.") == Some(name)
 }
 
-const fn tool(name: &'static str, roles: &'static [ToolRole]) -> ReleasedTool {
-    ReleasedTool {
+const fn tool(name: &'static str, roles: &'static [ToolRole]) -> BundledTool {
+    BundledTool {
         name,
         roles,
-        is_latecomer: false,
+        has_common_name: false,
     }
 }
 
-impl ReleasedTool {
-    const fn late(mut self) -> Self {
-        self.is_latecomer = true;
+impl BundledTool {
+    const fn common(mut self) -> Self {
+        self.has_common_name = true;
         self
     }
 }
