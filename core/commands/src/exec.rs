@@ -16,6 +16,7 @@ mod engine;
 mod env;
 mod error;
 pub mod escapes;
+mod focus;
 mod invocation;
 mod job;
 pub mod keyboard;

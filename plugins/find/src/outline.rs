@@ -33,7 +33,7 @@ pub struct Trace {
     has_lost: bool,
 }
 
-/// What a line of the later outline was.
+/// The earlier identity of a line of the later outline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
     Line(u64),

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::{BufferId, Version, ViewId, WindowId};
 
-/// What to save and what to give up before a command continues.
+/// The buffers to save and to discard before a command continues.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resolution {
     /// The view in which the command runs.
