@@ -3,6 +3,7 @@
 mod declared;
 
 use std::fs;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::vscode::Settings;
 use crate::{Runners, Setup, disk, exclusion, python};
@@ -11,7 +12,12 @@ struct Project(String);
 
 impl Project {
     fn new(name: &str, files: &[(&str, &str)]) -> Self {
-        let root = std::env::temp_dir().join(format!("runners-{}-{name}", std::process::id()));
+        // Tests run in parallel, and two of them may choose the same name.
+        static COUNT: AtomicUsize = AtomicUsize::new(0);
+        let number = COUNT.fetch_add(1, Ordering::Relaxed);
+        let folder = format!("runners-{}-{number}-{name}", std::process::id());
+
+        let root = std::env::temp_dir().join(folder);
         let project = Self(root.to_str().unwrap().into());
         for (file, text) in files {
             project.write(file, text);
