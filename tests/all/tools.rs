@@ -50,6 +50,7 @@ mod scripted;
 mod scripts;
 mod sharing;
 mod spell;
+pub(crate) mod stored_components;
 mod syntax;
 mod tasks;
 mod templates;

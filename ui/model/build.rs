@@ -4,5 +4,5 @@
 mod table;
 
 fn main() -> std::io::Result<()> {
-    table::write(&["../../wit/1.5"], ".wit", "wit.rs")
+    table::write(&["../../wit"], ".wit", "wit.rs")
 }

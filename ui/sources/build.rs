@@ -28,10 +28,11 @@ const PATHS: &[&str] = &[
     "plugins/tidy",
     "plugins/tree",
     "plugins/watch",
-    "wit",
     "xtask/toolchains/packages.sh",
     "xtask/toolchains/rust.sh",
 ];
+/// It is about the repository, and not about the copies of the interface.
+const WIT_README: &str = "plugins/sdks/rust/wit/README.md";
 const BUILD_OUTPUT: [&str; 3] = ["target", "node_modules", "__pycache__"];
 
 fn main() -> io::Result<()> {
@@ -66,6 +67,7 @@ fn files() -> io::Result<Vec<PathBuf>> {
             }
         }
     }
+    files.retain(|path| path != Path::new(WIT_README));
     files.sort();
     Ok(files)
 }

@@ -70,7 +70,7 @@ mypy)
 mypy-sdk)
   bindings=$folder/python-bindings
   rm -rf "$bindings"
-  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit/1.5" --world full-tool \
+  "$folder/bin/componentize-py" --quiet --wit-path "$here/../../wit" --world full-tool \
     bindings "$bindings"
   # A cache would remember that a module is missing after the interface has gained it.
   MYPYPATH=$bindings "$folder/bin/mypy" --cache-dir /dev/null --strict \

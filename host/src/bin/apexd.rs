@@ -99,7 +99,7 @@ enum Command {
         file: PathBuf,
         /// A session file written by `apex export`.
         session: PathBuf,
-        /// Replays without UIs and files, as earlier releases do.
+        /// Replays without UIs and files, for a stored `--expect` file that was recorded so.
         #[arg(long)]
         basic: bool,
     },

@@ -9,24 +9,11 @@ const HEAD: &str = "\
 // The interfaces of apex as JavaScript modules. Generated from the WIT files; do not edit.
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 ";
-/// The released versions since the first that had scripts.
-const EARLIER_VERSIONS: [&str; 3] = ["1.2.0", "1.3.0", "1.4.0"];
 
 pub fn generate(world: &World) -> String {
     let interfaces = world.imports.iter().chain(&world.exports);
     let modules: String = interfaces.map(|id| module(world, *id)).collect();
-    let interfaces = world.imports.iter().chain(&world.exports);
-    let aliases: String = interfaces.map(|id| alias(world, *id)).collect();
-    format!("{HEAD}{modules}\n// The names that earlier scripts import.\n{aliases}")
-}
-
-fn alias(world: &World, id: InterfaceId) -> String {
-    let new = module_name(world, id);
-    let declare = |version| {
-        let old = format!("apex:tool/{}@{version}", world.name(id));
-        format!("declare module {old:?} {{\n  export * from {new:?};\n}}\n")
-    };
-    EARLIER_VERSIONS.map(declare).concat()
+    format!("{HEAD}{modules}")
 }
 
 fn module(world: &World, id: InterfaceId) -> String {

@@ -12,7 +12,7 @@ import (
 )
 
 // Event is one of the types in this file or in listeners.go, or a [Call] for text that was executed
-// or looked up. Use a type switch. [Other] only repeats some events as JSON, for older code.
+// or looked up. Use a type switch.
 type Event any
 
 // The events that are records of the interface. wit/types.wit explains them.
@@ -24,7 +24,6 @@ type (
 	Opened            = types.Opened
 	FileChanged       = types.FileChanged
 	TermOutput        = types.TermOutput
-	Other             = types.Other
 	CompletionRequest = overlay_events.CompletionRequest
 )
 
@@ -162,8 +161,6 @@ func translate(event types.Event, emit func(Event)) {
 		emit(event.File())
 	case types.Event_Term:
 		emit(event.Term())
-	case types.Event_Other:
-		emit(event.Other())
 	}
 }
 

@@ -16,7 +16,7 @@ use apex_ui_model::{default_keymap, menu_of};
 
 use super::{check_current, read, root};
 
-const WIT: &str = "wit/1.5";
+const WIT: &str = "wit";
 
 /// Checks the generated sections of a page, given as names and contents.
 fn check_sections(path: &str, sections: &[(&str, String)]) {

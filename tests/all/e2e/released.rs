@@ -120,7 +120,7 @@ fn the_grant_and_the_lock_of_an_installed_tool_hold() {
     let home = home_with(&["config", "data"]);
     let _daemon = home.daemon();
     home.ok(&["new", "main"]);
-    home.wait_tool("conform-c", |tool| tool["state"] == "running");
+    crate::tools::stored_components::wait_refused(&home, "conform-c");
     // Only a tool that is listed in the lock can be removed.
     home.ok(&["tool", "remove", "conform-c"]);
     assert!(

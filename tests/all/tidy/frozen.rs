@@ -1,22 +1,11 @@
-//! The interface for tools as it was frozen: what there was stays as it was, so that components of
-//! any age load.
+//! The interface for tools only grows, so that built components keep loading.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use super::sources;
 
-/// Each released version and its directory, oldest first.
-const RELEASED: [(&str, &str); 6] = [
-    ("1.0.0", "wit"),
-    ("1.1.0", "wit/1.1"),
-    ("1.2.0", "wit/1.2"),
-    ("1.3.0", "wit/1.3"),
-    ("1.4.0", "wit/1.4"),
-    ("1.5.0", "wit/1.5"),
-];
-/// The newest version, whether it is released or not.
-const CURRENT: (&str, &str) = ("1.5.0", "wit/1.5");
+/// The interface of the last release, without comments.
+const RELEASED: &str = include_str!("../../data/released-interface.wit");
 
 /// An item of WIT: the interface or world that it stands in, and what it says, on one line.
 type Item = (String, String);
@@ -76,78 +65,20 @@ fn items(text: &str) -> BTreeSet<Item> {
     found
 }
 
-/// Returns the text of a directory's WIT files. Its subdirectories hold other versions.
-fn wit_text(directory: &str) -> String {
-    let mut files = sources(directory);
-    files.retain(|file| Path::new(&file.path).parent() == Some(Path::new(directory)));
-    files.retain(|file| file.path.ends_with(".wit"));
-    assert!(!files.is_empty(), "{directory} has no files");
-    files.into_iter().map(|file| file.text).collect()
-}
-
-/// Even an addition is a change: a component that used it would not load in the release.
-#[test]
-fn each_released_interface_is_unchanged() {
-    let mut frozen = BTreeSet::new();
-    for (version, directory) in RELEASED {
-        // A fixture leaves out the files that its version shares with the one before.
-        frozen.extend(items(&wit_text(&format!("tests/data/wit-{version}"))));
-        let text = wit_text(directory);
-        let package = format!("package apex:tool@{version};");
-        assert!(text.contains(&package), "{directory} lacks `{package}`");
-        let now = items(&text);
-        let changed: Vec<_> = frozen.symmetric_difference(&now).collect();
-        assert!(
-            changed.is_empty(),
-            "{directory} differs from the released {version}; add a new version: {changed:#?}"
-        );
-    }
-}
-
 #[test]
 fn the_interface_for_tools_only_grows() {
-    let mut files = sources("wit");
-    files.retain(|file| file.path.ends_with("/worlds.wit"));
-    let directories: BTreeSet<_> = files
-        .iter()
-        .map(|file| file.path.trim_end_matches("/worlds.wit"))
-        .collect();
-    assert!(directories.len() >= RELEASED.len(), "{directories:?}");
-    for (older, newer) in directories.iter().zip(directories.iter().skip(1)) {
-        let broken = broken(&wit_text(older), &wit_text(newer));
-        assert!(broken.is_empty(), "{newer}:\n{}", broken.join("\n"));
-    }
-}
+    let files = sources("wit").into_iter();
+    let files = files.filter(|file| file.path.ends_with(".wit"));
+    let now: String = files.map(|file| file.text).collect();
+    assert_eq!(broken(RELEASED, &now), Vec::<String>::new());
 
-#[test]
-fn each_function_and_type_is_gated_by_the_version_that_added_it() {
-    let versions = RELEASED.map(|(version, directory)| (version, items(&wit_text(directory))));
-    let added_in = |interface: &str, start: &str| {
-        let is_it = |(place, item): &Item| place == interface && item.starts_with(start);
-        let found = versions.iter().find(|(_, items)| items.iter().any(is_it));
-        found.map_or(CURRENT.0, |(version, _)| version)
-    };
-
-    let text = wit_text(CURRENT.1);
-    let mut gate = None;
-    let mut interface = ("", "");
-    for line in text.lines().map(str::trim) {
-        let keyword = line.split(' ').next().unwrap();
-        if let Some(version) = line.strip_prefix("@since(version = ") {
-            gate = version.strip_suffix(')');
-        } else if ["interface", "world"].contains(&keyword) {
-            interface = (line.split(' ').nth(1).unwrap(), gate.take().expect(line));
-        } else if ["record", "variant", "enum", "flags", "type"].contains(&keyword)
-            || line.contains(": func(")
-        {
-            let start = line.split(['(', '=']).next().unwrap();
-            assert_eq!(
-                gate.take().unwrap_or(interface.1),
-                added_in(interface.0, start),
-                "{line}"
-            );
-        }
-    }
+    // A component that used an addition would not load in the release.
+    let package = RELEASED.lines().find(|line| line.starts_with("package "));
+    let has_grown = items(&now) != items(RELEASED);
+    assert!(
+        !has_grown || !now.contains(package.unwrap()),
+        "an addition needs a new version in wit/worlds.wit"
+    );
 }
 
 #[test]

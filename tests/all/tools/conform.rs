@@ -5,14 +5,11 @@ mod answers;
 mod events;
 
 use std::fs;
-use std::io::Read;
-use std::path::Path;
 
 use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{built, tag_of, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, is_left_to_long};
-use flate2::read::GzDecoder;
 
 use crate::e2e::{PUT, TO_END, screen, wait_end, wait_saved};
 
@@ -28,16 +25,11 @@ const UNDO_AND_REDO: &str = "\x1a\x1a\x19\x19";
 const TYPED: &str = "ä\"\\\t🦀\r";
 const PASTED: &str = "größer\t\"漢字\" e\u{301}\\\n👩\u{200d}💻\n";
 
-/// Plays a session for a built component.
-#[track_caller]
-fn check(component: &str) {
-    check_component(component, &built(component, "wasm"), EXPECTED);
-}
-
 /// Plays a session for a component, which runs under the name `conform` whatever its own, and
 /// compares what it prints.
 #[track_caller]
-fn check_component(name: &str, bytes: &[u8], expected: &str) {
+fn check(name: &str) {
+    let bytes = &built(name, "wasm");
     let home = Home::new();
     home.precompile(bytes);
     home.use_acme_preset();
@@ -58,8 +50,6 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
         let tool = peer.state().meta().tool_of("Conform");
         tool.is_some().then_some(())
     });
-    home.ok(&["rename", "main", "größer 🦀"]);
-    home.ok(&["rename", "größer 🦀", "main"]);
 
     // Another name, by a command that is typed into the tag and swept with the second button.
     pty.keys(TAG_OR_BODY);
@@ -98,10 +88,10 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
     let is_timed = |line: &&str| timed.iter().any(|event| line.contains(event));
     let lines = printed.split_inclusive('\n');
     let printed: String = lines.filter(|line| !is_timed(line)).collect();
-    for (number, (line, expected)) in (1..).zip(printed.lines().zip(expected.lines())) {
+    for (number, (line, expected)) in (1..).zip(printed.lines().zip(EXPECTED.lines())) {
         assert_eq!(line, expected, "line {number} of {name}");
     }
-    assert_eq!(printed, expected, "{name}");
+    assert_eq!(printed, EXPECTED, "{name}");
     let log = home.ok(&["tool", "log", "conform"]);
     assert!(log.contains("\ninfo: größer 🦀\n"), "{log}");
 }
@@ -138,27 +128,4 @@ fn a_component_in_javascript_sees_the_whole_interface() {
         return;
     }
     check("conform-js");
-}
-
-#[test]
-fn frozen_components_in_rust_and_c_see_all_that_they_saw() {
-    check_frozen(&["rust", "c"]);
-}
-
-#[test]
-fn frozen_components_in_go_python_and_javascript_see_all_that_they_saw() {
-    check_frozen(&["go", "python", "javascript"]);
-}
-
-/// Checks components as they were built against the interface when it was frozen, by what they
-/// printed. They are never built again.
-fn check_frozen(languages: &[&str]) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/components-1.0.0");
-    let printed = fs::read_to_string(folder.join("printed.txt")).unwrap();
-    for language in languages {
-        let packed = fs::File::open(folder.join(format!("{language}.wasm.gz"))).unwrap();
-        let mut bytes = Vec::new();
-        GzDecoder::new(packed).read_to_end(&mut bytes).unwrap();
-        check_component(language, &bytes, &printed);
-    }
 }

@@ -237,7 +237,7 @@ fn the_smallest_tool_needs_no_sdk() {
 fn the_go_and_python_sdks_cover_the_whole_world() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let read = |path: &str| fs::read_to_string(root.join(path)).unwrap();
-    let worlds = read("wit/1.5/worlds.wit");
+    let worlds = read("wit/worlds.wit");
     let (_, world) = worlds.split_once("world full-tool").unwrap();
     let python = read("plugins/sdks/python/apex/__init__.py");
     let names = |keyword| {
@@ -251,7 +251,7 @@ fn the_go_and_python_sdks_cover_the_whole_world() {
     let letters = |text: &str| text.to_lowercase().replace(['-', '_', '.'], "");
     let go = letters(&(read("plugins/sdks/go/exports.go") + &read("plugins/sdks/go/listeners.go")));
     let python = letters(&read("plugins/sdks/python/apex_exports.py"));
-    let files = fs::read_dir(root.join("wit/1.5")).unwrap();
+    let files = fs::read_dir(root.join("wit")).unwrap();
     let wit = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
     let wit: String = wit.collect();
     for export in names("export ") {

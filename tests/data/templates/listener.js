@@ -58,7 +58,7 @@ apex.on("diagnostics", async () => {
     log("diagnostics-changed", ["hint", "information", "warning"].indexOf(severity), message);
   }
 });
-apex.on("entry", ({ shard, event: { tag, val } }) => {
+apex.on("entry", ({ event: { tag, val } }) => {
   if (tag === "file") log("file", val.buffer);
-  if (tag === "other") log("other", shard.split("/")[0], val.kind, val.body);
+  if (tag === "other") log("other", val.kind);
 });

@@ -83,10 +83,6 @@ func start(settings []wit.Tuple2[string, string]) wit.Result[interest.Interest, 
 func apply(batch []types.Entry) wit.Result[wit.Unit, failed] {
 	for _, entry := range batch {
 		name := show.Name(entry.Event)
-		// Who comes and goes is not the same each time.
-		if name == "other" && entry.Event.Other().Kind != "label" {
-			continue
-		}
 		shard, event := show.Shard(entry.Shard), show.Event(entry.Event)
 		text := shard + " " + show.ID("a", entry.Author) + " " + event + "\n"
 		// The end of a buffer has the number 0, and comes last.

@@ -44,7 +44,7 @@ impl VimMode {
     }
 }
 
-/// A sequence of keys and its effect. `wit/1.2/keymaps.wit` documents the fields.
+/// A sequence of keys and its effect. `wit/keymaps.wit` documents the fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Binding {
     pub keys: String,

@@ -220,7 +220,7 @@ pub enum FileRequest {
     EditLines(String, Vec<LineEdit>),
 }
 
-/// New text for a line. `wit/1.5/files.wit` documents the fields.
+/// New text for a line. `wit/files.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LineEdit {
     pub line: u64,
@@ -342,8 +342,6 @@ pub enum CommandRequest {
     Finished(u64, Report),
     /// From a hosted tool: the result of one of its commands. There is no reply.
     ToolFinished(ExecId, Report),
-    /// From a 1.0 tool: a command continues in the background, and might never report its end.
-    ToolDetached(ExecId),
     /// From a hosted tool: this command and all earlier ones will not be reported.
     ToolInterrupted(ExecId),
     /// From a hosted tool, the command that its next messages serve. There is no reply.

@@ -30,7 +30,7 @@ const DIRECTORY_COUNT_MAX: usize = 20_000;
 /// How long events are collected before their directories are read.
 const DELAY: Duration = Duration::from_millis(100);
 
-/// The values are those of `wit/1.1/responses.wit`.
+/// The values are those of `wit/responses.wit`.
 #[derive(Clone, Copy, Debug)]
 pub enum Change {
     Created = 1,

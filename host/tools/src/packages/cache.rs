@@ -166,7 +166,7 @@ impl Cache {
             .or_else(|| unsafe { T::deserialize(engine, &read().ok()?) }.ok())
     }
 
-    /// Earlier releases put the MAC first, in files without the `2`.
+    /// The `2` is the version of the file's layout.
     fn path(&self, engine: &Engine, sha256: &str) -> PathBuf {
         self.dir
             .join(format!("{sha256}-{:016x}-2.image", compatibility(engine)))

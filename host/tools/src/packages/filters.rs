@@ -100,7 +100,7 @@ mod tests {
             [b"\0asm\x0d\0\x01\0\x00\x01x\x0b", &[len][..], exports].concat()
         };
         assert!(is_filter(&component(b"..wasi:cli/run@0.2.3..")));
-        let both = b"wasi:cli/run@0.2.3 apex:tool/lifecycle@1.0.0";
+        let both = b"wasi:cli/run@0.2.3 apex:tool/lifecycle@1.5.0";
         assert!(!is_filter(&component(both)));
         assert!(!is_filter(&component(b"wasi:cli/stdin@0.2.3")));
         assert!(is_filter(b"\0asm\x01\0\0\0\x07\x09..\x06_start"));

@@ -12,8 +12,7 @@ use wasmtime::component::{ComponentType, Lower};
 
 mod generated {
     wasmtime::component::bindgen!({
-        // wasmtime matches compatible versions, so these bindings also serve older components.
-        path: "../../wit/1.5",
+        path: "../../wit",
         world: "full-tool",
         // Generated code would copy a block instead of naming its place.
         with: { "apex:tool/resources": crate::runtime::bindings::resources },

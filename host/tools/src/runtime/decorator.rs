@@ -110,7 +110,7 @@ impl Decorator {
             () = changed(self.viewports.as_mut()) => SideEvent::ViewportsChanged,
             () = changed(self.diagnostics.as_mut()) => SideEvent::DiagnosticsChanged,
         };
-        event.unlogged()
+        event.into()
     }
 }
 

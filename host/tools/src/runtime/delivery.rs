@@ -10,7 +10,7 @@ use super::bindings::{Entry, Result};
 use super::exports::find;
 use super::guest::Guest;
 use super::listeners::Listeners;
-use super::side_event::{BatchItem, SideEntry, SideEvent};
+use super::side_event::{BatchItem, SideEvent};
 
 /// `follower.apply`, typed so that it reads entries that all tools of a session share.
 type Apply = TypedFunc<(Vec<Arc<Entry>>,), (Result,)>;
@@ -24,7 +24,7 @@ pub(super) struct Receivers {
 /// The part of a batch that one call of an export delivers.
 enum Part {
     Entries(Vec<Arc<Entry>>),
-    Side(Arc<SideEntry>),
+    Side(Arc<SideEvent>),
 }
 
 impl Receivers {
@@ -43,16 +43,13 @@ impl Receivers {
     }
 
     pub(super) const fn receives_messages(&self) -> bool {
-        self.apply.is_some() || self.listeners.receives_messages()
+        self.listeners.receives_messages()
     }
 
     pub(super) fn receives(&self, item: &BatchItem) -> bool {
-        let is_follower = self.apply.is_some();
         match item {
-            BatchItem::Entry(_) => is_follower,
-            BatchItem::Side(side) => {
-                self.listeners.receives(&side.event) || is_follower && side.untyped.is_some()
-            }
+            BatchItem::Entry(_) => self.apply.is_some(),
+            BatchItem::Side(event) => self.listeners.receives(event),
         }
     }
 
@@ -62,15 +59,14 @@ impl Receivers {
         store: &mut Store<Data>,
         batch: Vec<BatchItem>,
     ) -> wasmtime::Result<Result> {
-        let mut parts = split(batch, |event| self.listeners.receives(event));
-        parts.retain(|part| self.apply.is_some() || matches!(part, Part::Side(_)));
+        let received = batch.into_iter().filter(|item| self.receives(item));
+        let mut parts = split(received).into_iter().peekable();
 
         let mut result = Ok(());
-        let mut parts = parts.into_iter().peekable();
         while let Some(part) = parts.next() {
             store.data_mut().own_mut::<Guest>().batch_continues = parts.peek().is_some();
             match (part, &self.apply) {
-                (Part::Side(side), _) => self.listeners.call(store, &side.event).await?,
+                (Part::Side(event), _) => self.listeners.call(store, &event).await?,
                 (Part::Entries(entries), Some(apply)) => {
                     let (applied,) = apply.call_async(&mut *store, (entries,)).await?;
                     result = result.and(applied);
@@ -82,31 +78,15 @@ impl Receivers {
     }
 }
 
-/// Splits a batch at the side events that the tool receives. The JSON forms of several in a row
-/// join the entries before them, which saves a call for each.
-fn split(batch: Vec<BatchItem>, is_received: impl Fn(&SideEvent) -> bool) -> Vec<Part> {
+/// Splits a batch at its side events.
+fn split(batch: impl Iterator<Item = BatchItem>) -> Vec<Part> {
     let mut parts = Vec::new();
-    let mut items = batch.into_iter().peekable();
-    while items.peek().is_some() {
-        let mut entries = Vec::new();
-        let mut events = Vec::new();
-        while let Some(item) = items.next_if(|item| events.is_empty() || item.as_entry().is_none())
-        {
-            match item {
-                BatchItem::Entry(entry) => entries.push(entry),
-                BatchItem::Side(side) => {
-                    entries.extend(side.untyped.clone());
-                    if is_received(&side.event) {
-                        events.push(Part::Side(side));
-                    }
-                }
-            }
+    for item in batch {
+        match (item, parts.last_mut()) {
+            (BatchItem::Entry(entry), Some(Part::Entries(entries))) => entries.push(entry),
+            (BatchItem::Entry(entry), _) => parts.push(Part::Entries(vec![entry])),
+            (BatchItem::Side(event), _) => parts.push(Part::Side(event)),
         }
-
-        if !entries.is_empty() {
-            parts.push(Part::Entries(entries));
-        }
-        parts.append(&mut events);
     }
     parts
 }
@@ -118,34 +98,22 @@ mod tests {
     use super::*;
     use crate::runtime::bindings::Event;
 
-    /// In a batch, `e` is an entry and `S` a side event. In the result, `s` is its JSON form.
-    fn calls(batch: &str, is_received: bool) -> Vec<String> {
+    /// `e` is an entry and `S` a side event.
+    fn calls(batch: &str) -> Vec<String> {
         let items = batch.chars().map(|letter| match letter {
             'e' => BatchItem::Entry(Entry::unlogged(Shard::Layout, Event::Focused(1))),
-            _ => SideEvent::ViewportsChanged.unlogged(),
+            _ => SideEvent::ViewportsChanged.into(),
         });
-        let letter = |entry: &Arc<Entry>| match entry.event {
-            Event::Other(_) => 's',
-            _ => 'e',
-        };
         let describe = |part| match part {
-            Part::Entries(entries) => entries.iter().map(letter).collect(),
+            Part::Entries(entries) => "e".repeat(entries.len()),
             Part::Side(_) => "S".to_owned(),
         };
-        split(items.collect(), |_| is_received)
-            .into_iter()
-            .map(describe)
-            .collect()
+        split(items).into_iter().map(describe).collect()
     }
 
     #[test]
     fn side_events_keep_their_place_among_the_entries() {
-        assert_eq!(calls("eeSSeSe", true), ["eess", "S", "S", "es", "S", "e"]);
-        assert_eq!(calls("Se", true), ["s", "S", "e"]);
-    }
-
-    #[test]
-    fn a_tool_without_listeners_gets_one_call() {
-        assert_eq!(calls("eeSSeSe", false), ["eessese"]);
+        assert_eq!(calls("eeSSeSe"), ["ee", "S", "S", "e", "S", "e"]);
+        assert_eq!(calls("Seee"), ["S", "eee"]);
     }
 }

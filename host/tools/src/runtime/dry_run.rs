@@ -72,7 +72,7 @@ pub fn run_simulated(cache_dir: &Path, component: &Path, session: &Path) -> Resu
     replay(cache_dir, component, session, true)
 }
 
-/// Like [`run_simulated`], without UIs and files, as earlier releases replay a session.
+/// Like [`run_simulated`], without UIs and files, for a stored expectation that was recorded so.
 ///
 /// # Errors
 /// A file is invalid, or the tool failed.
@@ -88,7 +88,7 @@ fn replay(
 ) -> Result<String, String> {
     let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
     if !is_simulated {
-        // Older expectations have the message about a permission that the manifest lacks.
+        // Such expectations have the message about a permission that the manifest lacks.
         let wants = &mut loaded.manifest.wants;
         wants.retain(|want| !matches!(want.cap, Cap::Run | Cap::Connect));
     }

@@ -77,7 +77,7 @@ impl ToolEvent {
                 let shard: Arc<str> = shard.to_string().into();
                 let wrap = |event| Entry::new(Arc::clone(&shard), entry.seq, author, event);
                 let items = match side_event(record) {
-                    Some(event) => vec![event.logged(entry.seq, author)],
+                    Some(event) => vec![event.into()],
                     None => convert(record, effect, state)
                         .into_iter()
                         .map(wrap)
@@ -145,7 +145,7 @@ impl ToolEvent {
     /// Returns the item that tells a buffer's follower about [`Self::changes_languages`].
     pub(super) fn language_changed(buffer: BufferId) -> BatchItem {
         let key = language::SETTING.into();
-        SideEvent::SettingChanged { buffer, key }.unlogged()
+        SideEvent::SettingChanged { buffer, key }.into()
     }
 
     /// Returns the shard that the entry deleted.
@@ -395,7 +395,7 @@ fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
     })
 }
 
-/// Returns whether a record only tells UIs about tools. Released tools do not expect its events.
+/// Returns whether a record only tells UIs about tools. Tools get no events for it.
 fn is_for_uis(key: &str) -> bool {
     ANSWERS_OFFERS.parameter(key).is_some()
         || records::TOOL_STARTED.parameter(key).is_some()

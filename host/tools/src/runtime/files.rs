@@ -64,7 +64,7 @@ pub(super) struct Changed {
 impl Changed {
     pub(super) fn into_item(self) -> BatchItem {
         let event = match self.status {
-            Status::Restored => return SideEvent::FileRestored(self.buffer).unlogged(),
+            Status::Restored => return SideEvent::FileRestored(self.buffer).into(),
             Status::Differs | Status::Missing => Event::File(wit::types::FileChanged {
                 buffer: self.buffer.raw(),
                 path: self.path,

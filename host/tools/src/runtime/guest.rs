@@ -46,6 +46,7 @@ use super::segments::Segments;
 use super::services::{Deferred, Directory, Provider};
 use super::storage::Storage;
 use super::stream::{ChildEvent, Stream};
+use crate::limits;
 use crate::log::{Printed, ToolLog, visible};
 use crate::packages::owner::Owner;
 use crate::packages::roles::Provision;
@@ -53,7 +54,6 @@ use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
 use crate::permissions::prompt::plain;
 use crate::permissions::trust_gate::{self, Cause, Need, Topic, TrustError};
-use crate::{interface, limits};
 
 /// The most responses, connections and terminals of one instance.
 const STREAM_COUNT_MAX: usize = 32;
@@ -137,8 +137,6 @@ pub(super) struct Counters {
 #[derive(Debug)]
 pub struct Guest {
     pub(super) identity: Arc<Identity>,
-    /// The version of the interface that the component was built for.
-    pub(super) interface: interface::Version,
     /// Whether another part of the batch follows the current call.
     pub(super) batch_continues: bool,
     pub(super) meter: Meter,
@@ -187,7 +185,6 @@ impl super::bindings::resources::Host for Guest {
 impl Guest {
     pub(super) fn new(identity: Arc<Identity>, state: Arc<State>, meter: Meter) -> Self {
         Self {
-            interface: interface::FIRST,
             batch_continues: false,
             meter,
             state,

@@ -28,8 +28,8 @@ use super::loader::Loaded;
 use super::postmortem;
 use super::scratch::Allowance;
 use super::side_event::BatchItem;
+use crate::limits;
 use crate::log::visible;
-use crate::{interface, limits};
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Crash {
@@ -191,17 +191,13 @@ struct Sandbox {
 
 impl Sandbox {
     fn new(loaded: &Arc<Loaded>, mut data: Data, busy_ns: Arc<AtomicU64>) -> Self {
-        let (engine, component) = (loaded.pre.engine(), loaded.pre.component().component_type());
-        let imports = component.imports(engine);
-        let versions = imports.filter_map(|(name, _)| interface::version_of(name));
         let guest = data.own_mut::<Guest>();
-        guest.interface = versions.max().unwrap_or(interface::FIRST);
         guest.descriptors.allowance = Some(Allowance {
             root: loaded.scratch_root.clone(),
             quota_len: loaded.manifest.scratch_len,
         });
 
-        let mut store = Store::new(engine, data);
+        let mut store = Store::new(loaded.pre.engine(), data);
         store.limiter(|data| &mut data.own_mut::<Guest>().meter);
         store.set_hostcall_fuel(limits::HOSTCALL_LEN_MAX);
         store.set_max_component_handles(limits::HANDLE_COUNT_MAX);

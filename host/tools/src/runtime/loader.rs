@@ -18,6 +18,7 @@ use super::exports::find;
 use super::guest::Guest;
 use super::script::Script;
 use super::{filter, imports};
+use crate::interface;
 use crate::packages::cache::Cache;
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
@@ -99,11 +100,14 @@ pub enum LoadError {
     )]
     Link(wasmtime::Error),
     /// It does not export `lifecycle`.
-    #[error(
-        "it does not export the required apex:tool/lifecycle@1.0.0; see \
-         wit/lifecycle.wit"
-    )]
+    #[error("it does not export the required apex:tool/lifecycle; see wit/lifecycle.wit")]
     NoLifecycle,
+    /// It follows events, and lacks the exports through which some of them arrive.
+    #[error(
+        "it was built for interface {0}.{1}, and would miss events; install a newer version, or \
+         run `apex tool sdk` in its source directory and build it again; its data is kept"
+    )]
+    MissesEvents(u32, u32),
     /// An export has the wrong type.
     #[error("its export apex:tool/{0} does not match wit/: {1:#}")]
     Export(&'static str, wasmtime::Error),
@@ -268,10 +272,26 @@ impl Loader {
     }
 
     fn link(&self, component: &Component) -> Result<InstancePre<Data>, LoadError> {
+        self.check_events(component)?;
         let pre = self.linker.instantiate_pre(component);
         let pre = pre.map_err(LoadError::Link)?;
         check_exports(&pre)?;
         Ok(pre)
+    }
+
+    /// Refuses a follower that expects the events of `events.wit` among its entries.
+    fn check_events(&self, component: &Component) -> Result<(), LoadError> {
+        let outline = component.component_type();
+        let exports = outline.exports(self.engine());
+        let follower = exports
+            .filter_map(|(name, _)| interface::parse_name(name))
+            .find(|(name, _)| *name == "follower");
+        match follower {
+            Some((_, (major, minor))) if (major, minor) < interface::TYPED_EVENTS => {
+                Err(LoadError::MissesEvents(major, minor))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn loaded(&self, pre: InstancePre<Data>, sha256: &str, manifest: Manifest) -> Loaded {
@@ -328,7 +348,7 @@ fn linker(engine: &Engine) -> wasmtime::Result<Linker<Data>> {
     Ok(linker)
 }
 
-/// Checks the types of the exports of interface 1.0, which needs no instance.
+/// Checks the types of the basic exports, which needs no instance.
 fn check_exports(pre: &InstancePre<Data>) -> Result<(), LoadError> {
     find(pre, "lifecycle").ok_or(LoadError::NoLifecycle)?;
     macro_rules! errors {

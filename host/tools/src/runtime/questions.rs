@@ -45,7 +45,7 @@ impl Questions {
                 question: id,
                 choice,
             }
-            .unlogged(),
+            .into(),
         )
     }
 

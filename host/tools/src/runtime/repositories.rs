@@ -56,7 +56,7 @@ impl RepositoryWatches {
 }
 
 fn event(buffer: BufferId) -> BatchItem {
-    SideEvent::RepositoryChanged(buffer).unlogged()
+    SideEvent::RepositoryChanged(buffer).into()
 }
 
 #[cfg(test)]
@@ -88,7 +88,7 @@ mod tests {
         let BatchItem::Side(side) = &events[0] else {
             panic!("{events:?}")
         };
-        assert!(matches!(side.event, SideEvent::RepositoryChanged(id) if id.raw() == 1));
+        assert!(matches!(**side, SideEvent::RepositoryChanged(id) if id.raw() == 1));
         watches.insert(id(1026), &quiet).unwrap();
     }
 }

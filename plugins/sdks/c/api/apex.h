@@ -237,7 +237,7 @@ typedef struct types_term_output_t {
   apex_string_t   text;
 } types_term_output_t;
 
-// An event as JSON, for tools from before 1.5. Use the interfaces in `events.wit` instead.
+// Never sent. Events without a case in `event` have an interface in `events.wit`.
 typedef struct types_other_t {
   // The name of the event kind.
   apex_string_t   kind;
@@ -301,7 +301,7 @@ typedef struct types_event_t {
 #define TYPES_EVENT_TERM 9
 // A setting was added or changed: (key, value). The value is empty if the setting was removed.
 #define TYPES_EVENT_SETTING 10
-// Ignore this case; see the record.
+// Never sent. Without this case, built components would not link.
 #define TYPES_EVENT_OTHER 11
 
 // One entry in the session's log.
@@ -606,7 +606,7 @@ typedef struct proposals_change_t {
 // Looks up text as B3 would in this window, but ignores plumbing rules.
 #define PROPOSALS_CHANGE_LOOK 12
 // A kind of change that has no case in this interface: (kind, JSON object). The only kind is
-// "jump", for which there is a function.
+// "jump", for which there is a function. Its fields are `place`, `existing` and `focus`.
 #define PROPOSALS_CHANGE_OTHER 13
 
 // The options of `jump`.
@@ -903,9 +903,6 @@ typedef struct decorations_decoration_t {
   // - 3 hint, 4 information, 5 warning, 6 error: a diagnostic with the message `text`. It is
   //   underlined, has a sign and end-of-line text, and is visited by the next-error key.
   //   Warnings and errors are counted in the tag.
-  // 
-  // Since 1.2:
-  // 
   // - 7 inline text: shows the first line of `text` inside the line, before the span. If the
   //   span is empty, the cursor and typed text come before it, as suits a type after a name.
   //   Otherwise they come after it, as suits a parameter's name before an argument.
@@ -2521,7 +2518,7 @@ typedef struct exports_responses_response_t {
   // The buffer of `files.load`, otherwise 0.
   exports_responses_buffer_id_t   buffer;
   // The output of `editor.execute`. For a list or search, the first unreadable path and why. A
-  // result that `answers` returns is also here as JSON, for tools from before 1.5.
+  // result that `answers` returns is also here as JSON, which the JavaScript SDK reads.
   apex_string_t   output;
   // Whether a list or search stopped at its limit.
   bool   truncated;
@@ -2786,9 +2783,9 @@ extern void desk_done(desk_call_id_t call, desk_result_void_error_t *outcome);
 // Returns a buffer's settings, sorted by key. Ignore unknown keys. Any of these may be absent:
 // 
 // - `language`: a lower-case name such as "rust", from the file name, its `#!` line or a setting.
-// - `language.KEY`: a property of that language, such as `comment` or `formatter`. Since 1.2.
+// - `language.KEY`: a property of that language, such as `comment` or `formatter`.
 // - `indent.style` and `indent.size`: "tab" or "space", and the columns of one level.
-// - `inlay-hints` and `highlight-symbol`: "on" or "off". Since 1.2.
+// - `inlay-hints` and `highlight-symbol`: "on" or "off".
 // - `eol`: "crlf" if new lines end in CRLF.
 // - `encoding`: the file's encoding if it is not UTF-8, such as "UTF-16LE".
 // - `project.root`: the project root.
@@ -2939,8 +2936,8 @@ extern void editor_continue_put(uint64_t put);
 // style index. Spans past the end of the text are shortened.
 // 
 // `styles` holds theme names such as `keyword`, `function.method`, `diff.plus` or `ui.virtual`.
-// A name that the theme lacks falls back to the part before its last dot. Since 1.2 a style can
-// also be literal, such as "#ff8800", "on #ff8800" or "#000000 on #ff8800 bold". The modifiers
+// A name that the theme lacks falls back to the part before its last dot. A style can also be
+// literal, such as "#ff8800", "on #ff8800" or "#000000 on #ff8800 bold". The modifiers
 // are bold, dim, italic, underline, undercurl, reverse and strike. A malformed literal fails
 // with out of range (4). Literals count only towards the limit of 256 styles in one call.
 extern bool decorations_set(decorations_buffer_id_t buffer, decorations_version_t base, apex_string_t *layer, decorations_span_t *maybe_within, apex_list_string_t *styles, decorations_list_decoration_t *items, decorations_error_t *err);

@@ -1,7 +1,4 @@
-"""Everything that can happen to a tool, as classes for a `match` statement.
-
-`Other` only repeats some of them as JSON, for older code.
-"""
+"""Everything that can happen to a tool, as classes for a `match` statement."""
 
 from dataclasses import dataclass
 
@@ -19,7 +16,6 @@ from wit_world.imports.types import (
     FileChanged,
     Named,
     Opened,
-    Other,
     Saved,
     Selection,
     TermOutput,
@@ -332,7 +328,6 @@ Event = (
     | FileChanged
     | Executed
     | TermOutput
-    | Other
     | CompletionRequest
     | Reset
     | ShardReset
@@ -387,6 +382,8 @@ def translate(entry: types.Entry) -> list[Event]:
         return [Setting(*event.value)]
     if isinstance(event, types.Event_Opened) and event.value.window == 0:
         return [Closed(event.value.buffer)]
+    if isinstance(event, types.Event_Other):
+        return []
     return [event.value]
 
 

@@ -1,21 +1,10 @@
 //! Everything that can happen to a tool, as one enum.
 
-use crate::types::{self, Edited, FileChanged, Named, Opened, Other, Saved, Selection, TermOutput};
+use crate::types::{self, Edited, FileChanged, Named, Opened, Saved, Selection, TermOutput};
 use crate::{
     AccessKind, BufferId, Call, Choice, CompletionRequest, FileChange, HttpResponse, Landed,
     LineMatch, Response, Result, TrustScope, WindowId,
 };
-
-/// The kinds of JSON event that earlier versions of this crate passed on, which tools may use.
-const RELEASED_AS_OTHER: [&str; 7] = [
-    "attach",
-    "console-input",
-    "detach",
-    "diagnostics",
-    "file-restored",
-    "label",
-    "question-answered",
-];
 
 /// An event for [`crate::Tool::event`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,8 +58,6 @@ pub enum Event {
     CompletionRequested(CompletionRequest),
     /// The user selected a completion for the first time.
     CompletionSelected { request: u64, index: u32 },
-    /// The JSON form of an event, for older code. Its own variant follows.
-    Other(Other),
     /// A file that was reported as changed has its old contents again.
     FileRestored(BufferId),
     /// The change that [`crate::repository::watch`] asked for has happened.
@@ -207,9 +194,6 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
         types::Event::Executed(call) => Event::Executed(call),
         types::Event::Term(output) => Event::Terminal(output),
         types::Event::Setting((key, value)) => Event::Setting { key, value },
-        types::Event::Other(other) if RELEASED_AS_OTHER.contains(&&*other.kind) => {
-            Event::Other(other)
-        }
         types::Event::Other(_) => return,
     };
     emit(event);

@@ -27,7 +27,7 @@
 //! apex_sdk::export_tool!(Upper);
 //! ```
 
-/// The bindings generated from `wit/1.5/`.
+/// The bindings generated from `wit/`.
 pub mod bindings {
     wit_bindgen::generate!({
         path: "wit",

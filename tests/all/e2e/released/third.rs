@@ -10,7 +10,7 @@ use apex_tests::harness::pty::WIDTH;
 use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{FILES, NOTES, replay_and_import};
-use crate::e2e::{PUT, TIDY, TO_END, UNDO, screen, wait_end, wait_fixed};
+use crate::e2e::{TIDY, UNDO, screen, wait_end};
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/state-631a0b4");
 
@@ -178,15 +178,11 @@ fn vim_mappings_snippets_and_a_language_definition_take_effect() {
 }
 
 #[test]
-fn an_installed_component_for_interface_1_2_runs_with_its_grant() {
+fn an_installed_component_for_interface_1_2_keeps_its_grant_and_lock() {
     let home = home_with("tool/.");
-    let path = home.file("a.txt", b"one  \ntwo");
-    let mut ui = screen(&home, &path);
-    home.wait_tool(TIDY, |tool| tool["state"] == "running");
-    let mut peer = Peer::follow(&home);
-    ui.keys(&format!("{TO_END} {PUT}"));
-    wait_fixed(&mut peer, &path);
-    assert_eq!(fs::read_to_string(&path).unwrap(), "one\ntwo\n");
+    let _daemon = home.daemon();
+    home.ok(&["new", "main"]);
+    crate::tools::stored_components::wait_refused(&home, TIDY);
     // Only a tool that is listed in the lock can be removed.
     home.ok(&["tool", "remove", TIDY]);
 }

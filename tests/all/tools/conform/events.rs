@@ -5,7 +5,6 @@ use std::fs;
 
 use apex_tests::harness::home::{Patience, built, text};
 use apex_tests::harness::{Home, Pty, is_left_to_long};
-use serde_json::Value;
 
 use crate::tools::hostile::probe::{Probe, open};
 use crate::tools::templates::{Project, fixture};
@@ -140,7 +139,7 @@ fn check(file: &str, contents: &[u8]) -> String {
     scene.without_a_ui();
     scene.with_a_ui();
 
-    let interface = include_str!("../../../../wit/1.5/events.wit").lines();
+    let interface = include_str!("../../../../wit/events.wit").lines();
     for (name, _) in interface.filter_map(|line| line.trim().split_once(": func(")) {
         assert!(
             scene.received.contains(name),
@@ -178,7 +177,7 @@ fn go_python_and_compiled_javascript_receive_every_event() {
 }
 
 #[test]
-fn a_script_receives_every_event_and_the_released_json_forms() {
+fn a_script_receives_every_event_and_none_as_json() {
     let manifest = String::from_utf8(built("listener", "toml")).unwrap();
     let header: String = manifest
         .lines()
@@ -186,31 +185,5 @@ fn a_script_receives_every_event_and_the_released_json_forms() {
         .collect();
     let script = format!("// apex-tool\n{header}\n{}", fixture("listener.js"));
     let log = check("listener.js", script.as_bytes());
-
-    let shape = |line: &str| {
-        let (start, body) = line.strip_prefix("info: other ")?.split_once(" {")?;
-        let body: Value = serde_json::from_str(&format!("{{{body}")).unwrap();
-        let fields = BTreeSet::from_iter(body.as_object()?.keys().cloned());
-        Some(format!("{start}({})", Vec::from_iter(fields).join(" ")))
-    };
-    let shapes = BTreeSet::from_iter(log.lines().filter_map(shape));
-    let released = [
-        "buffer buffer-setting(buffer key)",
-        "buffer file-restored()",
-        "buffer repository()",
-        "meta attach(id name)",
-        "meta completion-accepted(index request)",
-        "meta console-input(name text)",
-        "meta deferred(id)",
-        "meta detach(id)",
-        "meta diagnostics()",
-        "meta key(call key)",
-        "meta label(label)",
-        "meta mode-ended(mode ui)",
-        "meta question-answered(choice id)",
-        "meta release-memory()",
-        "meta trust(root trusted)",
-        "meta viewports()",
-    ];
-    assert_eq!(Vec::from_iter(shapes), released);
+    assert!(!log.contains("info: other"), "{log}");
 }

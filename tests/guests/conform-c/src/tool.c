@@ -362,12 +362,6 @@ static void hear(const types_entry_t *entry) {
   come(EVENTS[event->tag].name);
 }
 
-/// Whether an event is not the same each time, as who comes and goes.
-static bool is_chance(const types_event_t *event) {
-  const conform_string_t *kind = &event->val.other.kind;
-  return event->tag == TYPES_EVENT_OTHER && (kind->len != 5 || memcmp(kind->ptr, "label", 5) != 0);
-}
-
 /// Shows all that was noted, and ends the command.
 static void finish(void) {
   for (size_t i = 0; i < heard_count; i++) {
@@ -395,9 +389,7 @@ void exports_lifecycle_stop(void) {}
 bool exports_follower_apply(exports_follower_list_entry_t *batch, types_error_t *error) {
   (void)error;
   for (size_t i = 0; i < batch->len; i++) {
-    if (!is_chance(&batch->ptr[i].event)) {
-      hear(&batch->ptr[i]);
-    }
+    hear(&batch->ptr[i]);
   }
   return true;
 }

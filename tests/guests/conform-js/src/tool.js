@@ -6,13 +6,13 @@
  * for each call, then a line `SHARD AUTHOR EVENT` for each entry, shard by shard; `show.js` says
  * how values are written.
  */
-import desk from 'apex:tool/desk@1.0.0';
-import positions from 'apex:tool/positions@1.0.0';
-import process from 'apex:tool/process@1.0.0';
-import proposals from 'apex:tool/proposals@1.0.0';
-import session from 'apex:tool/session@1.0.0';
-import terminal from 'apex:tool/terminal@1.0.0';
-import timers from 'apex:tool/timers@1.0.0';
+import desk from 'apex:tool/desk@1.5.0';
+import positions from 'apex:tool/positions@1.5.0';
+import process from 'apex:tool/process@1.5.0';
+import proposals from 'apex:tool/proposals@1.5.0';
+import session from 'apex:tool/session@1.5.0';
+import terminal from 'apex:tool/terminal@1.5.0';
+import timers from 'apex:tool/timers@1.5.0';
 
 import { show, showId, showShard, tuple } from './show.js';
 
@@ -50,8 +50,6 @@ export const lifecycle = {
 export const follower = {
   apply(batch) {
     for (const { shard, seq, author, event } of batch) {
-      // Who comes and goes is not the same each time.
-      if (event.tag === 'other' && event.val.kind !== 'label') continue;
       const [name, text] = [showShard(shard), show(event)];
       const line = `${name} ${showId('a', author)} ${text}\n`;
       // The end of a buffer has the number 0, and comes last.

@@ -39,7 +39,7 @@ from wit_world.imports.proposals import (
     Layer,
     Replacement,
 )
-from wit_world.imports.types import Entry, Error, Event_Other, Executed, Span, Splice
+from wit_world.imports.types import Entry, Error, Executed, Span, Splice
 
 NOBODY = 2**64 - 1
 """No id, and more than a double holds."""
@@ -72,10 +72,6 @@ class Lifecycle(exports.Lifecycle):
 class Follower(exports.Follower):
     def apply(self, batch: list[Entry]) -> None:
         for entry in batch:
-            match entry.event:
-                case Event_Other(other) if other.kind != "label":
-                    # Who comes and goes is not the same each time.
-                    continue
             shard, event = show_shard(entry.shard), show(entry.event)
             line = f"{shard} {show(Id('a', entry.author))} {event}\n"
             # The end of a buffer has the number 0, and comes last.

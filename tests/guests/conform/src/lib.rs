@@ -13,7 +13,7 @@ use std::sync::Mutex;
 
 use apex::tool::positions::{LineColumn, from_line_column, to_line_column};
 use apex::tool::proposals::{self, Annotation, Board, Change, Edit, Layer, Replacement};
-use apex::tool::types::{Entry, Error, Event, Executed, Span, Splice};
+use apex::tool::types::{Entry, Error, Executed, Span, Splice};
 use apex::tool::{desk, process, session, terminal, timers};
 use exports::apex::tool::{alarms, children, commands, follower, lifecycle, outcomes};
 use show::{Id, Show, shard};
@@ -25,12 +25,12 @@ wit_bindgen::generate!({
     inline: "
         package apex:tests;
         world conform {
-            include apex:tool/follower-tool@1.0.0;
-            include apex:tool/command-tool@1.0.0;
-            import apex:tool/process@1.0.0;
-            import apex:tool/terminal@1.0.0;
-            export apex:tool/alarms@1.0.0;
-            export apex:tool/children@1.0.0;
+            include apex:tool/follower-tool@1.5.0;
+            include apex:tool/command-tool@1.5.0;
+            import apex:tool/process@1.5.0;
+            import apex:tool/terminal@1.5.0;
+            export apex:tool/alarms@1.5.0;
+            export apex:tool/children@1.5.0;
         }
     ",
     world: "apex:tests/conform",
@@ -75,10 +75,6 @@ impl lifecycle::Guest for Conform {
 impl follower::Guest for Conform {
     fn apply(batch: Vec<Entry>) -> Result<(), Error> {
         for entry in batch {
-            // Who comes and goes is not the same each time.
-            if matches!(&entry.event, Event::Other(other) if other.kind != "label") {
-                continue;
-            }
             let (shard, event) = (shard(&entry.shard), entry.event.show());
             let line = format!("{shard} {} {event}\n", Id('a', entry.author).show());
             // The end of a buffer has the number 0, and comes last.

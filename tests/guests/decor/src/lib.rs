@@ -5,18 +5,19 @@
 use apex::tool::decorations::{self, Decoration};
 use apex::tool::types::{Entry, Error, Event, Saved, Span};
 use apex::tool::{session, viewports};
-use exports::apex::tool::{follower, lifecycle};
+use exports::apex::tool::{follower, lifecycle, viewport_events};
 
 wit_bindgen::generate!({
-    path: "../../../wit/1.1",
+    path: "../../../wit",
     inline: "
         package apex:tests;
         world decor {
-            import apex:tool/session@1.1.0;
-            import apex:tool/decorations@1.1.0;
-            import apex:tool/viewports@1.1.0;
-            export apex:tool/lifecycle@1.1.0;
-            export apex:tool/follower@1.1.0;
+            import apex:tool/session@1.5.0;
+            import apex:tool/decorations@1.5.0;
+            import apex:tool/viewports@1.5.0;
+            export apex:tool/lifecycle@1.5.0;
+            export apex:tool/follower@1.5.0;
+            export apex:tool/viewport-events@1.5.0;
         }
     ",
     world: "apex:tests/decor",
@@ -43,11 +44,17 @@ impl follower::Guest for Decor {
         for entry in batch {
             match entry.event {
                 Event::Saved(saved) if saved.cause == 0 => act(&saved)?,
-                Event::Reset(_) | Event::Other(_) | Event::Saved(_) => label_viewports()?,
+                Event::Reset(_) | Event::Saved(_) => label_viewports()?,
                 _ => {}
             }
         }
         Ok(())
+    }
+}
+
+impl viewport_events::Guest for Decor {
+    fn viewports_changed() {
+        label_viewports().expect("the labels are valid");
     }
 }
 
@@ -131,8 +138,7 @@ fn probe(saved: &Saved) -> String {
         set("main", &[item(2, 1, 0, "")]),
         decorations::set(buffer, base, "main", None, &[], &[item(0, 1, 0, "")]),
         decorations::set(buffer, u64::MAX, "main", None, &[], &[]),
-        // This kind needs interface 1.2.
-        set("main", &[item(0, 1, 7, "")]),
+        set("main", &[item(0, 1, u32::MAX, "")]),
         set("main", &vec![item(0, 1, 0, ""); 50_000]),
         set("main", &[item(0, 1, 2, &"x".repeat(4097))]),
         set("main", &large),

@@ -17,7 +17,7 @@ use wasip2::http::outgoing_handler;
 use wasip2::http::types::{ErrorCode, Fields, OutgoingRequest, Scheme};
 
 wit_bindgen::generate!({
-    path: ["../../../wit/1.4", "world.wit"],
+    path: ["../../../wit", "world.wit"],
     world: "apex:tests/ordinary",
     generate_all,
 });

@@ -1,4 +1,4 @@
-//! `apex tool wit`: writes the newest version of the interface between apex and its tools.
+//! `apex tool wit`: writes the interface between apex and its tools.
 
 use std::fs;
 use std::io::{self, Write as _};

@@ -134,7 +134,7 @@ fn a_change_of_code_reruns_the_areas_that_are_about_it() {
             "plugins/sdks/rust/a.rs",
             &format!("{TOOLS}, tools' libraries"),
         ),
-        ("wit/1.5/a.wit host/tools/a.rs host/wasi/a.rs", TOOLS),
+        ("wit/a.wit host/tools/a.rs host/wasi/a.rs", TOOLS),
         ("tests/guests/a.rs", "tool interface, tools on the screen"),
         (
             "ui/model/a.rs",

@@ -547,7 +547,7 @@ impl PendingRequests {
                     is_allowed: is_yes,
                 },
             };
-            event.unlogged()
+            event.into()
         });
         events.collect()
     }

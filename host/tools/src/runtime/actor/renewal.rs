@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use crate::limits;
 use crate::runtime::status::Status;
-use crate::{interface, limits};
 
 /// The growth in bytes from which free memory is worth releasing, and the idle time before that.
 const PEAK_LEN_MIN: u64 = 16 << 20;
@@ -29,10 +29,10 @@ impl Usage {
         }
     }
 
-    /// Returns when to send `release-memory`, if no call comes first.
-    pub(super) fn release_at(self, at_start: Self, version: interface::Version) -> Option<Instant> {
+    /// Returns when to ask the tool for its free memory, if no call comes first.
+    pub(super) fn release_at(self, at_start: Self) -> Option<Instant> {
         let has_grown = self.memory_len >= at_start.memory_len + PEAK_LEN_MIN;
-        (has_grown && version >= (1, 4)).then(|| Instant::now() + RELEASE_DELAY)
+        has_grown.then(|| Instant::now() + RELEASE_DELAY)
     }
 
     /// A busy instance stays longer, because its successor would receive its proposals' outcomes.

@@ -31,6 +31,7 @@ use super::pending::PendingRequests;
 use super::renewal::Usage;
 use super::serving::Serving;
 use super::sleep::{Sleeper, check_triggers, holds_nothing};
+use crate::limits;
 use crate::log::visible;
 use crate::packages::keys;
 use crate::permissions::capability::Cap;
@@ -50,7 +51,6 @@ use crate::runtime::side_event::{BatchItem, SideEvent};
 use crate::runtime::stream::ChildEvent;
 use crate::runtime::subscription::Subscription;
 use crate::runtime::{changes, imports, services};
-use crate::{interface, limits};
 
 enum Event {
     Stop,
@@ -198,8 +198,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Quiet if self.may_sleep() => return Ok(End::Idle),
                 Event::Quiet => self.quiet_at = quiet_deadline(self.config),
                 Event::Swollen => {
-                    self.apply(vec![SideEvent::MemoryRequested.unlogged()])
-                        .await?;
+                    self.apply(vec![SideEvent::MemoryRequested.into()]).await?;
                     self.release_at = None;
                 }
                 Event::Mail => self.read_mail().await?,
@@ -224,11 +223,11 @@ impl<'w, 'a> Worker<'w, 'a> {
                     match imports::overlay_event(guest, ui, &message) {
                         Some(overlay::Event::Accepted { request, index, .. }) => {
                             let event = SideEvent::CompletionAccepted { request, index };
-                            self.apply(vec![event.unlogged()]).await?;
+                            self.apply(vec![event.into()]).await?;
                         }
                         Some(overlay::Event::Hover(request)) => {
                             let event = SideEvent::HoverRequested(request);
-                            self.apply(vec![event.unlogged()]).await?;
+                            self.apply(vec![event.into()]).await?;
                         }
                         Some(event) => {
                             self.pending.command = opener;
@@ -304,7 +303,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let served = self.pending.command;
         let guest = self.instance.guest();
         let usage = Usage::of(&self.config.status);
-        self.release_at = usage.release_at(self.usage_at_start, guest.interface);
+        self.release_at = usage.release_at(self.usage_at_start);
         let commands = self.serving.attribute(served, &guest.effects);
         for attributed in guest.effects.iter().zip(&commands) {
             if let (Effect::AddressPopup(id), Some(call)) = attributed {
@@ -411,7 +410,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                     console: name.clone(),
                     text: input.text.clone(),
                 };
-                let applied = self.apply(vec![message.unlogged()]).await;
+                let applied = self.apply(vec![message.into()]).await;
                 applied.inspect_err(|_| {
                     consoles::keep_unhandled(self.pending, name.clone(), &input.text);
                 })?;
@@ -677,7 +676,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             return Ok(());
         };
         self.instance.guest().deferred.insert(id, call);
-        self.apply(vec![SideEvent::Deferred(id).unlogged()]).await
+        self.apply(vec![SideEvent::Deferred(id).into()]).await
     }
 
     async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {
@@ -760,11 +759,6 @@ impl<'w, 'a> Worker<'w, 'a> {
             let result = guest.end_command(call, answer.err());
             self.running.finish(call, result, self.pending);
             self.flush_overlays();
-        } else if guest.interface == interface::FIRST {
-            // It may never report its end, and would then be served for ever.
-            self.serving.end(call);
-            let detached = CommandRequest::ToolDetached(exec.id);
-            self.pending.notify_script(detached);
         }
         Ok(())
     }

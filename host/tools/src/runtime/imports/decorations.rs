@@ -5,7 +5,6 @@ use apex_replica::ids::{AttachmentId, BufferId, Version};
 use apex_replica::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
 use apex_replica::text::Span;
 
-use crate::interface;
 use crate::runtime::bindings::wit::decorations::{self, Decoration};
 use crate::runtime::bindings::wit::drawing::{self, Options};
 use crate::runtime::bindings::wit::types;
@@ -15,10 +14,6 @@ use crate::runtime::decorator::check_limit;
 use crate::runtime::effects::Effect;
 use crate::runtime::guest::Guest;
 
-/// The first version with literal styles, and with kinds that are not [basic](Kind::is_basic).
-const EXTENDED: interface::Version = (1, 2);
-/// The first version with the kinds of `drawing`.
-const DRAWING: interface::Version = (1, 3);
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
 /// The most items times the edits that they must be moved through, which the session has to do.
@@ -70,14 +65,13 @@ impl drawing::Host for Guest {
             Some(age) if age.saturating_mul(count as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
             _ => return Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
         };
-        let is_extended = self.interface >= EXTENDED;
-        for style in styles.iter().filter(|it| is_extended && is_literal(it)) {
+        for style in styles.iter().filter(|it| is_literal(it)) {
             literal_style(style)
                 .map_err(|error| Code::OutOfRange.error(format!("style {style:?}: {error}")))?;
         }
         let mut all = Vec::with_capacity(count);
         for decoration in items {
-            let kind = match kind(decoration.kind, self.interface)? {
+            let kind = match kind(decoration.kind)? {
                 Kind::Sign if options.priority != 0 => Kind::RankedSign(options.priority),
                 kind => kind,
             };
@@ -142,14 +136,9 @@ fn span(at: types::Span, len: u64) -> Result<Span> {
     Ok(Span::new(at.q0, at.q1).clamped(len))
 }
 
-fn kind(number: u32, version: interface::Version) -> Result<Kind> {
-    let known = Kind::from_number(number).filter(|it| version >= DRAWING || !it.is_drawing());
-    let message = match known {
-        Some(kind) if version >= EXTENDED || kind.is_basic() => return Ok(kind),
-        Some(_) => format!("decoration kind {number} needs a tool built for interface 1.2"),
-        None => format!("unknown decoration kind {number}"),
-    };
-    Err(Code::Unsupported.error(message))
+fn kind(number: u32) -> Result<Kind> {
+    let unknown = || Code::Unsupported.error(format!("unknown decoration kind {number}"));
+    Kind::from_number(number).ok_or_else(unknown)
 }
 
 /// Returns how many items [`push`] makes of a decoration.

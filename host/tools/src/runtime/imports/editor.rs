@@ -66,7 +66,7 @@ impl wit::editor::Host for Guest {
             (ToolAccess::Put, "") => self.check_buffer(Cap::Put, body)?,
             (ToolAccess::PutAll, "") => self.check_all(Cap::Put)?,
             _ => {
-                let message = format!("tools cannot execute {text:?}; see wit/1.1/editor.wit");
+                let message = format!("tools cannot execute {text:?}; see wit/editor.wit");
                 return Err(Code::NotGranted.error(message));
             }
         }

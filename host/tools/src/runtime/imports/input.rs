@@ -101,7 +101,7 @@ pub(in crate::runtime) fn events(
         guest.input.readers.remove(&call);
         // The permission may have been revoked, or the buffer renamed.
         let key = key.filter(|_| bindable_body(guest, call).is_ok()).cloned();
-        events.push((Some(call), SideEvent::KeyRead { call, key }.unlogged()));
+        events.push((Some(call), SideEvent::KeyRead { call, key }.into()));
     }
     let ended = match message {
         ToTool::Mode(_, Some(mode)) => guest.input.modes.insert(ui, mode.clone()),
@@ -109,7 +109,7 @@ pub(in crate::runtime) fn events(
         _ => None,
     };
     if let Some(mode) = ended {
-        events.push((None, SideEvent::ModeEnded { mode, ui }.unlogged()));
+        events.push((None, SideEvent::ModeEnded { mode, ui }.into()));
     }
     events
 }

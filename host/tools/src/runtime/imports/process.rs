@@ -101,7 +101,6 @@ pub(super) fn authorize(
     set: Variables,
 ) -> Result<Launch> {
     let name = argv.first().cloned().unwrap_or_default();
-    // Tools built before interface 1.2 recognize this error by the start of its message.
     let missing = || Code::NotFound.error(format!("there is no program {name} here"));
     find(guest, argv, directory, set)?.ok_or_else(missing)
 }

@@ -141,8 +141,11 @@ impl wit::session::Host for Guest {
     }
 
     fn features(&mut self) -> Vec<String> {
-        let features = interface::features(self.interface);
-        features.map(String::from).collect()
+        interface::ADDITIONS
+            .iter()
+            .copied()
+            .map(String::from)
+            .collect()
     }
 }
 

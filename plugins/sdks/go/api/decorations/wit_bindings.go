@@ -30,9 +30,6 @@ type Decoration struct {
 	//   - 3 hint, 4 information, 5 warning, 6 error: a diagnostic with the message `text`. It is
 	//     underlined, has a sign and end-of-line text, and is visited by the next-error key.
 	//     Warnings and errors are counted in the tag.
-	//
-	// Since 1.2:
-	//
 	//   - 7 inline text: shows the first line of `text` inside the line, before the span. If the
 	//     span is empty, the cursor and typed text come before it, as suits a type after a name.
 	//     Otherwise they come after it, as suits a parameter's name before an argument.

@@ -116,7 +116,7 @@ const (
 	// Looks up text as B3 would in this window, but ignores plumbing rules.
 	Change_Look uint8 = 12
 	// A kind of change that has no case in this interface: (kind, JSON object). The only kind is
-	// "jump", for which there is a function.
+	// "jump", for which there is a function. Its fields are `place`, `existing` and `focus`.
 	Change_Other uint8 = 13
 )
 

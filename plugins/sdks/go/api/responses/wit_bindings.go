@@ -40,7 +40,7 @@ type Response struct {
 	// The buffer of `files.load`, otherwise 0.
 	Buffer uint64
 	// The output of `editor.execute`. For a list or search, the first unreadable path and why. A
-	// result that `answers` returns is also here as JSON, for tools from before 1.5.
+	// result that `answers` returns is also here as JSON, which the JavaScript SDK reads.
 	Output string
 	// Whether a list or search stopped at its limit.
 	Truncated bool

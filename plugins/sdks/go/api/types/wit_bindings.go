@@ -227,7 +227,7 @@ type TermOutput struct {
 	Text string
 }
 
-// An event as JSON, for tools from before 1.5. Use the interfaces in `events.wit` instead.
+// Never sent. Events without a case in `event` have an interface in `events.wit`.
 type Other struct {
 	// The name of the event kind.
 	Kind string
@@ -263,7 +263,7 @@ const (
 	Event_Term uint8 = 9
 	// A setting was added or changed: (key, value). The value is empty if the setting was removed.
 	Event_Setting uint8 = 10
-	// Ignore this case; see the record.
+	// Never sent. Without this case, built components would not link.
 	Event_Other uint8 = 11
 )
 

@@ -101,8 +101,8 @@ fn the_files_of_a_release_are_known_without_checksums() {
     let project = Project::new("released", Language::C);
     fs::remove_file(project.0.join(checksums::FILE)).unwrap();
     project.write(
-        "wit/timeline.wit",
-        include_str!("../../../../../wit/1.4/timeline.wit"),
+        "wit/alarms.wit",
+        include_str!("../../../../../tests/data/sdk-alarms-1.0.wit"),
     );
     assert_eq!(project.renew(false), "updated 1 file");
 }

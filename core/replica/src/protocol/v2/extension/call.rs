@@ -132,7 +132,7 @@ pub struct Reader {
     pub call: ExecId,
 }
 
-/// The end of a motion. `wit/1.3/input.wit` documents the fields.
+/// The end of a motion. `wit/input.wit` documents the fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
     pub buffer: BufferId,

@@ -48,7 +48,7 @@ pub enum ToUi {
     Questions(AttachmentId, Vec<ToolQuestion>),
 }
 
-/// A text in the top row. `wit/1.3/status.wit` documents the fields.
+/// A text in the top row. `wit/status.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusSegment {
     /// Ends in a slash.

@@ -85,7 +85,7 @@ pub struct HoverRequest {
     pub position: u64,
 }
 
-/// A tool's text about that place. `wit/1.5/hovers.wit` documents the fields.
+/// A tool's text about that place. `wit/hovers.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoverAnswer {
     pub request: u64,
@@ -94,7 +94,7 @@ pub struct HoverAnswer {
     pub code: Vec<CodeBlock>,
 }
 
-/// A question with choices. `wit/1.3/questions.wit` documents the fields.
+/// A question with choices. `wit/questions.wit` documents the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToolQuestion {
     pub id: u64,

@@ -1,6 +1,6 @@
 //! The requests about a project's operations and their snapshots.
 //!
-//! `wit/1.4/timeline.wit` describes them for tools. Paths are relative to the project's root. The
+//! `wit/timeline.wit` describes them for tools. Paths are relative to the project's root. The
 //! field names of the answers are also their JSON form.
 
 use alloc::boxed::Box;

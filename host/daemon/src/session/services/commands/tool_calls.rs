@@ -101,9 +101,6 @@ impl ToolCalls {
                 }
                 self.end(ctx, &report, |other, call| call.tool == from && other == id);
             }
-            CommandRequest::ToolDetached(id) => self.end(ctx, &report, |other, call| {
-                call.tool == from && other == id && call.submission.mode != Mode::Wait
-            }),
             CommandRequest::ToolInterrupted(last) => {
                 report.error = Some(interrupted());
                 self.end(ctx, &report, |id, call| call.tool == from && id <= last);

@@ -188,8 +188,8 @@ mod tests {
         let (imports, exports) = index.split_once("A tool exports").unwrap();
         assert!(imports.contains("\ntimers ") && exports.contains("\nalarms "));
         assert!(exports.contains("Ids are plain numbers."));
-        assert_eq!(topic_of("../wit/1.5/worlds.wit").unwrap(), INDEX);
-        assert_eq!(topic_of("../wit/1.1/files.wit").unwrap(), "api/files");
+        assert_eq!(topic_of("../wit/worlds.wit").unwrap(), INDEX);
+        assert_eq!(topic_of("../wit/files.wit").unwrap(), "api/files");
     }
 
     #[test]
