@@ -76,7 +76,7 @@ pub(crate) fn check_macos() -> Result<(), ChoreError> {
 fn cargo(action: &str) -> Step {
     toolchain::of("cross")
         .words(action)
-        .words("--release --no-default-features --target-dir")
+        .words("--release --target-dir")
         .arg(directory())
         .folder(&files::root())
 }

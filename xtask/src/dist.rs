@@ -136,7 +136,7 @@ pub(crate) fn build_programs(programs: &str) -> Result<PathBuf, ChoreError> {
 /// Returns the command for an optimized build of the programs that these cargo arguments select.
 pub(crate) fn cargo_build(programs: &str) -> Step {
     Step::new("cargo")
-        .words("build --release --no-default-features")
+        .words("build --release")
         .words(programs)
         .folder(&files::root())
 }

@@ -1,7 +1,6 @@
 //! The pages of the manual, which a front end provides when it starts.
 //!
-//! If they were compiled into this crate, every edit of a page would recompile the editor. Programs
-//! other than apex get them through the default feature `manual` instead.
+//! If they were compiled into this crate, every edit of a page would recompile the editor.
 
 use std::sync::OnceLock;
 
@@ -22,7 +21,6 @@ pub(crate) fn all() -> Pages {
 fn built_in() -> Pages {
     cfg_select! {
         test => tests::pages(),
-        feature = "manual" => apex_manual::PAGES,
         _ => &[],
     }
 }
