@@ -13,6 +13,8 @@
 
 pub mod agent;
 
+mod products;
+
 mod artifacts;
 
 mod cache;

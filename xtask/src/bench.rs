@@ -84,6 +84,7 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         "bench"
     };
     let bench = Step::new(files::target().join("release").join(program));
+    let bench = bench.env("APEX_BIN", dist::directory());
     let bench = bench.unset("APEX_PEERS").env("PATH", toolchain::path());
     let bench = bench.env(dist::ARCHIVES_VARIABLE, dist::archives());
     let mut bench = names.iter().fold(bench, Step::arg);
@@ -107,6 +108,7 @@ pub(crate) fn costs(options: &str) -> Result<(), ChoreError> {
     prepare_costs()?;
     let bench = Step::new(dist::directory().join("bench"));
     let costs = bench.arg("costs").words(options);
+    let costs = costs.env("APEX_BIN", dist::directory());
     Ok(costs.folder(&files::root()).run()?)
 }
 

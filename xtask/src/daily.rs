@@ -66,11 +66,10 @@ pub(crate) fn build_slow(programs: &str) -> Result<PathBuf, ChoreError> {
     Ok(files::target().join(SLOW_OUTPUT).join("release"))
 }
 
-/// The default features would compile the manual into the UI model.
 fn unoptimized(command: &str, output: &str) -> Step {
     with_wrapper(Step::new("cargo"))
         .words(command)
-        .words("--release --config .cargo/quick.toml --no-default-features")
+        .words("--release --config .cargo/quick.toml")
         .env("CARGO_TARGET_DIR", files::target().join(output))
         .env("CARGO_BUILD_BUILD_DIR", files::target())
         .folder(&files::root())
@@ -104,12 +103,15 @@ pub(crate) fn tools() -> PathBuf {
 }
 
 /// Makes cargo compile every crate through `rustc.sh`, and then through the user's own wrapper.
+/// The tools use the profile `dev`, whose defaults would cost time and space.
 fn with_wrapper(cargo: Step) -> Step {
     let own = env::var_os("RUSTC_WRAPPER").unwrap_or_default();
     let wrapper = files::root().join("xtask/toolchains/rustc.sh");
     cargo
         .env("APEX_RUSTC_WRAPPER", own)
         .env("RUSTC_WRAPPER", wrapper)
+        .env("CARGO_PROFILE_DEV_DEBUG", "false")
+        .env("CARGO_PROFILE_DEV_INCREMENTAL", "false")
 }
 
 /// Makes cargo compile apex's crates through a program that runs clippy, if clippy is installed.

@@ -80,6 +80,7 @@ const CHORES: &str = "the tasks are
   bench [NAME...]        run benchmarks
   costs [--record]       compare growth, memory and code size with the record, or write it
   plugins [NAME...]      build the named tools in plugins/, or all tools
+  plugins --quick        build the tools in Rust, also those for tests, with little optimization
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts, workflows and page
   notices                check the licences of dependencies, and write target/LICENSE-THIRD-PARTY
@@ -149,6 +150,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("costs", []) => bench::costs(""),
         ("costs", [flag]) if flag == "--record" => bench::costs("--record"),
         ("plugins", []) => Ok(guests::build_all()?),
+        ("plugins", [flag]) if flag == "--quick" => Ok(guests::build_in_rust()?),
         ("plugins", names) => Ok(guests::build_named(Profile::Optimized, names)?),
         ("web", []) => web::build().map(drop),
         ("web", [flag]) if flag == "--quick" => web::build_quick().map(drop),

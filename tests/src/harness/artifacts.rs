@@ -1,7 +1,10 @@
-//! Finds the programs and tools that xtask has built.
+//! Finds the built programs and tools.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use std::sync::Once;
+
+use super::products::{build, root, tool_file};
 
 /// The directory of the one-file tools that come with apex.
 const EXAMPLES: &str = "plugins/script/examples";
@@ -9,8 +12,7 @@ const EXAMPLES: &str = "plugins/script/examples";
 /// Returns cargo's target directory.
 #[must_use]
 pub fn target() -> PathBuf {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+    root().join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
 /// Returns the directory of the programs that xtask installs for tests. `cargo xtask test` hides
@@ -27,6 +29,12 @@ pub fn toolchains() -> PathBuf {
 /// When it is not built.
 #[must_use]
 pub fn program(name: &str) -> PathBuf {
+    static BUILT: Once = Once::new();
+    BUILT.call_once(|| match cfg!(debug_assertions) {
+        true => build("build"),
+        false => build("build --release"),
+    });
+
     let here = std::env::current_exe().unwrap();
     let chosen = std::env::var_os("APEX_BIN").map(PathBuf::from);
     let nearby = here.ancestors().skip(1).take(2);
@@ -36,15 +44,12 @@ pub fn program(name: &str) -> PathBuf {
         .chain(nearby)
         .map(|at| at.join(name));
     let program = programs.find(|program| program.is_file());
-    program.unwrap_or_else(|| panic!("{name} is not built; run `cargo xtask test`"))
+    program.unwrap_or_else(|| panic!("{name} is not built; run `cargo build`"))
 }
 
 /// Returns the extensions of a tool's files, the manifest first.
 pub(super) fn extensions(tool: &str) -> &'static [&'static str] {
-    let examples = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("..")
-        .join(EXAMPLES);
-    if examples.join(format!("{tool}.js")).exists() {
+    if root().join(EXAMPLES).join(format!("{tool}.js")).exists() {
         &["js"]
     } else {
         &["toml", "wasm"]
@@ -58,18 +63,13 @@ pub(super) fn extensions(tool: &str) -> &'static [&'static str] {
 #[must_use]
 #[track_caller]
 pub fn built(tool: &str, end: &str) -> Vec<u8> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let file = format!("{tool}.{end}");
     let mut programs = program("apexd");
     programs.pop();
-    let dirs = [
-        root.join("plugins"),
-        root.join("target/guests"),
-        root.join(EXAMPLES),
+    let elsewhere = [
+        root().join(EXAMPLES),
         // Where a target folder of another place has them.
         programs.join("../guests"),
         programs.join("../../guests"),
     ];
-    let found = dirs.iter().find_map(|dir| fs::read(dir.join(&file)).ok());
-    found.unwrap_or_else(|| panic!("{file} is not built; run `cargo xtask test`"))
+    fs::read(tool_file(&format!("{tool}.{end}"), &elsewhere)).unwrap()
 }

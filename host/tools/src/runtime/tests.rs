@@ -1,6 +1,9 @@
 //! The tool host whole, with the components that `cargo xtask plugins` builds, against a session
 //! that is scripted: what tools are told, what they propose, and what becomes of bad ones.
 
+#[path = "../../../../tests/src/harness/products.rs"]
+mod products;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -293,17 +296,8 @@ fn assert_note(tool: &ToolInfo, part: &str) {
 
 /// Returns where a built tool's file is.
 fn built(name: &str, end: &str) -> PathBuf {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let dirs = [
-        root.join("plugins"),
-        root.join("target/guests"),
-        root.join("plugins").join(name),
-    ];
-    let paths = dirs.map(|dir| dir.join(format!("{name}.{end}")));
-    let found = paths.iter().find(|path| path.exists());
-    found
-        .unwrap_or_else(|| panic!("no {name}.{end}: run `cargo xtask plugins` first"))
-        .clone()
+    let source = products::root().join("plugins").join(name);
+    products::tool_file(&format!("{name}.{end}"), &[source])
 }
 
 #[tokio::test]

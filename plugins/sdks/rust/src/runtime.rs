@@ -36,7 +36,11 @@ macro_rules! export_tool {
             }
 
             type ToolExports = $crate::runtime::Exports<ToolInstance>;
+            #[cfg(target_family = "wasm")]
     $crate::bindings::export!(ToolExports with_types_in $crate::bindings);
+            // Native linkers refuse the exports' names. This keeps the tool from being dead code.
+            #[cfg(not(target_family = "wasm"))]
+            const _: ::std::option::Option<ToolExports> = ::std::option::Option::None;
         };
     };
 }
