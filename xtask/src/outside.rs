@@ -134,7 +134,6 @@ pub(crate) const NEEDS: &[Need] = &[
         tests: &[
             "tools::conform::a_component_in_c_",
             "tools::conform::events::c_receives_",
-            "tools::conform::frozen_components_in_go_",
             "tools::grants::a_build_that_crashes_",
             "tools::json::",
             "tools::markdown::",

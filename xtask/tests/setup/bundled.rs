@@ -94,7 +94,11 @@ fn the_embedded_sources_have_every_file_that_building_the_tools_has_read() {
         .flat_map(inputs_of)
         .collect();
     assert!(read.iter().any(|it| it.ends_with("queries/html/tags.scm")));
-    for path in read {
+    for mut path in read {
+        // The SDK reads the interface through its own link, which is embedded as a directory.
+        if path.starts_with("wit") {
+            path = Path::new("plugins/sdks/rust").join(path);
+        }
         assert!(sources.join(&path).exists(), "{path:?} is not embedded");
     }
     // The manifests and the lock file are not in those lists.
