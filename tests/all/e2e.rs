@@ -46,6 +46,8 @@ pub(super) mod terminals;
 mod time_travel;
 pub(crate) mod timeline;
 pub(crate) mod timeline_git;
+mod timeline_jobs;
+mod timeline_plan;
 pub(crate) mod timeline_shell;
 mod versions;
 mod vim;

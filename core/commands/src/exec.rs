@@ -17,6 +17,7 @@ mod env;
 mod error;
 pub mod escapes;
 mod focus;
+mod freshness;
 mod invocation;
 mod job;
 pub mod keyboard;

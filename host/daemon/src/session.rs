@@ -278,6 +278,7 @@ impl Session {
                 self.files.restore(ctx);
                 self.files.recover_saves(ctx.state()).await;
                 self.files.clean_up(ctx);
+                self.files.recover_operations(ctx);
                 self.journal.continue_at(file);
             }
             Origin::Imported(_) => self.files.restore(ctx),
@@ -358,7 +359,7 @@ impl Session {
             }
             Event::Processes(event) => self.processes.event(ctx, event),
             Event::Terminals(terminals::Event::Shell(term, event)) => {
-                self.files.shell_event(ctx.state(), term, event);
+                self.files.shell_event(ctx, term, event);
             }
             Event::Terminals(event) => self.terminals.event(ctx, event),
             Event::Commands(event) => self.commands.event(ctx, event),

@@ -46,10 +46,11 @@ use tokio::time::{Instant, sleep_until};
 
 use self::activity::{Foreground, Throttle};
 use self::command_lines::CommandLines;
-pub(crate) use self::command_lines::{ShellEvent, is_interactive_shell};
+pub(crate) use self::command_lines::ShellEvent;
 pub use self::error::TerminalError;
 pub use self::holder::{HOLDER_NAME, run_holder};
 pub(crate) use self::holders::{Held, Holders};
+pub(crate) use self::jobs::is_interactive_shell;
 pub(crate) use self::jobs::terminate;
 use self::keys::KeyKind;
 pub use self::keys::Keys;
@@ -284,8 +285,15 @@ impl Terminal {
     }
 
     /// Reports where the commands start and end. The terminal is in `directory`.
-    pub(crate) fn follow_commands(&mut self, observer: Mailbox<ShellEvent>, directory: String) {
-        self.commands = Some(CommandLines::new(observer, directory, &self.command));
+    pub(crate) fn follow_commands(
+        &mut self,
+        observer: Mailbox<ShellEvent>,
+        directory: String,
+        is_adopted: bool,
+    ) {
+        let has_job = is_adopted && self.program.foreground_job().is_some();
+        let commands = CommandLines::new(observer, directory, &self.command, has_job);
+        self.commands = Some(commands);
     }
 
     /// Returns the frame that brings the session up to date with an adopted terminal.

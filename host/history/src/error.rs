@@ -26,13 +26,8 @@ pub enum HistoryError {
     /// The repository has changed in a way that the undo cannot pass.
     #[error(transparent)]
     Obstacle(#[from] Obstacle),
-    /// These files, or parts of the repository, changed during a command, but perhaps not by it.
-    #[error(
-        "nothing was taken back, because something else may have changed {}; take back single \
-         files, or all of them with `History undo!` or --force",
-        list_names(.0)
-    )]
-    Unclear(Vec<String>),
+    #[error(transparent)]
+    Mismatch(#[from] Mismatch),
     #[error("the project is not trusted; run `apex trust`, and take it back again")]
     Untrusted,
     /// A file has changed after the snapshot that was to preserve it.
@@ -70,14 +65,22 @@ pub enum Conflict {
     Entangled,
     #[error("another operation has changed it in the same time")]
     Shared,
-    #[error("something other than that command may have changed it")]
-    Unclear,
     #[error("something else has its name now")]
     NameTaken,
     #[error("{0} has unsaved text under both its names; close one of the two windows")]
     TwoDrafts(String),
     #[error("it now leads elsewhere")]
     LinkChanged,
+}
+
+/// The reason why the lines of a file cannot be edited.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Mismatch {
+    /// The new text could not be encoded like the rest.
+    #[error("it is not UTF-8; open it and edit it there")]
+    Encoding,
+    #[error("line {} has changed or moved", .0 + 1)]
+    Line(u64),
 }
 
 /// A state of the repository that keeps its refs and its index from being restored.

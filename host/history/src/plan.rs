@@ -6,10 +6,12 @@
 //! git's state are a `transition`.
 
 pub(crate) mod archive;
+pub(crate) mod arrivals;
 pub(crate) mod conflicts;
 pub(crate) mod differences;
 pub(crate) mod goal;
 pub(crate) mod inverse;
+pub(crate) mod lines;
 pub(crate) mod moves;
 pub(crate) mod notes;
 pub(crate) mod overlap;

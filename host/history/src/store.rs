@@ -61,6 +61,10 @@ pub enum Report {
     Erased,
     /// These files seem to hold secrets, and have got their first version.
     Secrets(Vec<PathBuf>),
+    /// There are other versions, marks or operations than before.
+    Changed,
+    /// An operation was interrupted. The text tells the user what they can do.
+    Interrupted(String),
 }
 
 pub(crate) type Reporter = Arc<dyn Fn(Report) + Send + Sync>;
@@ -68,7 +72,8 @@ pub(crate) type Reporter = Arc<dyn Fn(Report) + Send + Sync>;
 /// An operation whose requester has yet to end it.
 struct Running {
     requester: AttachmentId,
-    before: SnapshotId,
+    /// The snapshot that must stay. A shell's command may run for days, and so holds on to none.
+    before: Option<SnapshotId>,
 }
 
 /// Suspends the limits while the timeline works, which keeps to them by itself.
@@ -178,6 +183,7 @@ impl Store {
     pub(crate) fn track(&mut self, record: &Record, requester: AttachmentId) {
         match record.stage {
             Stage::Running { before } => {
+                let before = (!record.is_running_command()).then_some(before);
                 self.running
                     .insert(record.id, Running { requester, before });
             }
@@ -202,7 +208,7 @@ impl Store {
     pub(crate) fn running_snapshots(&self) -> Vec<SnapshotId> {
         self.running
             .values()
-            .map(|running| running.before)
+            .filter_map(|running| running.before)
             .collect()
     }
 
@@ -289,12 +295,19 @@ impl Store {
             Ok(value)
         });
         if result.is_ok() {
+            if !self.pending.is_empty() {
+                self.tell(Report::Changed);
+            }
             self.pending.clear();
             self.pending_len = 0;
         }
         self.failure = result.as_ref().err().map(HistoryError::to_string);
         self.report();
         result
+    }
+
+    pub(crate) fn tell(&self, report: Report) {
+        (self.reporter)(report);
     }
 
     /// Tells the user of files that seem to hold secrets, and have got their first version.
@@ -366,7 +379,7 @@ impl Store {
             .collect()
     }
 
-    fn describe(&self, error: &StoreError) -> HistoryError {
+    pub(crate) fn describe(&self, error: &StoreError) -> HistoryError {
         let message = format!("{error} ({})", self.dir.join(NAME).display());
         HistoryError::Failed(message)
     }

@@ -6,7 +6,11 @@ mod capture;
 pub mod commands;
 mod describe;
 mod file_action;
+mod interruption;
+mod line_edits;
 mod period;
+mod planning;
+mod preview;
 mod project;
 mod recording;
 mod repository;
@@ -26,14 +30,17 @@ use apex_replica::protocol::v2::extension::timeline::{
 use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::VersionRequest;
 
-use self::capture::Copies;
 pub use self::file_action::FileAction;
+pub use self::interruption::recover;
+pub use self::line_edits::{FileEdits, edit_lines};
 pub use self::project::Project;
 use self::recording::one_line;
 use self::review::Review;
 use crate::apply::target::Target;
+use crate::apply::writer;
 use crate::error::{HistoryError, Result};
 use crate::model::ids::{OperationId, VersionId};
+pub use crate::model::operation::BRIEF_COMMAND_MS;
 use crate::model::operation::Stage;
 use crate::names::{name_of, path_of};
 use crate::plan::inverse::Layers;
@@ -98,7 +105,13 @@ pub fn serve(project: Project<'_>, scope: &Scope, request: TimelineRequest) -> R
         R::Compare(period, path, show, _) => compare(project, &period, &path, show),
         R::TakeBack(reversal, codec) => {
             check_mark(&reversal.plan)?;
-            answer(codec, &take_back::run(project, &reversal)?)
+            let result = match reversal.period {
+                Period::Unfinished(id) => {
+                    interruption::finish(project, OperationId::new(id), &reversal)
+                }
+                _ => take_back::run(project, &reversal, None),
+            };
+            answer(codec, &result?)
         }
         R::Since(moment, codec) => answer(codec, &since::list(project, &moment)?),
         R::Recreate(path, id, codec) => {
@@ -199,10 +212,11 @@ fn mark(project: Project<'_>, name: String, scope: &Scope) -> Result<SnapshotSum
 
 fn list(project: Project<'_>, is_fresh: bool) -> Result<Vec<Operation>> {
     let mut records = project.timeline.records()?;
-    let is_whole = !records.is_empty() && project.timeline.has_whole_snapshot()?;
+    let has_rows = records.iter().any(|record| !record.is_running_command());
+    let is_whole = has_rows && project.timeline.has_whole_snapshot()?;
 
     // The list is of use even if the project cannot be read or stored now.
-    if is_fresh && is_whole && project.look(Copies::None).is_ok() {
+    if is_fresh && is_whole && project.catch_up().is_ok() {
         records = project.timeline.records()?;
     }
     Ok(describe::operations(records))
@@ -247,9 +261,10 @@ fn recreate(project: Project<'_>, name: String, id: VersionId) -> Result<()> {
         return Ok(());
     }
 
-    target.write(&Layers {
+    let rewrite = target.rewrite(&Layers {
         disk: Some(contents.bytes.to_vec()),
         mode: timeline.owner_of(id)?.and_then(|owner| owner.mode),
         unsaved: None,
-    })
+    });
+    writer::write(host, &[rewrite]).remove(0)
 }

@@ -9,6 +9,8 @@ use rustix::io::Errno;
 
 use crate::{kernel, layer};
 
+pub const CAN_SYNC_FILE_SYSTEM: bool = !layer::IS_PORTABLE;
+
 /// Creates a file in memory that has no path. The label only serves debugging. On the portable
 /// layer, it is a deleted temporary file.
 ///
@@ -66,6 +68,14 @@ pub fn sync_all(file: &File) -> io::Result<()> {
 /// The same for [`File::sync_data`].
 pub fn sync_data(file: &File) -> io::Result<()> {
     file.sync_data().or_else(|error| sync_plainly(file, error))
+}
+
+/// Makes everything durable that has been written to the file system of a file or a directory.
+///
+/// # Errors
+/// Writing has failed, or [`CAN_SYNC_FILE_SYSTEM`] is false.
+pub fn sync_file_system(file: &File) -> io::Result<()> {
+    kernel::sync_file_system(file)
 }
 
 /// On macOS the standard library uses `F_FULLFSYNC`, which SMB, WebDAV and FUSE volumes refuse.

@@ -125,12 +125,22 @@ impl Process {
     /// Returns whether a standard stream is a terminal, or may be one.
     #[must_use]
     pub fn uses_terminal(&self) -> bool {
-        (0..3).any(|fd| match self.entry.open_file(fd) {
+        (0..3).any(|fd| self.is_terminal(fd))
+    }
+
+    /// The same for its input alone.
+    #[must_use]
+    pub fn reads_terminal(&self) -> bool {
+        self.is_terminal(0)
+    }
+
+    fn is_terminal(&self, fd: i32) -> bool {
+        match self.entry.open_file(fd) {
             Ok(path) => {
                 path.to_string_lossy().starts_with(PTY_PREFIX) || path.as_os_str() == "/dev/tty"
             }
             Err(error) => error.kind() == ErrorKind::PermissionDenied,
-        })
+        }
     }
 
     /// Returns whether the process has the master side of a pty open.

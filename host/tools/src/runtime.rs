@@ -39,6 +39,7 @@ mod consoles;
 
 mod effects;
 
+mod line_edits;
 mod requests;
 
 mod overlays;

@@ -357,7 +357,7 @@ async fn run(dialogue: Rc<Dialogue>, job: Job) -> Result {
         }
         Job::Send(message) => dialogue.send(message).await,
         Job::Revert(call, what) => {
-            let result = review::revert(&dialogue.root, &what, &dialogue.transcript).await;
+            let result = review::revert(&call, &dialogue.root, &what, &dialogue.transcript).await;
             call.finish(result.clone());
             result
         }

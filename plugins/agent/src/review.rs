@@ -2,11 +2,11 @@
 //!
 //! The list's first line names its turn, which is all the state that a review has.
 
-use apex_sdk::answers::{ChangedFile, Remark, Texts};
+use apex_sdk::answers::{ChangedFile, FileStatus, Remark, Texts};
 use apex_sdk::comparisons::{self, Comparison, Content, Side};
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
-use apex_sdk::{Call, Error, Result, files, session, tasks};
+use apex_sdk::{Call, Error, Result, ask, files, session, tasks};
 use serde::{Deserialize, Serialize};
 
 use crate::files::{compare as hunks, current_text};
@@ -168,8 +168,39 @@ pub async fn compare(turn: &Turn, file: &str, call: &Call, takes_focus: bool) ->
     shown
 }
 
+/// Shows what taking back some files of a turn will do, and returns whether the user agrees.
+async fn confirm(call: &Call, turn: &Turn, files: &[ChangedFile]) -> Result<bool> {
+    let mut lines = Vec::new();
+    for file in files {
+        let path = one_line(&file.path);
+        match &file.problem {
+            Some(why) => lines.push(format!("cannot restore {path}: {why}")),
+            None if file.path == REPOSITORY => {
+                let Texts { before, after } = turn.texts(REPOSITORY).await?;
+                let returning = before
+                    .lines()
+                    .filter(|line| !after.lines().any(|it| it == *line));
+                let leaving = after
+                    .lines()
+                    .filter(|line| !before.lines().any(|it| it == *line));
+                lines.extend(leaving.map(|line| format!("git: drop {line}")));
+                lines.extend(returning.map(|line| format!("git: restore {line}")));
+            }
+            None if file.status == FileStatus::New => lines.push(format!("delete {path}")),
+            None => lines.push(format!("restore {path}")),
+        }
+    }
+
+    lines.sort();
+    let rest = lines.split_off(lines.len().min(NAMED_COUNT_MAX)).len();
+    lines.extend((rest > 0).then(|| format!("and {rest} more")));
+    let title = format!("Take back turn {}?", turn.number);
+    let chosen = ask::offer(call, &title, &lines.join("\n"), &["Take back"]).await?;
+    Ok(chosen.is_some())
+}
+
 /// A file that cannot be taken back is named, and does not stop the others.
-pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
+pub async fn revert(call: &Call, root: &str, what: &Reversal, out: &Transcript) -> Result {
     let turn = Turn::find(root, what.number).await?;
     let number = turn.number;
     let mut files = turn.changes().await?;
@@ -179,6 +210,11 @@ pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
         let message = format!("{subject} has no change of turn {number}; see `Agent review`");
         return Err(Error::failed(message));
     }
+    let is_one_file = what.path.as_ref().is_some_and(|path| path != REPOSITORY);
+    if !is_one_file && call.is_interactive() && !confirm(call, &turn, &files).await? {
+        return Ok(());
+    }
+
     let done = turn.revert(what.path.as_deref(), what.is_forced).await?;
     let describe = |it: &Remark| {
         let path = one_line(&it.path);

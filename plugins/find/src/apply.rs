@@ -66,9 +66,11 @@ enum Stage {
     Loading,
     /// The timeline is taking its first snapshot.
     Beginning(u64),
+    /// The open files come first, because after a crash the history can finish only the others.
+    Proposing,
+    Proposed(u64),
     /// The closed files are being changed, if there are any.
     Writing,
-    Proposed(u64),
     Decided(Result),
 }
 
@@ -180,7 +182,10 @@ impl Apply {
                 }
             }
             (Event::Decided(id, outcome), Stage::Proposed(proposal)) if id == proposal => {
-                self.stage = Stage::Decided(outcome.clone().map(drop));
+                self.stage = match outcome {
+                    Ok(_) => Stage::Writing,
+                    Err(error) => Stage::Decided(Err(error.clone())),
+                };
             }
             _ => {}
         }
@@ -194,10 +199,13 @@ impl Apply {
                 Err(error) => self.after_snapshot(Err(error)),
             };
         }
-        if matches!(self.stage, Stage::Writing) && self.on_disk.advance() {
+        if matches!(self.stage, Stage::Proposing) {
             self.stage = self
                 .propose()
                 .unwrap_or_else(|error| Stage::Decided(Err(error)));
+        }
+        if matches!(self.stage, Stage::Writing) && self.on_disk.advance() {
+            self.stage = Stage::Decided(Ok(()));
         }
         match &self.stage {
             Stage::Decided(result) => Some(result.clone()),
@@ -224,7 +232,7 @@ impl Apply {
     /// Without the history, Undo can still take back the edits in windows, but none on disk.
     fn after_snapshot(&self, begun: Result<u64>) -> Stage {
         if self.on_disk.is_empty() {
-            return Stage::Writing;
+            return Stage::Proposing;
         }
 
         let problem = match begun.and_then(answers::snapshot) {
@@ -244,7 +252,7 @@ impl Apply {
         let files = count(self.on_disk.total_count, "file");
         tasks::logged(self.call.print(&format!("replacing in {files}…\n")));
         self.call.release_keys();
-        Stage::Writing
+        Stage::Proposing
     }
 
     pub fn finish(mut self, decision: Result, windows: &mut Windows) {
@@ -255,12 +263,6 @@ impl Apply {
         let result = match decision {
             Ok(()) if self.is_cancelled() => Ok(()),
             Ok(()) => self.conclude(windows),
-            Err(error) if self.on_disk.file_count > 0 => Err(Error::failed(format!(
-                "Apply changed {} on disk, but not the open ones: {}; `History timeline` takes it \
-                 back",
-                count(self.on_disk.file_count, "file"),
-                error.message
-            ))),
             Err(error) => Err(Error::failed(format!("Apply failed: {}", error.message))),
         };
         self.loaded.keys().copied().for_each(files::unload);
@@ -301,7 +303,7 @@ impl Apply {
             }
         }
         if changes.is_empty() {
-            return Ok(Stage::Decided(Ok(())));
+            return Ok(Stage::Writing);
         }
         if let Source::Window(results) = self.source {
             // Editing the header puts the window into the same undo group as the files.

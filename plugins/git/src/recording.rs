@@ -48,14 +48,17 @@ pub struct Risk {
     pub reach: Reach,
 }
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
     /// No others.
     #[default]
     Paths,
     /// Only those that a hook changes.
     Hooks,
+    /// The tracked ones.
     WorkTree,
+    /// The untracked ones too.
+    Everything,
 }
 
 /// A running operation.
@@ -87,8 +90,8 @@ impl Recording {
                 .unwrap_or_default(),
             ..Plan::new(root, summary)
         };
-        if risk.reach == Reach::Hooks {
-            // Naming only the repository keeps the snapshots from copying untracked files.
+        if matches!(risk.reach, Reach::Hooks | Reach::WorkTree) {
+            // Naming the repository keeps the snapshots from copying other untracked files.
             plan.paths.push(".git".into());
         }
 
@@ -168,7 +171,7 @@ impl Recording {
                 let changes_files = match self.reach {
                     Reach::Paths => !self.plan.paths.is_empty(),
                     Reach::Hooks => false,
-                    Reach::WorkTree => true,
+                    Reach::WorkTree | Reach::Everything => true,
                 };
                 if changes_files {
                     records = vec![Record::Unrecorded];

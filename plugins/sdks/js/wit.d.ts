@@ -830,7 +830,8 @@ declare module "apex:tool/files@1.5.0" {
    * Changes lines of a file on disk, for more files than a user can have open. The edits ascend by
    * line, and have up to 4 MiB. It runs in order with `create`, and the timeline can take it back.
    * It changes nothing and fails if a line has another text, or if the file is open, private, not
-   * UTF-8 or larger than 64 MiB.
+   * UTF-8 or larger than 64 MiB. Up to 20,000 calls in a row become one job, which is much faster
+   * and which the user can finish after a crash.
    */
   export function editLines(path: string, edits: Array<LineEdit>): RequestId;
 }
@@ -2344,7 +2345,8 @@ declare module "apex:tool/timeline@1.5.0" {
   /**
    * Takes back changes, as `history.revert` does for one file, and follows moves.
    * `answers.taken-back` returns the new operation. Another tool's operation that has a command is
-   * refused (10). Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for
+   * refused (10), and changes that may be someone else's are a conflict (8) unless they are
+   * overwritten. Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for
    * all the files.
    */
   export function takeBack(reversal: Reversal): RequestId;

@@ -310,6 +310,8 @@ fn the_timeline_is_browsed_and_taken_back_with_either_keys() {
         ui.wait_for("changed  taken back");
         assert_eq!(sh(&home, "cat a b"), "uno\ntwo\n");
         ui.keys("u");
+        ui.wait_for("restore a");
+        ui.choose(1);
         ui.wait_for("[taken back] edits");
         assert_eq!(sh(&home, "cat a b"), "one\ntwo\n");
     }
@@ -329,6 +331,7 @@ fn a_second_ui_takes_back_what_the_first_has_typed_into() {
     first.keys("typed");
     second.wait_for("typed1");
     second.keys(&format!("\x1b[19~History undo {id}\r"));
+    second.choose(1);
     second.wait_for("took back");
     first.wait_gone("nine");
     first.keys(super::PUT);

@@ -1,11 +1,9 @@
 //! The commands of terminals and of the command line as operations.
 
 use std::fs;
-use std::time::Duration;
 
 use apex_tests::harness::history::{History, store_path};
 use apex_tests::harness::home::Patience;
-use apex_tests::harness::proxy::Proxy;
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::Value;
 
@@ -14,12 +12,12 @@ use super::term_cli::Terminal;
 use super::timeline::sh;
 use super::timeline_git::state;
 
-const BASH: &str = "bash --norc";
+pub(super) const BASH: &str = "bash --norc";
 
 /// A shell in the project, which has a file `keep` open.
 pub(crate) struct Shell<'a> {
     home: &'a Home,
-    term: Terminal<'a>,
+    pub(super) term: Terminal<'a>,
 }
 
 impl<'a> Shell<'a> {
@@ -43,7 +41,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Waits for a row of a shell beyond the `known` ones.
-    fn wait_row(&self, known: usize) -> Value {
+    pub(super) fn wait_row(&self, known: usize) -> Value {
         let patience = Patience::new();
         loop {
             let mut all = rows(self.home);
@@ -55,11 +53,11 @@ impl<'a> Shell<'a> {
     }
 }
 
-/// Returns the rows of commands, newest first.
+/// Returns the rows of the commands that have ended, newest first.
 pub(crate) fn rows(home: &Home) -> Vec<Value> {
     let all = home.json(&["history", "timeline", "--json"]);
     let all = all.as_array().unwrap().iter();
-    all.filter(|row| row["author"] == "shell")
+    all.filter(|row| row["author"] == "shell" && row["running"] == false)
         .cloned()
         .collect()
 }
@@ -71,7 +69,7 @@ pub(crate) fn wait_file(home: &Home, name: &str) {
     }
 }
 
-fn exec(home: &Home, command: &str) {
+pub(super) fn exec(home: &Home, command: &str) {
     let window = home.wait_window_id("/keep");
     home.ok(&["window", "-w", &window, "exec", "--wait", command]);
 }
@@ -82,17 +80,19 @@ fn wait_keep(home: &Home, is_so: impl Fn(&str) -> bool) {
 }
 
 /// Types at the start of the file, as the user.
-fn type_in_keep(home: &Home, ui: &mut Pty, text: &str) {
+pub(super) fn type_in_keep(home: &Home, ui: &mut Pty, text: &str) {
     ui.wait_for("1 keep");
     ui.keys(&format!("\x1b[1;5H{text}"));
     wait_keep(home, |all| all.starts_with(text));
 }
 
-fn undo(home: &Home, row: &Value) -> String {
-    home.ok(&["history", "undo", &row["id"].to_string()])
+/// On a busy machine any command can take over two seconds.
+pub(super) fn undo(home: &Home, row: &Value) {
+    let ended = home.run(&["history", "undo", "--yes", &row["id"].to_string()]);
+    assert_eq!(ended.code, Some(0), "{ended:?}");
 }
 
-fn project() -> Home {
+pub(super) fn project() -> Home {
     let home = Home::new();
     sh(
         &home,
@@ -261,74 +261,11 @@ fn a_server_does_not_own_what_changes_while_it_runs() {
     server.term.send("\u{4}");
     server.term.status();
 
-    let row = &rows(&home)[0];
+    let row = &rows(&home)[1];
     assert_eq!(row["summary"], "changes while sleep, touch, cat ran");
     let refused = home.run(&["history", "undo", &row["id"].to_string()]);
-    assert!(
-        refused.stderr.contains("may have changed a;"),
-        "{refused:?}"
-    );
+    assert!(refused.stderr.contains("--yes"), "{refused:?}");
     assert_eq!(sh(&home, "tail -qn1 a d/b"), "outside\noutside\n");
-}
-
-/// Returns the id of a command that has removed `a` and `d/b`, and has run for a long time.
-fn unclear_command(home: &Home) -> String {
-    let server = Shell::start(home, BASH);
-    server.send("rm a d/b; sleep 11");
-    server.wait_row(0)["id"].to_string()
-}
-
-#[test]
-fn unclear_changes_are_shown_and_asked_about_over_a_slow_link() {
-    let home = project();
-    let before = state(&home);
-    let id = unclear_command(&home);
-    let proxy = Proxy::slow(&home, Duration::from_millis(150));
-    let mut ui = Pty::apex_of(&home, &["keep"], |ui| {
-        ui.env("APEX_RUNTIME_DIR", proxy.runtime());
-    });
-    ui.wait_for("1 keep");
-    let ask = |ui: &mut Pty| {
-        ui.keys(&format!("\x1b[19~History undo {id}\r"));
-        ui.wait_for("Take them back?");
-        ui.wait_for("d/b");
-    };
-
-    ask(&mut ui);
-    ui.choose(2);
-    ui.wait_for("d/b  deleted");
-    assert!(!home.files().join("a").exists());
-
-    // The answer is about the author, and does not overwrite later work.
-    sh(&home, "echo later >a");
-    ask(&mut ui);
-    ui.choose(1);
-    ui.wait_for("nothing was taken back, because");
-    assert_eq!(sh(&home, "cat a; rm a; ls d"), "later\ne\n");
-
-    ask(&mut ui);
-    ui.choose(1);
-    ui.wait_for("took back");
-    assert_eq!(state(&home), before);
-}
-
-#[test]
-fn the_command_line_asks_about_unclear_changes_in_a_terminal() {
-    let home = project();
-    let before = state(&home);
-    let id = unclear_command(&home);
-    let answer = |keys: &str, result: &str| {
-        let mut cli = Pty::apex(&home, &["history", "undo", &id]);
-        cli.wait_for("[y/N]");
-        cli.wait_for("d/b");
-        cli.keys(keys);
-        cli.wait_for(result);
-    };
-
-    answer("\r", "nothing was taken back");
-    assert!(!home.files().join("a").exists());
-    answer("y\r", "took back");
-    assert_eq!(state(&home), before);
 }
 
 #[test]

@@ -30,7 +30,10 @@ const HOMONYMS: &[(&str, &[&str])] = &[
         "find",
         &["runtime/check.rs", "app/actions.rs", "input/action.rs"],
     ),
-    ("git", &["project/git.rs", "help/manual.rs"]),
+    (
+        "git",
+        &["project/git.rs", "help/manual.rs", "timeline/preview.rs"],
+    ),
     (
         "json",
         &[

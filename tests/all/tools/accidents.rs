@@ -186,6 +186,9 @@ fn a_double_click_takes_back_one_operation() {
 
     let cell = editor.ui.wait_for("take back");
     double_click(&mut editor, cell);
+    editor.ui.wait_for("restore two.txt");
+    assert!(!editor.home.files().join("two.txt").exists());
+    editor.ui.choose(1);
     wait_file(&editor.home, "two.txt");
     resume(&mut editor);
 

@@ -81,7 +81,7 @@ fn the_edits_moves_and_new_files_of_the_others_stay() {
 }
 
 #[test]
-fn a_file_that_both_have_changed_needs_force() {
+fn a_file_that_both_have_changed_needs_approval() {
     let (prepend, append) = ("printf 'bad\\n%s\\n' \"$(cat b)\" >b", "echo B >>b; rm c");
     for (scripts, forced) in [
         (&[prepend, append][..], "b:B b:b d/e:d/e\n"),
@@ -96,10 +96,9 @@ fn a_file_that_both_have_changed_needs_force() {
         let before = files(&home);
 
         let ended = undo(&home, &[&id]);
-        assert!(
-            ended.stderr.contains("b is in the way: another operation"),
-            "{ended:?}"
-        );
+        let is_told = ended.text().contains("restore b: another operation")
+            || ended.stderr.contains("b is in the way");
+        assert!(ended.code == Some(4) && is_told, "{ended:?}");
         assert_eq!(files(&home), before);
 
         undo(&home, &["--force", &id]);

@@ -2,7 +2,6 @@
 
 mod timeline;
 
-use std::borrow::Cow;
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
@@ -86,6 +85,7 @@ enum Action {
         project: Project,
     },
     Undo(timeline::Undo),
+    Finish(timeline::Finish),
     /// Erases all versions of a file, or of the files under a directory.
     Forget {
         /// The file or directory.
@@ -148,6 +148,9 @@ pub(super) async fn run(
             list("timeline")
         }
         (Some(Action::Undo(undo)), None) if undo.id.is_none() && is_file("undo") => list("undo"),
+        (Some(Action::Finish(finish)), None) if finish.id.is_none() && is_file("finish") => {
+            list("finish")
+        }
         (Some(action), None) => action,
         (None, Some(file)) => Action::List { file },
         _ => {
@@ -178,6 +181,7 @@ pub(super) async fn run(
         } => history.list_marks(&project).await,
         Action::Timeline { project } => timeline::list(&mut history, &project).await,
         Action::Undo(undo) => timeline::undo(&mut history, undo).await,
+        Action::Finish(finish) => timeline::finish(&mut history, finish).await,
         Action::Forget { path, yes } => history.forget(&path, yes).await,
     };
     result.and(history.following.leave().await)
@@ -298,7 +302,7 @@ impl History<'_> {
             text.extend(
                 versions
                     .iter()
-                    .map(|it| format!(" {} {}", it.id, one_word(&it.path))),
+                    .map(|it| format!(" {} {}", it.id, name::one_word(&it.path))),
             );
             let submission = Submission {
                 window: WindowId::new(0),
@@ -440,13 +444,4 @@ fn select(since: &mut Since, named: &[String], when: &str) -> Result<Vec<Restore
         }
     }
     Ok(versions)
-}
-
-/// Quotes a path for a command line, whose line endings the engine would convert.
-fn one_word(path: &str) -> Cow<'_, str> {
-    if path.contains('\r') {
-        name::one_line(path)
-    } else {
-        name::quote(path)
-    }
 }

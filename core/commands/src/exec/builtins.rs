@@ -12,6 +12,7 @@ pub(super) mod files;
 pub(super) mod foreground;
 pub(super) mod history;
 mod lists;
+pub(super) mod live_lists;
 pub(super) mod local;
 mod locate;
 pub(super) mod look;

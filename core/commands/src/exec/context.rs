@@ -29,6 +29,7 @@ use apex_replica::small_map::SmallMap;
 use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
+use super::freshness::Freshness;
 use super::job::{Job, Value};
 use super::keyboard::Right;
 use super::kind::Kind;
@@ -157,6 +158,8 @@ pub(crate) struct Task {
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.
     pub(crate) moves_focus: bool,
     pub(crate) right: Right,
+    /// The open list that it brings up to date. Such a task shows nothing else, and takes no lead.
+    pub(crate) refreshes: Option<BufferId>,
     /// Whether it runs an `Edit` script or a pipe.
     pub(crate) is_editing: bool,
     /// Whether its programs run in the user's shell instead of `sh`.
@@ -199,6 +202,7 @@ pub(crate) struct Runtime {
     pub(super) walks: SmallMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
+    pub(crate) lists: Freshness,
     /// The clipboard when there is no UI.
     pub(crate) snarf: String,
     /// The id of the next task, if the driver watches it.
@@ -273,6 +277,11 @@ impl<'a> Context<'a> {
         task.is_some_and(|task| task.script.is_some())
     }
 
+    pub(crate) fn is_refresh(&self) -> bool {
+        let task = self.runtime.tasks.get(&self.current);
+        task.is_some_and(|task| task.refreshes.is_some())
+    }
+
     /// Returns the version at which the command's author was warned about losing a buffer.
     pub(crate) fn warning(&self, buffer: BufferId) -> Option<Version> {
         let warnings = match self.is_script() {
@@ -322,6 +331,13 @@ impl<'a> Context<'a> {
             .buffer
             .is_some_and(|it| self.env.state().is_private(it));
         self.step(id, run);
+    }
+
+    /// The same for one that the user has not started, and that leaves the next command's ticket.
+    pub(crate) fn spawn_unwatched(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
+        let ticket = self.runtime.watched.take();
+        self.spawn(view, run);
+        self.runtime.watched = ticket;
     }
 
     /// Runs one part of a task, and finishes the task if it has nothing left to wait for.
@@ -379,7 +395,8 @@ impl<'a> Context<'a> {
         if let Some((id, wait)) = self.runtime.waits.remove(&key) {
             self.step(id, |cx| {
                 cx.task().wait_count -= 1;
-                if matches!(wait, Wait::Driver(_)) || !cx.env.awaits_lead(&[]) {
+                let needs_lead = !matches!(wait, Wait::Driver(_)) && !cx.is_refresh();
+                if !needs_lead || !cx.env.awaits_lead(&[]) {
                     return run(cx, wait);
                 }
                 let opens = matches!(&wait, Wait::Request(it) if it.purpose == Purpose::Open);
@@ -823,6 +840,10 @@ impl Context<'_> {
     }
 
     fn show(&mut self, error: &Error) {
+        if self.is_refresh() {
+            return;
+        }
+
         let text = error.message.lines().next().unwrap_or_default().into();
         self.emit(Effect::Message {
             text,

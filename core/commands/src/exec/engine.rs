@@ -11,7 +11,7 @@ use apex_replica::protocol::v2::extension::exec::Submission;
 use apex_replica::replica::client::ClientEvent;
 use apex_replica::text::Span;
 
-use super::builtins::{files, next_error};
+use super::builtins::{files, live_lists, next_error};
 use super::context::{Applied, Context, Key, Purpose, Reply, Runtime, ThenWith, Wait};
 use super::dispatch;
 use super::effect::{Effect, Ticket};
@@ -202,6 +202,7 @@ impl Engine {
             }
             files::resume_saves(cx);
             dispatch::report_reverted(cx);
+            live_lists::keep_current(cx);
         })
     }
 

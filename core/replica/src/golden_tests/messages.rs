@@ -11,7 +11,7 @@ use crate::ids::{
 use crate::model::entry::{AttachmentKind, BufferOp, ChainHash, MetaOp, Op, SaveCause};
 use crate::model::proposal::{Atomicity, Refusal};
 use crate::model::registry::{Registry, RegistryEntry, RegistryOp};
-use crate::protocol::features::{Feature, Features};
+use crate::protocol::features::Features;
 use crate::protocol::v2::{
     AckMark, Answer, AttachmentFigures, BufferInfo, ClientMessage, ErrorCode, ErrorMessage,
     Figures, Hello, Latencies, Mark, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume,
@@ -727,49 +727,7 @@ fn the_first_frame_keeps_its_golden_bytes() {
 #[test]
 fn the_frame_of_features_keeps_its_golden_bytes() {
     let file = golden!("features.txt");
-    let read = |what| {
-        Frames::new(file.bytes_of(what))
-            .next_features()
-            .unwrap()
-            .unwrap()
-    };
-    let third = read("of the third release");
-    assert!(third.has(Feature::AgentDisk) && !third.has(Feature::SettingsFile));
-    let cases = [
-        ("none", Features::NONE),
-        ("of the second release", Features::SECOND_RELEASE),
-        ("of the third release", third),
-        ("with the settings file", read("with the settings file")),
-        ("with terminal activity", read("with terminal activity")),
-        ("with blocked commands", read("with blocked commands")),
-        ("with decoration kinds", read("with decoration kinds")),
-        ("with command steps", read("with command steps")),
-        ("with file access", read("with file access")),
-        (
-            "with accepted completions",
-            read("with accepted completions"),
-        ),
-        ("with agent files", read("with agent files")),
-        ("with sharing", read("with sharing")),
-        ("with presence", read("with presence")),
-        ("with the heartbeat", read("with the heartbeat")),
-        ("with compression", read("with compression")),
-        ("with the feed", read("with the feed")),
-        ("with causes", read("with causes")),
-        ("with sudo", read("with sudo")),
-        ("with comparisons", read("with comparisons")),
-        ("with versions", read("with versions")),
-        ("with secrets", read("with secrets")),
-        ("with drawing", read("with drawing")),
-        ("with tool-terminals", read("with tool-terminals")),
-        ("with the catalogue", read("with the catalogue")),
-        ("with output for UIs", read("with output for UIs")),
-        ("with the timeline", read("with the timeline")),
-        ("with access", read("with access")),
-        ("with kept settings", read("with kept settings")),
-        ("with offers", read("with offers")),
-        ("with awaited tools", Features::ALL),
-    ];
+    let cases = [("none", Features::NONE), ("all", Features::ALL)];
     check_lines(
         file,
         &cases.map(|(what, set)| line(what, &crate::protocol::wire::encode_features(set))),

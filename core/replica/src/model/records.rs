@@ -73,6 +73,12 @@ registry! {
     /// The command line that follows the current row, by tool and the name of its panel.
     FOLLOW_ROWS: Family<(AttachmentId, &'static str), str> = "follow-rows.*",
         Session, Tool, Attachment;
+    /// The progress of a large change of files, such as "1000 of 4000 files".
+    FILE_PROGRESS: Record<str> = "files.progress", Session, Daemon, Mirror;
+    /// Changes whenever the file history has, while a built-in list is open.
+    HISTORY_REVISION: Record<str> = "history.revision", Session, Daemon, Mirror;
+    /// Why the commands of a terminal's shell do not reach the timeline, by the terminal's text.
+    UNRECORDED: Family<BufferId, str> = "unrecorded.*", Session, Daemon, Mirror;
     /// The command that a click in the gutter runs, by tool.
     GUTTER_CLICK: Family<str, ScopedCommand> = "gutter-click.*", Session, Tool, Attachment;
     /// Lines that describe a tool which waits for a grant: its version, origin and summary.
@@ -188,6 +194,10 @@ registry! {
     MAY_HIGHLIGHT: Record<str> = "fixed.highlight", Buffer, Leader, Memory;
     /// The command line that follows the current row of a built-in list.
     LIST_FOLLOW: Record<str> = "list.follow", Buffer, Leader, Memory;
+    /// The command line of the button in each row of a built-in list.
+    LIST_BUTTON: Record<str> = "list.button", Buffer, Leader, Memory;
+    /// The command line that has made a built-in list, and that keeps it up to date.
+    LIST_SOURCE: Record<str> = "list.source", Buffer, Leader, Memory;
     /// The keys of a built-in list.
     LIST_KEYS: Record<KeyBindings> = "list.keys", Buffer, Leader, Memory;
     /// The ids of a built-in list's rows.

@@ -100,8 +100,6 @@ pub enum Feature {
     Timeline,
     /// A running tool can ask for one more host or folder.
     Access,
-    /// The timeline names the changes whose author is unclear, so that a UI can ask.
-    UnclearChanges,
     /// The daemon writes any chosen setting to the settings file.
     KeepSetting,
     /// A UI shows the next steps that a tool's command offers.
@@ -111,7 +109,7 @@ pub enum Feature {
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 43] = [
+const NAMES: [(Feature, &str); 42] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -149,9 +147,8 @@ const NAMES: [(Feature, &str); 43] = [
     (Feature::Catalogue, "catalogue"),
     (Feature::KeepTheme, "keep-theme"),
     (Feature::OutputForUis, "output-for-uis"),
-    (Feature::Timeline, "timeline"),
+    (Feature::Timeline, "timeline-2"),
     (Feature::Access, "access"),
-    (Feature::UnclearChanges, "unclear-changes"),
     (Feature::KeepSetting, "keep-setting"),
     (Feature::Offers, "offers"),
     (Feature::AwaitTool, "await-tool"),

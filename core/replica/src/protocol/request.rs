@@ -8,6 +8,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
 use super::event::Topic;
 use super::v2::extension::agent::{AgentRequest, Root};
 use super::v2::extension::catalogue::CatalogueRequest;
@@ -22,7 +24,7 @@ use super::v2::extension::timeline::TimelineRequest;
 use super::v2::extension::typed::{AnswerCodec, Payload};
 use super::v2::extension::versions::VersionRequest;
 use super::v2::extension::{terminal, trust};
-use super::v2::{Pipe, Run, SessionName, ToolOrder};
+use super::v2::{ErrorMessage, Pipe, Run, SessionName, ToolOrder};
 use crate::bytes::Bytes;
 use crate::ids::{
     AttachmentId, BufferId, Epoch, ExecId, ProcessId, Seq, Shard, TermId, Version, WindowId,
@@ -216,12 +218,17 @@ pub enum FileRequest {
     Timeline(String, TimelineRequest),
     /// Copies the first path to the second. For tools.
     Copy(String, String),
-    /// Changes lines of a file that is not open. For tools.
-    EditLines(String, Vec<LineEdit>),
+    /// Changes lines of files that are not open, as one job. For tools.
+    EditLines(Vec<(String, Vec<LineEdit>)>),
 }
 
-/// New text for a line. `wit/files.wit` documents the fields.
-#[derive(Clone, Debug, PartialEq, Eq)]
+impl FileRequest {
+    /// The errors of the files that were not changed, by their index.
+    pub const EDIT_LINES_CODEC: AnswerCodec<BTreeMap<usize, ErrorMessage>> = AnswerCodec::new();
+}
+
+/// New text for a line. `wit/files.wit` documents the fields. It is stored with unfinished jobs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineEdit {
     pub line: u64,
     pub before: String,

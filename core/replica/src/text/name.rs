@@ -20,6 +20,17 @@ pub fn quote(name: &str) -> Cow<'_, str> {
     format!("'{}'", name.replace('\'', r"'\''")).into()
 }
 
+/// Quotes a name as one word of a command line, which has no tab, and whose line endings the engine
+/// would convert.
+#[must_use]
+pub fn one_word(name: &str) -> Cow<'_, str> {
+    if name.contains(char::is_control) {
+        one_line(name)
+    } else {
+        quote(name)
+    }
+}
+
 /// Returns a name as one line that [`unquote`] reads back. Most names are unchanged.
 #[must_use]
 pub fn one_line(name: &str) -> Cow<'_, str> {

@@ -172,7 +172,11 @@ impl Reader<'_> {
             is_ignored: rules.is_none_or(|it| !self.filter.includes(it, &path, metadata.is_dir())),
         };
         let old = at.previous.and_then(|it| it.child(name));
-        entry.kind = if VCS_MARKERS.contains(&name) {
+
+        // Without this file, the restored files of a submodule would belong to no repository.
+        let leads_to_repository = name == ".git" && at.depth > 0 && metadata.is_file();
+        entry.is_ignored &= !leads_to_repository || rules.is_none();
+        entry.kind = if VCS_MARKERS.contains(&name) && !leads_to_repository {
             // Only its existence matters.
             (
                 entry.stamp.len,

@@ -1,6 +1,7 @@
 //! Reads and writes files. A failed write leaves the old contents in the file or in a backup.
 
 pub(crate) mod backup;
+pub(crate) mod batch;
 pub mod hashed;
 pub(crate) mod save;
 pub(crate) mod sudo;

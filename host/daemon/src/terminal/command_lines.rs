@@ -7,9 +7,9 @@
 
 use std::mem;
 
-use apex_replica::model::term::is_shell;
 use tokio::time::Instant;
 
+use super::jobs::is_interactive_shell;
 use super::keys::Keys;
 use super::pty::{Program, WaitingShell};
 use super::screen::Screen;
@@ -27,8 +27,12 @@ pub(crate) enum ShellEvent {
     Started {
         directory: String,
         at: Instant,
+        /// Empty until it has been read from the screen.
+        line: String,
     },
-    /// The lines are the user's text, so they must never be stored.
+    /// The lines of the running command so far. They are the user's text, and must never be stored.
+    Read(Vec<String>),
+    /// With all its lines, which an adopted terminal may not know.
     Ended(Vec<String>),
     Closed,
 }
@@ -76,21 +80,18 @@ struct EnteredLine {
     newline_count: usize,
 }
 
-/// Returns whether a terminal's command only starts a shell, as an empty one does.
-pub(crate) fn is_interactive_shell(command: &str) -> bool {
-    let mut words = command.split_whitespace();
-    let Some(program) = words.next() else {
-        return true;
-    };
-    is_shell(program.rsplit('/').next().unwrap_or(program))
-        && words.all(|word| word.starts_with('-'))
-}
-
 impl CommandLines {
-    /// A terminal that does not start with a shell is running its command already.
-    pub(super) fn new(observer: Mailbox<ShellEvent>, directory: String, command: &str) -> Self {
-        let running = (!is_interactive_shell(command)).then(|| RunningCommand {
-            lines: vec![command.into()],
+    /// A terminal that does not start with a shell is running its command already, and so is one
+    /// that was adopted with a job in the foreground.
+    pub(super) fn new(
+        observer: Mailbox<ShellEvent>,
+        directory: String,
+        command: &str,
+        has_job: bool,
+    ) -> Self {
+        let line = (!is_interactive_shell(command)).then(|| command.to_owned());
+        let running = (line.is_some() || has_job).then(|| RunningCommand {
+            lines: line.into_iter().collect(),
             ..RunningCommand::default()
         });
         Self {
@@ -146,6 +147,7 @@ impl CommandLines {
             self.observer.post(ShellEvent::Started {
                 directory: self.directory.clone(),
                 at: entered.at,
+                line: String::new(),
             });
         }
         let echo = if entered.has_line_editor {
@@ -205,6 +207,7 @@ impl CommandLines {
                     && running.lines.len() < LINE_COUNT_MAX
                 {
                     running.lines.push(text);
+                    self.observer.post(ShellEvent::Read(running.lines.clone()));
                 }
             }
             None if entered.newline_count < NEWLINE_COUNT_MAX => {

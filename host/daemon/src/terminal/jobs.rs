@@ -27,6 +27,16 @@ pub(super) fn is_busy(session: Pid) -> bool {
         || member(&session.into(), session).is_some_and(|first| !is_shell(&first.name))
 }
 
+/// Returns whether a terminal's command only starts a shell, as an empty one does.
+pub(crate) fn is_interactive_shell(command: &str) -> bool {
+    let mut words = command.split_whitespace();
+    let Some(program) = words.next() else {
+        return true;
+    };
+    is_shell(program.rsplit('/').next().unwrap_or(program))
+        && words.all(|word| word.starts_with('-'))
+}
+
 /// Returns the name of a job's first program that is still running.
 pub(super) fn name(session: Pid, job: Pid) -> Option<String> {
     let first = member(&job.into(), session).or_else(|| {
@@ -45,10 +55,12 @@ pub(super) fn is_waiting_shell(session: Pid, job: Pid) -> bool {
         return false;
     }
 
-    // A helper of the prompt runs for as long as the shell, but away from the terminal.
+    // A helper of the prompt, or a program that a start-up file has put in the background, can be
+    // in the shell's own job too. But it does not get the terminal as its input.
     let children = shell.children();
     let mut children = children.iter().filter_map(|child| member(child, session));
-    !children.any(|child| child.group == job.as_raw_pid() && uses_terminal(&child))
+    let reads_terminal = |child: &Status| Process::from(child.pid).reads_terminal();
+    !children.any(|child| child.group == job.as_raw_pid() && reads_terminal(&child))
 }
 
 /// Waits for the exit of a session's first process, which need not be a child.

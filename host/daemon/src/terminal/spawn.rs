@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::error::TerminalError;
+use super::jobs::is_interactive_shell;
 use super::terminfo;
 use crate::process::exit_code;
 use crate::storage::files;
@@ -76,6 +77,13 @@ impl Launch {
         for (name, value) in &run.environment {
             variables.insert(name.into(), files::path_of(value).into());
         }
+
+        // Otherwise `sh` may stay as its parent, and an idle shell would look like a running job.
+        let prefix = if is_interactive_shell(&run.command) {
+            "exec "
+        } else {
+            ""
+        };
         let mut launch = Self {
             name: run.command.clone(),
             umask: None,
@@ -84,7 +92,7 @@ impl Launch {
             arguments: vec![
                 "sh".into(),
                 "-c".into(),
-                files::path_of(&run.command).into(),
+                files::path_of(&[prefix, &run.command].concat()).into(),
             ],
             directory: directory.into(),
             variables,

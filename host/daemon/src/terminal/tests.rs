@@ -18,7 +18,7 @@ impl Shell {
         let environment = [("SHELL", "/bin/sh"), ("ENV", ""), ("PS1", "$ ")]
             .map(|(name, value)| (name, value.as_ref()));
         let mut terminal = start(&run, &environment, ((80, 24), 10)).unwrap();
-        terminal.follow_commands(Mailbox::new(|_| true), "/".into());
+        terminal.follow_commands(Mailbox::new(|_| true), "/".into(), false);
 
         let mut shell = Self(terminal);
         shell.wait(|terminal| terminal.steady_group.is_some()).await;

@@ -1,6 +1,6 @@
 //! The one trait through which the timeline reaches a project's buffers, files and repository.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -10,7 +10,6 @@ use apex_replica::text::charset::Charset;
 use apex_replica::text::edit::Splice;
 
 use crate::error::Result;
-use crate::model::ids::SnapshotId;
 use crate::model::paths::Paths;
 use crate::model::tree::{Source, Tree};
 
@@ -30,8 +29,8 @@ pub trait Host {
 
     fn is_attached(&self, id: AttachmentId) -> Result<bool>;
 
-    /// Returns the snapshot from which a running command of a shell will account for the changes.
-    fn command_baseline(&self) -> Option<SnapshotId>;
+    /// Returns the paths of all buffers, without symbolic links.
+    fn open_files(&self) -> Result<BTreeSet<PathBuf>>;
 
     fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>>;
 
@@ -41,8 +40,11 @@ pub trait Host {
     /// Makes a buffer read its file again. Fails if it is modified.
     fn reload_buffer(&self, id: BufferId) -> Result<()>;
 
-    /// Lets the history record that a file is gone.
-    fn note_deletion(&self, path: &Path);
+    /// Lets the history record that the requester has deleted or rewritten some files.
+    fn note_changes(&self, paths: Vec<PathBuf>);
+
+    /// Tells the user how far a job on many files has come.
+    fn show_progress(&self, done_count: usize, total_count: usize);
 
     // Reading files.
 
@@ -71,11 +73,17 @@ pub trait Host {
     /// Runs `work` while no buffer is being saved to this file.
     fn with_lock(&self, path: &Path, work: &dyn Fn() -> Result<()>) -> Result<()>;
 
-    /// Creates an empty file. Fails if the name is taken.
-    fn create_file(&self, path: &Path, mode: u32) -> io::Result<()>;
+    /// Gives each file its contents in one durable step, and returns a result for each. Just before
+    /// that step, `check` is called with the file's index, as the work of [`Self::with_lock`] is.
+    /// After a failure, the file or a backup has the old contents.
+    fn write_all(
+        &self,
+        files: &[NewFile<'_>],
+        check: &dyn Fn(usize) -> Result<()>,
+    ) -> Vec<Result<()>>;
 
-    /// Replaces a file's contents durably. After a failure, it or a backup has the old ones.
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()>;
+    /// Removes what an interrupted [`Self::write_all`] has left beside some files.
+    fn remove_leftovers(&self, paths: &[PathBuf]);
 
     fn set_mode(&self, path: &Path, mode: u32) -> io::Result<()>;
 
@@ -102,7 +110,11 @@ pub trait Host {
     /// Returns the object that the index has for a relative name.
     fn staged_object(&self, name: &str) -> Option<&[u8]>;
 
-    fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>>;
+    /// Returns a result for each object.
+    fn read_objects(&self, objects: &[&[u8]]) -> Vec<io::Result<Vec<u8>>>;
+
+    /// Returns whether a nested work tree has moved to another commit between two times.
+    fn has_switched(&self, work_tree: &Path, times_ms: [u64; 2]) -> bool;
 
     /// Returns the repository whose work tree starts at the root, if there is one.
     fn git(&self) -> Option<&dyn Git>;
@@ -125,6 +137,17 @@ pub trait Git {
 
     /// Removes the files and directories with these names, and writes other files in their place.
     fn replace_files(&self, names: &[&str], files: &BTreeMap<String, Vec<u8>>) -> io::Result<()>;
+}
+
+#[derive(Debug)]
+pub struct NewFile<'a> {
+    /// Its directory exists.
+    pub path: &'a Path,
+    pub bytes: &'a [u8],
+    /// Without one, a file keeps its permissions and must be writable, or gets the usual ones.
+    pub mode: Option<u32>,
+    /// Whether its name must be unused.
+    pub is_new: bool,
 }
 
 /// A buffer at one of its versions.

@@ -1,4 +1,5 @@
-//! Reads one file and its buffer, and gives them the contents that a plan has chosen.
+//! Reads one file and its buffer, and works out their updates for the contents that a plan has
+//! chosen.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -7,25 +8,30 @@ use apex_replica::text::diff;
 
 use super::host::{BufferUpdate, Host, NewBase, OBJECT_LEN_MAX, OpenBuffer};
 use crate::error::{HistoryError, Result};
+use crate::model::hash::{Hash, hash};
 use crate::plan::archive::FileBytes;
 use crate::plan::goal::{BufferStatus, Present};
 use crate::plan::inverse::Layers;
 
-const OWNER_WRITE: u32 = 0o200;
-const PRIVATE_MODE: u32 = 0o600;
-/// The umask narrows it.
-const DEFAULT_MODE: u32 = 0o666;
+/// A change to one file.
+pub(crate) struct Rewrite {
+    pub(crate) path: PathBuf,
+    /// The contents that it must still have. With none, it must not exist.
+    pub(crate) found: Option<Hash>,
+    /// With none, it is deleted.
+    pub(crate) contents: FileBytes,
+    pub(crate) mode: Option<u32>,
+}
 
 /// A file and its buffer.
-pub(crate) struct Target<'a> {
-    host: &'a dyn Host,
+pub(crate) struct Target {
     path: PathBuf,
     pub(super) buffer: Option<OpenBuffer>,
     pub(crate) present: Present,
 }
 
-impl<'a> Target<'a> {
-    pub(crate) fn read(host: &'a dyn Host, path: PathBuf) -> Result<Self> {
+impl Target {
+    pub(crate) fn read(host: &dyn Host, path: PathBuf) -> Result<Self> {
         if host.link_target(&path).is_some() {
             return Err(HistoryError::failed(
                 "it is now a symbolic link; remove that first",
@@ -54,7 +60,6 @@ impl<'a> Target<'a> {
             buffer: status,
         };
         Ok(Self {
-            host,
             path,
             buffer,
             present,
@@ -92,55 +97,14 @@ impl<'a> Target<'a> {
         Ok(Some(BufferUpdate { splices, base }))
     }
 
-    /// Writes or deletes the file, unless it has changed since it was read.
-    pub(crate) fn write(&self, goal: &Layers) -> Result<()> {
-        let Self { host, path, .. } = self;
-        let now = &self.present.layers;
-
-        host.with_lock(path, &|| {
-            if read_disk(*host, path)? != now.disk {
-                return Err(HistoryError::ChangedAgain);
-            }
-
-            if goal.disk != now.disk {
-                match &goal.disk {
-                    Some(bytes) => self.replace(bytes, goal.mode)?,
-                    None => host.remove_file(path)?,
-                }
-            }
-
-            if let Some(mode) = goal.mode
-                && mode != host.mode(path)?
-            {
-                host.set_mode(path, mode)?;
-            }
-            Ok(())
-        })
-    }
-
-    fn replace(&self, bytes: &[u8], final_mode: Option<u32>) -> io::Result<()> {
-        let Self { host, path, .. } = self;
-        let present_mode = self.present.layers.mode;
-
-        // The contents must never be readable by more users than they were.
-        if let Some((present_mode, final_mode)) = present_mode.zip(final_mode) {
-            let narrowed = present_mode & final_mode | OWNER_WRITE;
-            if narrowed != present_mode {
-                host.set_mode(path, narrowed)?;
-            }
-        } else {
-            create_parents(*host, path)?;
-            host.create_file(path, final_mode.map_or(DEFAULT_MODE, |_| PRIVATE_MODE))?;
+    /// Returns the change that gives the file a goal's contents and permissions.
+    pub(crate) fn rewrite(&self, goal: &Layers) -> Rewrite {
+        Rewrite {
+            path: self.path.clone(),
+            found: self.present.layers.disk.as_deref().map(hash),
+            contents: goal.disk.clone(),
+            mode: goal.mode,
         }
-
-        let written = host.write(path, bytes);
-        if written.is_err() {
-            match present_mode {
-                Some(mode) => host.set_mode(path, mode).ok(),
-                None => host.remove_file(path).ok(),
-            };
-        }
-        written
     }
 }
 
@@ -160,7 +124,7 @@ pub(super) fn create_parents(host: &dyn Host, path: &Path) -> io::Result<()> {
         .map_or(Ok(()), |parent| host.create_directories(parent))
 }
 
-fn read_disk(host: &dyn Host, path: &Path) -> io::Result<FileBytes> {
+pub(super) fn read_disk(host: &dyn Host, path: &Path) -> io::Result<FileBytes> {
     match host.read(path, OBJECT_LEN_MAX) {
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
             Ok(None)

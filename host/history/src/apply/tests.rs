@@ -6,6 +6,7 @@ mod world;
 
 use std::collections::BTreeSet;
 
+use apex_replica::protocol::v2::extension::timeline::PlannedStep;
 use rand::prelude::*;
 
 use self::memory::{Fault, Memory};
@@ -56,17 +57,53 @@ impl Case {
         };
         let now = self.now.snapshot(&mut host.versions);
 
-        let undo = Undo {
-            host: &host,
-            archive: &host,
-            span: &span,
-            now: &now,
-            is_forced: self.is_forced,
-        };
-        let result = undo.run(&Steps::plan(&host, &span, &PathSet::default(), &now));
+        let undo = Undo::new(&host, &host, &span, &now, self.is_forced);
+        let steps = Steps::plan(&host, &span, &PathSet::default(), &now);
+        let plan = fault.is_none().then(|| undo.forecast(&steps).unwrap());
+        host.calls.take();
+
+        // A new one has not read any contents yet.
+        let result = Undo::new(&host, &host, &span, &now, self.is_forced).run(&steps);
         let is_complete =
             result.is_ok_and(|progress| progress.problems.is_empty() && progress.kept.is_empty());
+        if let Some(plan) = plan {
+            self.check_planned(&host.world.borrow(), &plan, &steps);
+        }
         Outcome { host, is_complete }
+    }
+
+    /// Checks that each file, link and buffer that has changed is in the plan.
+    fn check_planned(&self, world: &World, plan: &[PlannedStep], steps: &Steps<'_>) {
+        let changes = plan.iter().filter(|step| step.action.is_change());
+        let mut planned = PathSet::of(changes.map(|step| &step.path));
+        let moves = steps.moves.iter().filter(|step| planned.covers(&step.from));
+        let homes = Vec::from_iter(moves.map(|step| step.to.clone()));
+        planned.0.extend(homes);
+
+        let state = |world: &World, name: &String| {
+            let node = world
+                .nodes
+                .get(name)
+                .filter(|node| node.body != Body::Directory);
+            let draft = world.buffers.get(name).filter(|it| it.text != it.base);
+            (
+                node.map(|it| (it.body.clone(), it.mode)),
+                draft.map(|it| it.text.clone()),
+            )
+        };
+        for name in world
+            .nodes
+            .keys()
+            .chain(self.now.nodes.keys())
+            .chain(world.buffers.keys())
+        {
+            let is_unchanged = state(world, name) == state(&self.now, name);
+            assert!(
+                is_unchanged || planned.covers(name),
+                "{name} is not in {plan:#?}\n{:#?}",
+                self.now
+            );
+        }
     }
 
     fn check_nothing_is_lost(&self, host: &Memory, label: &str) {
@@ -162,7 +199,7 @@ fn no_contents_are_lost_whichever_step_fails() {
         }
     }
 
-    let every_call = "buffer create_directories create_file create_link git_object mode read \
+    let every_call = "buffer create_directories create_link git_object mode open_files read \
         refresh reload_buffer remove_directory remove_file rename set_mode update_buffer version \
         with_lock write";
     assert_eq!(failed_calls, every_call.split(' ').collect());

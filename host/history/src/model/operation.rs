@@ -1,15 +1,22 @@
 //! The rows of the timeline.
 
-use apex_replica::protocol::v2::extension::timeline::{OperationKind, Remark};
+use apex_replica::protocol::request::LineEdit;
+use apex_replica::protocol::v2::extension::timeline::{OperationKind, Period, Remark};
 use serde::{Deserialize, Serialize};
 
 use super::author::Author;
 use super::ids::{OperationId, SnapshotId};
-use super::paths::Paths;
+use super::paths::{PathSet, Paths};
+use super::tree::Entry;
 
 /// The command with which the tool for git has its operations taken back. It asks the user where
 /// that is needed, and leaves the rest to the history.
 pub(crate) const GIT_UNDO: &str = "Git undo";
+
+/// A longer command is listed while it runs, and may not have made the changes in its time.
+pub const BRIEF_COMMAND_MS: u64 = 2000;
+/// A command that runs longer, as a server does, no longer stands for what changes meanwhile.
+const OWNING_COMMAND_MS: u64 = 10_000;
 
 /// An operation that has yet to be stored.
 #[derive(Clone, Debug)]
@@ -18,6 +25,7 @@ pub(crate) struct NewRecord {
     pub(crate) about: About,
     pub(crate) paths: Paths,
     pub(crate) note: String,
+    pub(crate) details: Details,
 }
 
 /// A stored operation.
@@ -29,6 +37,7 @@ pub(crate) struct Record {
     pub(crate) about: About,
     pub(crate) paths: Paths,
     pub(crate) note: String,
+    pub(crate) details: Details,
 }
 
 /// The snapshots that an operation has so far.
@@ -70,7 +79,74 @@ pub(crate) struct About {
     pub(crate) kept: Vec<Remark>,
 }
 
+/// The circumstances of an operation. Those from before format 5 have the default.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(crate) struct Details {
+    /// Whether its requester or the daemon stopped before it ended.
+    pub(crate) is_interrupted: bool,
+    /// Whether an operation that may change any file was still running when it ended.
+    pub(crate) had_company: bool,
+    /// Whether the project had changed between its first snapshot and its start.
+    pub(crate) was_unready: bool,
+    /// Whether none of its programs can move a file.
+    pub(crate) cannot_move: bool,
+    /// The terminal in which it runs.
+    pub(crate) terminal: Option<u64>,
+    /// The files that apex has saved since its first snapshot, which count as a part of that.
+    pub(crate) saves: Vec<(String, Entry)>,
+    /// The new files and directories that it may have moved here instead of creating them.
+    pub(crate) arrivals: PathSet,
+}
+
+/// The work on many files that an operation has begun. Stored by index.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Job {
+    TakeBack {
+        period: Period,
+        paths: Vec<String>,
+        spared: Vec<String>,
+    },
+    EditLines(Vec<(String, Vec<LineEdit>)>),
+}
+
+impl NewRecord {
+    pub(crate) fn new(time_ms: u64, about: About) -> Self {
+        Self {
+            time_ms,
+            about,
+            paths: Paths::default(),
+            note: String::new(),
+            details: Details::default(),
+        }
+    }
+}
+
 impl Record {
+    pub(crate) fn is_running_command(&self) -> bool {
+        self.about.author == Author::Shell && self.stage.is_running()
+    }
+
+    pub(crate) const fn is_long_at(&self, time_ms: u64) -> bool {
+        time_ms > self.time_ms + OWNING_COMMAND_MS
+    }
+
+    pub(crate) const fn is_brief_at(&self, time_ms: u64) -> bool {
+        time_ms <= self.time_ms + BRIEF_COMMAND_MS
+    }
+
+    /// Returns whether an operation that has not ended will account for all changes until now.
+    pub(crate) fn covers_project(&self, now_ms: u64) -> bool {
+        let is_server = self.is_running_command() && self.is_long_at(now_ms);
+        !self.paths.is_confined && !is_server
+    }
+
+    pub(crate) fn interrupt(&mut self) {
+        self.about.summary += " (interrupted)";
+        self.about.mark.clear();
+        self.details.is_interrupted = true;
+    }
+
     /// Returns whether the changes to git's state in its time are its own.
     pub(crate) fn owns_repository(&self) -> bool {
         !self.paths.is_confined

@@ -24,8 +24,13 @@ pub struct PathSet(pub BTreeSet<String>);
 
 impl Paths {
     /// Returns whether the operation has named only the repository, as a commit does.
-    pub fn spares_untracked(&self) -> bool {
+    pub fn names_only_repository(&self) -> bool {
         self.named.0.len() == 1 && self.named.covers(GIT_NAME)
+    }
+
+    /// Returns whether the only untracked files that it can destroy are the named ones.
+    pub(crate) fn spares_untracked(&self) -> bool {
+        self.is_confined || self.named.covers(GIT_NAME)
     }
 }
 

@@ -77,7 +77,7 @@ impl fmt::Display for Gap {
             Self::TooLarge => TOO_LARGE,
             Self::NoRoom => "it does not fit in history.size",
             Self::Other(why) => why,
-            Self::Untracked => "a commit copies no untracked files",
+            Self::Untracked => "it is untracked, and that operation had no need to copy it",
             Self::Secret => "it was ignored, and seems to hold secrets",
         })
     }
@@ -176,6 +176,27 @@ impl Tree {
             self.entries = Arc::new(self.entries.iter().map(copy).collect());
         }
         Arc::get_mut(&mut self.entries).expect("they are not shared now")
+    }
+
+    /// Adds or replaces an entry, and adds the directories above it that are missing.
+    pub(crate) fn set(&mut self, path: &str, entry: Entry) {
+        self.id = None;
+        let (name, rest) = path.split_once('/').unwrap_or((path, ""));
+        let entries = self.entries_mut();
+        let index = entries
+            .binary_search_by(|(other, _)| other.as_str().cmp(name))
+            .unwrap_or_else(|index| {
+                let directory = Entry::bare(Kind::Directory(Self::default()));
+                entries.insert(index, (name.into(), directory));
+                index
+            });
+
+        let found = &mut entries[index].1;
+        if rest.is_empty() {
+            *found = entry;
+        } else if let Kind::Directory(inner) = &mut found.kind {
+            inner.set(rest, entry);
+        }
     }
 
     pub fn child(&self, name: &str) -> Option<&Entry> {

@@ -13,6 +13,7 @@ type Entries<'a> = BTreeMap<String, &'a Entry>;
 
 /// One file, link or directory at two moments. It has no entries if only its buffer has changed.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Difference<'a> {
     /// Both are the same unless it has moved.
     pub(crate) names: [String; 2],
@@ -21,6 +22,8 @@ pub(crate) struct Difference<'a> {
     pub(crate) has_moved: bool,
     /// Whether it has appeared without being created, as from outside the project.
     pub(crate) is_foreign: bool,
+    /// Whether its inode had another name in the project.
+    pub(crate) is_from_project: bool,
     /// Whether its unsaved text may have changed.
     pub(crate) has_other_draft: bool,
 }
@@ -32,6 +35,7 @@ impl<'a> Difference<'a> {
             entries,
             has_moved: false,
             is_foreign: false,
+            is_from_project: false,
             has_other_draft: false,
         }
     }
@@ -144,6 +148,7 @@ pub(crate) fn between(ends: [&Snapshot; 2], follows_moves: bool) -> Vec<Differen
             is_foreign: origin.is_none()
                 && (1..born_ns).contains(&new.stamp.born_ns)
                 && former(new).is_none(),
+            is_from_project: former(new).is_some(),
             has_other_draft: false,
         });
     }

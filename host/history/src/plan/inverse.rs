@@ -151,6 +151,11 @@ impl Spared {
         )
     }
 
+    /// Returns whether an author's versions are simply taken back.
+    pub(crate) fn takes_back(&self, author: &Author) -> bool {
+        self.attribute(author) == Attribution::Operation
+    }
+
     fn attribute(&self, author: &Author) -> Attribution {
         let Self::Users { operator } = self else {
             return Attribution::Operation;

@@ -22,8 +22,6 @@ pub(crate) enum Ownership {
     Own,
     Others,
     Shared,
-    /// No other operation claims it, but this one may not have made it either.
-    Unclear,
 }
 
 #[derive(Default)]
@@ -38,8 +36,6 @@ pub(crate) struct Overlap {
     pub(crate) unclear_times: Vec<[SnapshotId; 2]>,
     /// The paths that have changed in such a time.
     unclear_names: BTreeSet<String>,
-    /// Whether even the paths that no other operation has changed may not be its own.
-    pub(crate) is_unclear: bool,
 }
 
 /// A path that other operations have changed.
@@ -103,7 +99,6 @@ impl Overlap {
     /// Judges a difference of the enclosing operation, whose last snapshot is `end`.
     pub(crate) fn ownership(&self, change: &Difference<'_>, end: &Snapshot) -> Ownership {
         match change.names().map(|name| self.ownership_of(name, end)) {
-            [Ownership::Own, Ownership::Own] if self.is_unclear => Ownership::Unclear,
             [Ownership::Own, Ownership::Own] => Ownership::Own,
             [Ownership::Others, Ownership::Others] if !change.has_other_draft => Ownership::Others,
             _ => Ownership::Shared,

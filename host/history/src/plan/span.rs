@@ -1,10 +1,11 @@
 //! The two snapshots of a period, and the differences that belong to it.
 
+use std::collections::BTreeSet;
+
 use super::archive::Archive;
 use super::differences::{self, Difference};
 use super::inverse::{Inverse, Spared};
 use super::overlap::{Overlap, Ownership};
-use crate::model::author::Author;
 use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 use crate::model::paths::{PathSet, Paths};
@@ -22,7 +23,13 @@ pub(crate) struct Span {
     pub(crate) title: String,
     pub(crate) paths: Paths,
     pub(crate) spared: Spared,
+    /// The files that may have changes to spare, by their present names.
+    pub(crate) edited: BTreeSet<String>,
+    /// The new files that may have been moved here.
+    pub(crate) arrivals: PathSet,
     pub(crate) overlap: Overlap,
+    /// Why any of the changes may be someone else's.
+    pub(crate) doubt: Option<&'static str>,
     /// Whether files that other operations have changed as well are taken back.
     pub(crate) includes_shared: bool,
     /// Whether it is taken back without deleting or moving anything.
@@ -68,11 +75,7 @@ impl Span {
         }
 
         // This spares most files the reading of their contents.
-        let revisions = archive.revisions(change.names(), ends).unwrap_or_default();
-        if revisions
-            .iter()
-            .all(|revision| revision.author == Author::Disk)
-        {
+        if !self.edited.contains(&change.names[1]) {
             return false;
         }
         matches!(Inverse::of(archive, ends, change, &self.spared), Ok(None))
@@ -88,6 +91,10 @@ impl Span {
         all.retain(|change| {
             change.is_within(&self.paths) && self.ownership(change, now) != Ownership::Others
         });
+        for change in &mut all {
+            let is_new = change.entries[0].is_none();
+            change.is_foreign |= is_new && self.arrivals.covers(&change.names[1]);
+        }
         if only.is_empty() {
             return all;
         }

@@ -1,6 +1,6 @@
 //! Turns differences into the steps that take them back, at the places where the files are now.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_replica::protocol::v2::extension::timeline::Remark;
 
@@ -28,10 +28,8 @@ pub(crate) struct Steps<'a> {
     pub(crate) modes: Vec<(String, u32)>,
     pub(crate) problems: Vec<Remark>,
     pub(crate) kept: Vec<Remark>,
-    /// The files that are left alone until the user says that the operation has changed them.
-    pub(crate) unclear: Vec<String>,
-    /// Those among the problems that another operation has changed in the same time.
-    pub(crate) shared: Vec<String>,
+    /// The files that are taken back although another operation has changed them in the same time.
+    pub(crate) shared: BTreeSet<String>,
 }
 
 impl<'a> Steps<'a> {
@@ -50,7 +48,7 @@ impl<'a> Steps<'a> {
             steps.kept.clone_from(&span.overlap.remarks);
         }
         for mut change in span.differences(now, only) {
-            if !steps.admit(archive, span, only, &change, now) {
+            if !steps.admit(span, &change, now) {
                 continue;
             }
 
@@ -80,15 +78,39 @@ impl<'a> Steps<'a> {
         steps
     }
 
+    /// Returns every path that a step may change.
+    pub(crate) fn names(&self) -> PathSet {
+        let files = self.edits.iter().chain(&self.creations);
+        let names = files
+            .map(|(name, _)| name)
+            .chain(self.removals.iter().map(|(name, _)| name))
+            .chain(self.moves.iter().flat_map(|step| [&step.from, &step.to]))
+            .chain(self.modes.iter().map(|(name, _)| name));
+        PathSet(names.cloned().collect())
+    }
+
+    /// Drops the steps for some files and directories, and notes that they are kept.
+    pub(crate) fn spare(&mut self, names: &PathSet, why: &str) {
+        let is_wanted = |name: &String| !names.covers(name);
+
+        // The permissions of a file that moves are set under its old name.
+        let unmoved = self.moves.extract_if(.., |step| !is_wanted(&step.from));
+        let homes = PathSet(unmoved.map(|step| step.to).collect());
+        self.modes
+            .retain(|(name, _)| is_wanted(name) && !homes.covers(name));
+
+        self.edits.retain(|(name, _)| is_wanted(name));
+        self.removals.retain(|(name, _)| is_wanted(name));
+        self.creations.retain(|(name, _)| is_wanted(name));
+        self.shared.retain(is_wanted);
+        self.problems.retain(|problem| is_wanted(&problem.path));
+        self.kept.retain(|remark| is_wanted(&remark.path));
+        self.kept
+            .extend(names.0.iter().map(|name| Remark::new(name, why)));
+    }
+
     /// Returns whether a change is the period's to take back, and otherwise notes why not.
-    fn admit(
-        &mut self,
-        archive: &dyn Archive,
-        span: &Span,
-        only: &PathSet,
-        change: &Difference<'_>,
-        now: &Snapshot,
-    ) -> bool {
+    fn admit(&mut self, span: &Span, change: &Difference<'_>, now: &Snapshot) -> bool {
         let name = &change.names[1];
 
         // A program changes only files.
@@ -115,19 +137,13 @@ impl<'a> Steps<'a> {
             Ownership::Shared => {
                 self.kept
                     .retain(|remark| !change.names.contains(&remark.path));
-                if !span.includes_shared {
+                if span.includes_shared {
+                    self.shared.insert(name.clone());
+                } else {
                     let conflict = HistoryError::from(Conflict::Shared);
                     self.problems.push(conflict.to_remark(name));
-                    self.shared.push(name.clone());
                 }
                 span.includes_shared
-            }
-            Ownership::Unclear => {
-                let is_confirmed = span.includes_shared || !only.is_empty();
-                if !is_confirmed && change.is_on_disk() && !span.is_users(archive, change, now) {
-                    self.unclear.push(name.clone());
-                }
-                is_confirmed
             }
         }
     }
@@ -164,8 +180,10 @@ impl<'a> Steps<'a> {
         if let Some(gap) = new.gap() {
             self.kept.push(Remark::new(name, gap.to_string()));
         } else if change.is_foreign {
-            self.kept
-                .push(Remark::new(name, "it was moved here, not created"));
+            self.kept.push(Remark::new(
+                name,
+                "it may have been moved here, not created",
+            ));
         } else if new.is_ignored {
             self.kept.push(Remark::new(name, Gap::Ignored.to_string()));
         } else {

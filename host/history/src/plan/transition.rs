@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::error::Obstacle;
 use crate::model::repository::{
-    GitState, GitStop, IndexEntry, IndexPairs, Stash, Tip, object_of, short_name,
+    BRANCH_PREFIX, GitState, GitStop, IndexEntry, IndexPairs, Stash, Tip, object_of, short_name,
 };
 
 const HEAD: &str = "HEAD";
@@ -283,6 +283,48 @@ impl Transition {
             names.push(format!("the {} in progress", stop.command));
         }
         names
+    }
+
+    /// Says what taking it back does, in a line for each part.
+    pub(crate) fn undoing(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if let Some([old, _]) = self.head.as_ref().filter(|[old, new]| old != new) {
+            lines.push(match old.strip_prefix(BRANCH_PREFIX) {
+                Some(branch) => format!("switch to {branch}"),
+                None => format!("detach HEAD at {old:.7}"),
+            });
+        }
+
+        for (name, tips) in self.refs.iter().filter(|(_, tips)| is_moved(tips)) {
+            let name = short_name(name);
+            lines.extend(match objects(tips) {
+                [Some(old), Some(new)] => Some(format!("move {name} from {new:.7} to {old:.7}")),
+                [Some(old), None] => Some(format!("bring back {name} at {old:.7}")),
+                [None, new] => new.map(|new| format!("delete {name}, which is at {new:.7}")),
+            });
+        }
+
+        let stash = |verb: &str, stash: &Stash| format!("{verb} the stash \"{}\"", stash.subject);
+        lines.extend(self.new_stashes().map(|new| stash("drop", new)));
+        lines.extend(self.dropped_stashes().map(|old| stash("bring back", old)));
+
+        match self.index.values().filter(|[old, new]| old != new).count() {
+            0 => {}
+            1 => lines.push("restore 1 entry of the index".into()),
+            count => lines.push(format!("restore {count} entries of the index")),
+        }
+        match self
+            .stop
+            .as_ref()
+            .filter(|[old, new]| !is_same_stop(old, new))
+        {
+            Some([Some(old), _]) => {
+                lines.push(format!("return to the {} in progress", old.command));
+            }
+            Some([None, Some(new)]) => lines.push(format!("end the {} in progress", new.command)),
+            Some([None, None]) | None => {}
+        }
+        lines
     }
 
     /// Describes the parts that differ, as they were before (0) or after (1).

@@ -1,6 +1,6 @@
 //! The history's thread, and the handle through which other threads give it jobs.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread::{self, Thread};
@@ -20,7 +20,7 @@ use crate::error::Result;
 use crate::model::author::Author;
 use crate::store::database::FileRow;
 use crate::store::version::Update;
-use crate::store::{Report, Reporter};
+use crate::store::{Report, Reporter, operations};
 
 /// How long entries gather, so that most keys wake no thread.
 const GATHER: Duration = Duration::from_millis(250);
@@ -94,16 +94,27 @@ impl History {
         self.post(move |keeper| keeper.created(&path, by));
     }
 
-    /// Records that a file or directory was deleted or rewritten.
-    pub fn changed(&self, path: &Path, by: AttachmentId) {
-        let path = path.to_owned();
+    /// Records that some files or directories were deleted or rewritten.
+    pub fn changed(&self, paths: Vec<PathBuf>, by: AttachmentId) {
         let this = self.clone();
         self.post(move |keeper| {
             // After a failure, a later scan finds the change.
-            let files = keeper.known_files(&path).unwrap_or_default();
+            let known = |path: &PathBuf| keeper.known_files(path).unwrap_or_default();
+            let files = paths.iter().flat_map(known).collect();
             let author = keeper.recorder.author(by);
             this.scan(keeper, files, author, Box::new(|_| {}));
         });
+    }
+
+    /// Returns the projects in which operations have not ended. Blocks.
+    pub fn roots_with_operations(&self) -> Vec<PathBuf> {
+        let (done, roots) = mpsc::channel();
+        self.post(move |keeper| {
+            if keeper.store.exists() {
+                drop(done.send(keeper.store.read(operations::open_roots)));
+            }
+        });
+        roots.recv().ok().and_then(Result::ok).unwrap_or_default()
     }
 
     /// Records that a file or directory was renamed. Blocks, because the journal does not know.

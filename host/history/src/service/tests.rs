@@ -7,6 +7,7 @@ use apex_replica::ids::{Epoch, GroupId, SERVER, Seq};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
 use apex_replica::model::state::State;
+use apex_replica::protocol::v2::extension::timeline::Period;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -14,6 +15,7 @@ use super::follower::{Arrival, Follower, PAUSE_MS};
 use super::{History, Timeline};
 use crate::model::author::Author;
 use crate::model::ids::OperationId;
+use crate::model::operation::Job;
 use crate::model::tree::{Gap, Kind};
 use crate::store::version::Update;
 use crate::store::{NAME, Store, origins};
@@ -129,6 +131,39 @@ fn the_commands_and_the_repositories_of_format_4_stay_readable() {
         origins.unwrap()[Path::new("/project/y")],
         Path::new("/project/x.key")
     );
+}
+
+#[test]
+fn the_details_and_the_jobs_of_format_5_stay_readable() {
+    let dir = TempDir::new();
+    let fixture = include_bytes!("../../../../tests/data/history-5.sqlite");
+    let timeline = timeline_of(&dir, fixture);
+    let [command, undo, replacement, ..] = &timeline.records().unwrap()[..] else {
+        panic!("a row is missing");
+    };
+
+    let details = &command.details;
+    assert!(command.is_running_command() && details.terminal == Some(7));
+    assert!(details.had_company && details.cannot_move && !details.was_unready);
+    assert!(details.arrivals.covers("new") && details.saves[0].1.hash().is_some());
+
+    assert!(undo.details.is_interrupted);
+    let Some(Job::TakeBack {
+        period,
+        paths,
+        spared,
+    }) = timeline.job(undo.id).unwrap()
+    else {
+        panic!("the take-back has no job");
+    };
+    assert_eq!(period, Period::Operations(vec![1]));
+    assert_eq!([paths, spared], [["d"], ["d/b"]]);
+
+    let Some(Job::EditLines(files)) = timeline.job(replacement.id).unwrap() else {
+        panic!("the replacement has no job");
+    };
+    let (name, edits) = &files[0];
+    assert_eq!((&**name, edits[0].line, &*edits[0].after), ("a", 2, "new"));
 }
 
 #[test]

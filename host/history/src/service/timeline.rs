@@ -4,7 +4,7 @@
 //! waits for more than one slice of a snapshot.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc;
 
@@ -20,20 +20,21 @@ use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
 use crate::model::hash::{Hash, hash};
 use crate::model::ids::{OperationId, SnapshotId, VersionId};
-use crate::model::operation::{Boundary, NewRecord, Record, Stage};
+use crate::model::operation::{Boundary, Job, NewRecord, Record, Stage};
 use crate::model::repository::GitState;
 use crate::model::snapshot::{Captured, Extent, Snapshot};
-use crate::model::tree::{Gap, Source};
+use crate::model::stamp::Stamp;
+use crate::model::tree::{self, Entry, Gap, Source};
 use crate::names::{name_of, path_of};
 use crate::plan::archive::Revision;
 use crate::store::changes::{self, Since};
-use crate::store::database::Database;
+use crate::store::database::{Database, FileRow, VersionRow};
 use crate::store::error::{Result as StoreResult, StoreError};
 use crate::store::marks::{self, Mark, Marked};
 use crate::store::policy::{PRIVATE, Policy};
 use crate::store::retention::{self, Capacity};
 use crate::store::version::{self, Kind, NewVersion};
-use crate::store::{self, operations, snapshots};
+use crate::store::{self, Report, operations, snapshots};
 
 #[derive(Debug)]
 pub struct Timeline {
@@ -192,6 +193,7 @@ impl Timeline {
 
             for record in &records {
                 keeper.store.track(record, requester);
+                keeper.store.tell(Report::Changed);
             }
             Ok((captured, records))
         })
@@ -199,30 +201,65 @@ impl Timeline {
 
     /// Saves an operation that needs no new snapshot.
     pub(crate) fn add(&self, new: NewRecord, stage: Stage) -> Result<Record> {
-        let requester = self.requester;
-        self.call(move |keeper, root| {
-            let record = keeper
-                .store
-                .write(|db| operations::add(db, root, &new, stage))?;
+        let record = self.write(move |db, root| operations::add(db, root, &new, stage))?;
+        self.track(&record)?;
+        Ok(record)
+    }
+
+    /// Makes the requester the one who runs an operation, or notes that it has ended.
+    pub(crate) fn track(&self, record: &Record) -> Result<()> {
+        let (record, requester) = (record.clone(), self.requester);
+        self.call(move |keeper, _| {
             keeper.store.track(&record, requester);
-            Ok(record)
+            Ok(())
         })
+    }
+
+    pub(crate) fn untrack(&self, id: OperationId) {
+        self.history.post(move |keeper| keeper.store.untrack(id));
+    }
+
+    /// Stores what has become known of a running operation, and the job that it has now.
+    pub(crate) fn update(&self, record: Record, job: Option<Job>) -> Result<()> {
+        self.write(move |db, _| {
+            operations::update(db, &record)?;
+            operations::set_job(db, record.id, job.as_ref())
+        })
+    }
+
+    /// Ends an operation at a snapshot that is stored already.
+    pub(crate) fn end_at(&self, record: Record, after: SnapshotId) -> Result<()> {
+        self.track(&self.write(move |db, root| operations::end(db, root, &record, after))?)
+    }
+
+    pub(crate) fn job(&self, id: OperationId) -> Result<Option<Job>> {
+        self.read(move |db, _| operations::job(db, id))
+    }
+
+    pub(crate) fn drop_job(&self, id: OperationId) -> Result<()> {
+        self.write(move |db, _| operations::set_job(db, id, None))
     }
 
     pub(crate) fn set_mark(&self, name: String, marked: Marked) -> Result<()> {
         let author = self.author()?;
-        self.call(move |keeper, root| {
-            keeper
-                .store
-                .write(|db| marks::set(db, root, &name, &author, marked))
-        })
+        self.write(move |db, root| marks::set(db, root, &name, &author, marked))
     }
 
     pub(crate) fn remove(&self, id: OperationId) -> Result<()> {
-        self.call(move |keeper, _| {
-            keeper.store.untrack(id);
-            keeper.store.write(|db| operations::remove(db, id))
+        self.remove_with(id, None)
+    }
+
+    /// Also removes the operation before it, unless the project has had others since.
+    pub(crate) fn remove_with(&self, id: OperationId, earlier: Option<OperationId>) -> Result<()> {
+        self.untrack(id);
+        self.write(move |db, root| {
+            operations::remove(db, id)?;
+            earlier.map_or(Ok(()), |id| operations::remove_if_last(db, root, id))
         })
+    }
+
+    pub(crate) fn tell(&self, report: Report) {
+        self.history.post(|keeper| keeper.store.tell(report));
     }
 
     /// Returns the operations that have not ended, each with its requester if that still runs it.
@@ -237,14 +274,13 @@ impl Timeline {
         })
     }
 
-    /// Returns whether the requester has begun an operation here. It reads none of their paths,
-    /// because a large replacement asks once for each of them.
-    pub(crate) fn has_running_operation(&self) -> Result<bool> {
+    /// Returns the operation that the requester has begun here, without reading any paths.
+    pub(crate) fn running_operation(&self) -> Result<Option<OperationId>> {
         let requester = self.requester;
         self.call(move |keeper, root| {
             let open = keeper.store.read(|db| operations::open_ids(db, root))?;
-            let is_own = |id| keeper.store.requester_of(id) == Some(requester);
-            Ok(open.into_iter().any(is_own))
+            let is_own = |id: &OperationId| keeper.store.requester_of(*id) == Some(requester);
+            Ok(open.into_iter().rfind(is_own))
         })
     }
 
@@ -268,6 +304,11 @@ impl Timeline {
     pub(crate) fn has_whole_snapshot(&self) -> Result<bool> {
         let newest = self.newest_header()?;
         Ok(newest.is_some_and(|snapshot| snapshot.extent != Extent::Paths))
+    }
+
+    /// Returns a snapshot without its entries.
+    pub(crate) fn header(&self, id: SnapshotId) -> Result<Option<Snapshot>> {
+        self.read(move |db, _| snapshots::header(db, id))
     }
 
     /// Returns the newest snapshot without its entries.
@@ -308,19 +349,66 @@ impl Timeline {
 
     /// Reads a version, even if its file has been renamed since.
     pub(crate) fn contents(&self, id: VersionId) -> Result<Contents> {
-        let Some(owner) = self.owner_of(id)? else {
-            let message = "its version has expired or was forgotten";
-            return Err(HistoryError::NotFound(message.into()));
-        };
-        self.check_readable(&owner.name)?;
+        self.all_contents(vec![id]).remove(0)
+    }
 
-        self.read(move |db, _| {
-            let row = db.version(id)?.ok_or(StoreError::Version(id))?;
-            Ok(Contents {
-                bytes: db.contents(&row)?.ok_or(StoreError::Version(id))?.into(),
-                encoding: row.encoding,
-            })
-        })
+    /// The same for many, with a result for each.
+    pub(crate) fn all_contents(&self, ids: Vec<VersionId>) -> Vec<Result<Contents>> {
+        let count = ids.len();
+        if count == 0 {
+            return Vec::new();
+        }
+
+        let results = self.call(move |keeper, _| {
+            let found = keeper
+                .store
+                .read(|db| db.in_one_read(|| ids.iter().map(|id| read_version(db, *id)).collect()));
+            let found: Vec<_> = found?;
+
+            let admit = |(id, found): (&VersionId, Option<(FileRow, Option<Contents>)>)| {
+                let expired = "its version has expired or was forgotten";
+                let (file, contents) = found.ok_or(HistoryError::NotFound(expired.into()))?;
+                let private = file.is_private.then_some(PRIVATE);
+                if let Some(why) = keeper.refusal(&file.path, 0).or(private) {
+                    return Err(HistoryError::Denied(why.into()));
+                }
+                contents.ok_or_else(|| keeper.store.describe(&StoreError::Version(*id)))
+            };
+            Ok(ids.iter().zip(found).map(admit).collect())
+        });
+        results.unwrap_or_else(|error| (0..count).map(|_| Err(error.clone())).collect())
+    }
+
+    /// Returns the files that have versions above one by an author who meets a condition.
+    pub(crate) fn edited_after(
+        &self,
+        version: Option<VersionId>,
+        is_wanted: impl Fn(&Author) -> bool,
+    ) -> Result<BTreeSet<String>> {
+        let all = self.read(move |db, root| db.authors_after(root, version))?;
+        let wanted = all.iter().filter(|(_, author)| is_wanted(author));
+        Ok(wanted.map(|(path, _)| relative(&self.root, path)).collect())
+    }
+
+    /// Returns the files that apex has saved since a time, as it has saved them.
+    pub(crate) fn saves_since(&self, time_ms: u64) -> Result<Vec<(String, Entry)>> {
+        let saves = self.call(move |keeper, root| {
+            keeper.store.commit()?;
+            keeper.store.read(|db| db.saves_since(root, time_ms))
+        })?;
+
+        let entry = |(file, version): (FileRow, VersionRow)| {
+            let entry = Entry {
+                mode: file.mode,
+                stamp: Stamp {
+                    len: version.len,
+                    ..Stamp::default()
+                },
+                ..Entry::bare(tree::Kind::File(Source::Version(version.id, version.hash)))
+            };
+            (relative(&self.root, &file.path), entry)
+        };
+        Ok(saves.into_iter().map(entry).collect())
     }
 
     /// Fails if the policy hides a file's contents.
@@ -434,6 +522,18 @@ impl Timeline {
         self.call(move |keeper, root| keeper.store.read(|db| query(db, root)))
     }
 
+    /// Changes the operations or the marks, durably.
+    fn write<T: Send + 'static>(
+        &self,
+        change: impl Fn(&Database, &Path) -> StoreResult<T> + Send + 'static,
+    ) -> Result<T> {
+        self.call(move |keeper, root| {
+            let value = keeper.store.write(|db| change(db, root))?;
+            keeper.store.tell(Report::Changed);
+            Ok(value)
+        })
+    }
+
     fn call<T: Send + 'static>(
         &self,
         job: impl FnOnce(&mut Keeper, &Path) -> Result<T> + Send + 'static,
@@ -454,6 +554,18 @@ impl Drop for Timeline {
         let release = move |keeper: &mut Keeper| keeper.store.release(is_look);
         self.history.wait_for(WAIT_MAX, release);
     }
+}
+
+/// Returns a version's file, and its contents unless they are damaged.
+fn read_version(db: &Database, id: VersionId) -> StoreResult<Option<(FileRow, Option<Contents>)>> {
+    let (Some(file), Some(row)) = (db.file_of(id)?, db.version(id)?) else {
+        return Ok(None);
+    };
+    let contents = db.contents(&row)?.map(|bytes| Contents {
+        bytes: bytes.into(),
+        encoding: row.encoding,
+    });
+    Ok(Some((file, contents)))
 }
 
 /// A path outside the root stays absolute.

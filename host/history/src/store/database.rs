@@ -20,14 +20,17 @@ use crate::model::tree::Tree;
 use crate::names::{name_of, path_of};
 
 /// Each entry leads to the next format.
-const UPGRADES: [&str; 4] = [
+const UPGRADES: [&str; 5] = [
     include_str!("schema.sql"),
     "ALTER TABLE marks ADD COLUMN manifest BLOB;",
     include_str!("timeline.sql"),
     include_str!("repositories.sql"),
+    include_str!("jobs.sql"),
 ];
 /// The most deltas that are applied to read a version.
 const CHAIN_COUNT_MAX: u64 = 128;
+/// Preparing a statement costs more than running it, and a snapshot runs several for each file.
+const STATEMENT_COUNT_MAX: usize = 64;
 /// With `EXTRA`, a commit also syncs the removal of its rollback journal.
 const PRAGMAS: &str = "PRAGMA secure_delete = ON; PRAGMA synchronous = EXTRA; \
     PRAGMA fullfsync = ON; \
@@ -72,6 +75,7 @@ impl Database {
         let upgrades = UPGRADES.get(format as usize..);
         let upgrades = upgrades.ok_or(StoreError::Newer(format))?.concat();
         sql.execute_batch(PRAGMAS)?;
+        sql.set_prepared_statement_cache_capacity(STATEMENT_COUNT_MAX);
         if !upgrades.is_empty() {
             let newest = UPGRADES.len();
             sql.execute_batch(&format!(
@@ -91,9 +95,15 @@ impl Database {
         parameters: impl Params,
         read: impl FnMut(&Row<'_>) -> rusqlite::Result<T>,
     ) -> Result<Vec<T>> {
-        let mut statement = self.sql.prepare(query)?;
+        let mut statement = self.sql.prepare_cached(query)?;
         let rows = statement.query_map(parameters, read)?;
         Ok(rows.collect::<rusqlite::Result<_>>()?)
+    }
+
+    /// Runs many queries under one lock of the file, which costs more than a query does.
+    pub(crate) fn in_one_read<T>(&self, queries: impl FnOnce() -> Result<T>) -> Result<T> {
+        let _transaction = self.sql.unchecked_transaction()?;
+        queries()
     }
 
     pub(super) fn column<T: FromSql>(
@@ -104,13 +114,18 @@ impl Database {
         self.rows(query, parameters, |row| row.get(0))
     }
 
+    fn execute(&self, statement: &str, parameters: impl Params) -> Result {
+        self.sql.prepare_cached(statement)?.execute(parameters)?;
+        Ok(())
+    }
+
     /// Returns the id of the new row.
     pub(super) fn insert<Id: FromSql>(
         &self,
         statement: &str,
         parameters: impl Params,
     ) -> Result<Id> {
-        self.sql.execute(statement, parameters)?;
+        self.execute(statement, parameters)?;
         let id = Id::column_result(ValueRef::Integer(self.sql.last_insert_rowid()));
         Ok(id.map_err(rusqlite::Error::from)?)
     }
@@ -124,7 +139,7 @@ impl Database {
     }
 
     pub(super) fn set_place(&self, place: Place) -> Result {
-        self.sql.execute(
+        self.execute(
             "UPDATE progress SET place = ?1 WHERE place != ?1",
             [place.raw()],
         )?;
@@ -254,6 +269,42 @@ impl Database {
         )
     }
 
+    /// Returns each file under a path with each author of its versions above `after`, except disk.
+    pub(crate) fn authors_after(
+        &self,
+        root: &Path,
+        after: Option<VersionId>,
+    ) -> Result<Vec<(PathBuf, Author)>> {
+        let query = "SELECT DISTINCT path, author FROM versions \
+            CROSS JOIN files ON file = files.id \
+            WHERE versions.id > ifnull(?2, 0) AND author != 'disk' \
+            AND path > ?1 || '/' AND path < ?1 || '0'";
+        let root = name_of(root);
+        let key = params![root.trim_end_matches('/'), after];
+        self.rows(query, key, |row| {
+            Ok((path_of(&row.get::<_, String>(0)?), row.get(1)?))
+        })
+    }
+
+    /// Returns the files under a path that apex has saved since a time, each with that version.
+    pub(crate) fn saves_since(
+        &self,
+        root: &Path,
+        time_ms: u64,
+    ) -> Result<Vec<(FileRow, VersionRow)>> {
+        let filter = "id IN (SELECT (SELECT max(id) FROM versions WHERE file = files.id \
+            AND kind = 1 AND author != 'disk') FROM files INDEXED BY watched_files \
+            WHERE is_watched AND path > ?1 || '/' AND path < ?1 || '0') AND seen_ms >= ?2";
+        let root = name_of(root);
+        let key = params![root.trim_end_matches('/'), time_ms];
+
+        let mut saves = Vec::new();
+        for version in self.versions(filter, key)? {
+            saves.extend(self.file_of(version.id)?.map(|file| (file, version)));
+        }
+        Ok(saves)
+    }
+
     pub(crate) fn version_count_under(&self, path: &Path) -> Result<u64> {
         let count = |id| self.number(&format!("SELECT count(*) FROM versions WHERE file = {id}"));
         self.files_under(path)?
@@ -292,7 +343,7 @@ impl Database {
     }
 
     fn apply_chain(&self, query: &str, version: &VersionRow) -> Result<Option<Vec<u8>>> {
-        let mut statement = self.sql.prepare(query)?;
+        let mut statement = self.sql.prepare_cached(query)?;
         let mut deltas: Vec<Vec<u8>> = Vec::new();
         let mut next = Some(version.id);
         while let Some(id) = next {
@@ -320,7 +371,7 @@ impl Database {
         if file.is_private && new.source != Source::Buffer {
             return Ok(None);
         }
-        self.sql.execute(
+        self.execute(
             "UPDATE files SET is_private = 0, inode = ifnull(?, inode), mode = ifnull(?, mode), \
              is_watched = is_watched OR ? WHERE id = ?",
             params![inode, mode, new.source != Source::Snapshot, file.id],
@@ -328,22 +379,21 @@ impl Database {
         let Some(same) = self.duplicate(file.id, new, hash)? else {
             let id = self.add_version(file.id, new, hash)?;
             if new.source == Source::Snapshot {
-                self.sql.execute("REPLACE INTO backups VALUES (?)", [id])?;
+                self.execute("REPLACE INTO backups VALUES (?)", [id])?;
             }
             return Ok(Some(id));
         };
-        self.sql.execute(
+        self.execute(
             "UPDATE versions SET seen_ms = ? WHERE id = ?",
             params![now_ms(), same.id],
         )?;
         if new.source == Source::Buffer {
             let delete = "DELETE FROM backups WHERE id = ?";
-            self.sql.execute(delete, [same.id])?;
+            self.execute(delete, [same.id])?;
         }
         if same.kind == Kind::Unsaved && new.kind == Kind::Saved {
             let update = "UPDATE versions SET kind = ?, reason = ? WHERE id = ?";
-            self.sql
-                .execute(update, params![new.kind as u8, new.reason, same.id])?;
+            self.execute(update, params![new.kind as u8, new.reason, same.id])?;
         }
         Ok(Some(same.id))
     }
@@ -427,7 +477,7 @@ impl Database {
         };
         let spare =
             "INSERT OR IGNORE INTO spares SELECT id, base, delta FROM versions WHERE id = ?";
-        self.sql.execute(spare, [base])?;
+        self.execute(spare, [base])?;
         self.insert(
             "INSERT INTO versions VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
             params![
@@ -472,28 +522,26 @@ impl Database {
             let rest = old.path.iter().skip(from.iter().count());
             let path: PathBuf = to.iter().chain(rest).collect();
             if let Some(other) = self.file(&path)?.filter(|it| it.id != old.id) {
-                self.sql.execute(
+                self.execute(
                     "UPDATE versions SET file = ? WHERE file = ?",
                     [old.id, other.id],
                 )?;
-                self.sql
-                    .execute("DELETE FROM files WHERE id = ?", [other.id])?;
+                self.execute("DELETE FROM files WHERE id = ?", [other.id])?;
             }
             let update = "UPDATE files SET path = ? WHERE id = ?";
-            self.sql.execute(update, params![name_of(&path), old.id])?;
+            self.execute(update, params![name_of(&path), old.id])?;
         }
         Ok(())
     }
 
     pub(super) fn hide(&self, path: &Path) -> Result {
         let file = self.ensure_file(path)?;
-        self.sql
-            .execute("UPDATE files SET is_private = 1 WHERE id = ?", [file.id])?;
+        self.execute("UPDATE files SET is_private = 1 WHERE id = ?", [file.id])?;
         Ok(())
     }
 
     fn ensure_file(&self, path: &Path) -> Result<FileRow> {
-        self.sql.execute(
+        self.execute(
             "INSERT OR IGNORE INTO files (path) VALUES (?)",
             [name_of(path)],
         )?;

@@ -1,6 +1,6 @@
 //! The table of operations.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use rusqlite::{Params, params};
 
@@ -9,8 +9,8 @@ use super::database::Database;
 use super::error::Result;
 use super::marks::{self, Marked};
 use crate::model::ids::{OperationId, SnapshotId};
-use crate::model::operation::{Boundary, NewRecord, Record, Stage};
-use crate::names::name_of;
+use crate::model::operation::{Boundary, Job, NewRecord, Record, Stage};
+use crate::names::{name_of, path_of};
 
 /// Selects the operations of a root that have not ended.
 const OPEN: &str = "root = ? AND before NOT NULL AND after IS NULL";
@@ -42,6 +42,7 @@ pub(crate) fn add(db: &Database, root: &Path, new: &NewRecord, stage: Stage) -> 
         about,
         paths,
         note,
+        details,
     } = new.clone();
     if !about.mark.is_empty() {
         let marked = stage.before().map_or(Marked::Time, Marked::Snapshot);
@@ -49,7 +50,7 @@ pub(crate) fn add(db: &Database, root: &Path, new: &NewRecord, stage: Stage) -> 
     }
 
     let id = db.insert(
-        "INSERT INTO operations VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)",
+        "INSERT INTO operations VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, NULL)",
         params![
             name_of(root),
             time_ms,
@@ -57,7 +58,8 @@ pub(crate) fn add(db: &Database, root: &Path, new: &NewRecord, stage: Stage) -> 
             stage.after(),
             encode(&about),
             encode(&paths),
-            note
+            note,
+            encode(&details)
         ],
     )?;
     Ok(Record {
@@ -67,10 +69,17 @@ pub(crate) fn add(db: &Database, root: &Path, new: &NewRecord, stage: Stage) -> 
         about,
         paths,
         note,
+        details,
     })
 }
 
-fn end(db: &Database, root: &Path, record: &Record, after: SnapshotId) -> Result<Record> {
+/// Only an interrupted operation keeps its job.
+pub(crate) fn end(
+    db: &Database,
+    root: &Path,
+    record: &Record,
+    after: SnapshotId,
+) -> Result<Record> {
     let before = record
         .stage
         .before()
@@ -82,7 +91,8 @@ fn end(db: &Database, root: &Path, record: &Record, after: SnapshotId) -> Result
     }
 
     db.sql.execute(
-        "REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+        "REPLACE INTO operations VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, \
+         (SELECT job FROM operations WHERE id = ?1 AND ?10))",
         params![
             record.id,
             name_of(root),
@@ -91,13 +101,55 @@ fn end(db: &Database, root: &Path, record: &Record, after: SnapshotId) -> Result
             after,
             encode(about),
             encode(&record.paths),
-            record.note
+            record.note,
+            encode(&record.details),
+            record.details.is_interrupted
         ],
     )?;
     Ok(Record {
         stage: Stage::Ended { before, after },
         ..record.clone()
     })
+}
+
+/// Stores what has become known of a running operation.
+pub(crate) fn update(db: &Database, record: &Record) -> Result {
+    db.sql.execute(
+        "UPDATE operations SET operation = ?, paths = ?, details = ? WHERE id = ?",
+        params![
+            encode(&record.about),
+            encode(&record.paths),
+            encode(&record.details),
+            record.id
+        ],
+    )?;
+    Ok(())
+}
+
+pub(crate) fn set_job(db: &Database, id: OperationId, job: Option<&Job>) -> Result {
+    let update = "UPDATE operations SET job = ? WHERE id = ?";
+    db.sql.execute(update, params![job.map(encode), id])?;
+    Ok(())
+}
+
+pub(crate) fn job(db: &Database, id: OperationId) -> Result<Option<Job>> {
+    let query = "SELECT job FROM operations WHERE id = ? AND job NOT NULL";
+    let mut rows = db.rows(query, [id], |row| Ok(decode(row.get_ref(0)?.as_blob()?)))?;
+    Ok(rows.pop().flatten())
+}
+
+/// Removes an operation, unless its project has a later one.
+pub(crate) fn remove_if_last(db: &Database, root: &Path, id: OperationId) -> Result {
+    let delete = "DELETE FROM operations \
+        WHERE id = ?1 AND id = (SELECT max(id) FROM operations WHERE root = ?2)";
+    db.sql.execute(delete, params![id, name_of(root)])?;
+    Ok(())
+}
+
+/// Returns the projects that have operations which have not ended.
+pub(crate) fn open_roots(db: &Database) -> Result<Vec<PathBuf>> {
+    let query = "SELECT DISTINCT root FROM operations WHERE before NOT NULL AND after IS NULL";
+    db.rows(query, [], |row| Ok(path_of(&row.get::<_, String>(0)?)))
 }
 
 pub(crate) fn remove(db: &Database, id: OperationId) -> Result {
@@ -134,9 +186,10 @@ pub(crate) fn open_ids(db: &Database, root: &Path) -> Result<Vec<OperationId>> {
     db.rows(&query, [name_of(root)], |row| row.get(0))
 }
 
-fn select(db: &Database, details: &str, filter: &str, key: impl Params) -> Result<Vec<Record>> {
+fn select(db: &Database, bulky: &str, filter: &str, key: impl Params) -> Result<Vec<Record>> {
     let query = format!(
-        "SELECT id, time_ms, before, after, operation, {details} FROM operations WHERE {filter}"
+        "SELECT id, time_ms, before, after, operation, {bulky}, ifnull(details, x'') \
+         FROM operations WHERE {filter}"
     );
     let rows = db.rows(&query, key, |row| {
         let Some(about) = decode(row.get_ref(4)?.as_blob()?) else {
@@ -155,6 +208,7 @@ fn select(db: &Database, details: &str, filter: &str, key: impl Params) -> Resul
             about,
             paths: decode(row.get_ref(5)?.as_blob()?).unwrap_or_default(),
             note: row.get(6)?,
+            details: decode(row.get_ref(7)?.as_blob()?).unwrap_or_default(),
         }))
     })?;
     Ok(rows.into_iter().flatten().collect())

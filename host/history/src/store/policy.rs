@@ -14,6 +14,7 @@ use apex_sys::project;
 
 use super::exclusions::Exclusions;
 use crate::model::hash::{Hash, hash};
+use crate::model::repository::GIT_NAME;
 use crate::model::tree::TOO_LARGE;
 use crate::names::{matches_any_spelling, name_of};
 
@@ -134,7 +135,7 @@ impl Policy {
             || path.parent().is_some_and(is_temporary)
         {
             Some("it is a temporary file")
-        } else if project::is_vcs_metadata(path) {
+        } else if project::is_vcs_metadata(path) && !leads_to_repository(path) {
             Some("it is version control metadata")
         } else {
             (len > self.file_len_max()).then_some(TOO_LARGE)
@@ -153,6 +154,11 @@ impl Policy {
             None => parse(SETTINGS.iter().find(|it| it.key == key)?.default),
         }
     }
+}
+
+/// Returns whether a file is the `.git` of a submodule, which only says where its repository is.
+fn leads_to_repository(path: &Path) -> bool {
+    path.ends_with(GIT_NAME) && !path.parent().is_some_and(project::is_vcs_metadata)
 }
 
 #[cfg(test)]

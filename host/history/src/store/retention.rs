@@ -20,6 +20,9 @@ pub(super) const USED_LEN: &str = "SELECT (page_count - freelist_count) * page_s
 /// Selects the versions that were made in a buffer, which may exist nowhere else.
 const DRAFTS: &str = "author != 'disk' AND id NOT IN backups";
 pub(super) const FORGOTTEN: &str = "its versions were forgotten";
+const DISPLACED: &str = "it was large, and has made room for smaller files; raise history.size";
+/// A version that takes this many bytes is large.
+const LARGE_LEN: u64 = 64 << 10;
 const OPERATION_COUNT_MAX: u64 = 5000;
 
 /// Why the store has grown.
@@ -58,6 +61,9 @@ pub(super) fn erase(db: &Database, path: &Path) -> Result<u64> {
         let name = name_of(path);
         row_count += db.sql.execute(&delete, [name.trim_end_matches('/')])?;
     }
+    // A job has lines of its files.
+    let drop_jobs = "UPDATE operations SET job = NULL WHERE instr(? || '/', root || '/') = 1";
+    db.sql.execute(drop_jobs, [name_of(path)])?;
     if row_count > 0 {
         collect_garbage(db)?;
         trees::scrub(db, FORGOTTEN)?;
@@ -114,6 +120,9 @@ pub(super) fn shrink(
         if db.number(USED_LEN)? <= len_max {
             break;
         }
+        if remove_large_copies(db, policy, running)? {
+            continue;
+        }
         let versions = match growth {
             Growth::Versions => unpinned("id < (SELECT max(id) FROM versions)")?,
             Growth::Snapshot => unpinned(&format!("NOT ({DRAFTS})"))?,
@@ -140,6 +149,45 @@ pub(super) fn shrink(
         }
     }
     Ok(())
+}
+
+/// Removes the oldest large files from their snapshots if such files fill much of the store, so
+/// that the output of builds does not push out whole operations. Returns whether it removed any.
+fn remove_large_copies(db: &Database, policy: &Policy, running: &[SnapshotId]) -> Result<bool> {
+    let query = "SELECT id, length(delta) FROM versions \
+        WHERE id IN backups AND length(delta) >= ? ORDER BY seen_ms, id";
+    let mut large: Vec<(VersionId, u64)> =
+        db.rows(query, [LARGE_LEN], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    if large.iter().map(|(_, len)| len).sum::<u64>() < policy.store_len_max() / 4 {
+        return Ok(false);
+    }
+
+    // A mark promises the whole project.
+    let expendable = expendable_snapshots(db, running, true)?;
+    let marked: Vec<SnapshotId> =
+        db.column("SELECT snapshot FROM marks WHERE snapshot NOT NULL", [])?;
+    let mut whole: Vec<SnapshotId> = db.column("SELECT id FROM snapshots", [])?;
+    let expendable = BTreeSet::from_iter(expendable.into_iter().map(|(id, _)| id));
+    whole.retain(|id| !expendable.contains(id) || marked.contains(id));
+    let needed = pins(db, &whole)?.versions;
+    large.retain(|(id, _)| !needed.contains_key(id));
+
+    let mut excess = db.number(USED_LEN)?.saturating_sub(policy.store_len_max());
+    let mut removed = Vec::new();
+    for (id, len) in large {
+        removed.push(id);
+        excess = excess.saturating_sub(len);
+        if excess == 0 {
+            break;
+        }
+    }
+    if removed.is_empty() {
+        return Ok(false);
+    }
+
+    remove_versions(db, &removed)?;
+    trees::scrub(db, DISPLACED)?;
+    Ok(true)
 }
 
 /// Returns whether a snapshot can add `wanted_len` bytes.

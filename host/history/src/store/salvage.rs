@@ -19,7 +19,7 @@ const TABLES: [(&str, &str); 11] = [
     ("snapshots", "ktibII"),
     ("repositories", "kbb"),
     ("origins", "tt"),
-    ("operations", "ktiIIbbt"),
+    ("operations", "ktiIIbbtBB"),
     ("backups", "k"),
     ("spares", "kIb"),
     ("progress", "i"),

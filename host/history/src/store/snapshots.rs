@@ -87,7 +87,7 @@ pub(crate) fn newest_header(db: &Database, root: &Path) -> Result<Option<Snapsho
 }
 
 /// Reads a snapshot without the entries of its tree, and without git's state.
-pub(super) fn header(db: &Database, id: SnapshotId) -> Result<Option<Snapshot>> {
+pub(crate) fn header(db: &Database, id: SnapshotId) -> Result<Option<Snapshot>> {
     let query = "SELECT snapshot, last_operation FROM snapshots WHERE id = ?";
     let mut rows = db.rows(query, [id], |row| {
         let last_operation = row.get(1)?;

@@ -178,8 +178,11 @@ fn versions_wait_while_the_disk_is_full() {
     add(store, "/a", &noise(0, 255));
     assert_fails(store.commit(), "disk is full");
     assert_eq!(contents(store, "/a"), [noise(0, 255)]);
+    let mut problems = reports
+        .try_iter()
+        .filter(|report| *report != Report::Changed);
     for count in [0, 1, 0] {
-        assert!(matches!(reports.try_recv(), Ok(Report::Problems(all)) if all.len() == count));
+        assert!(matches!(problems.next(), Some(Report::Problems(all)) if all.len() == count));
     }
 }
 
@@ -200,7 +203,7 @@ fn a_damaged_version_is_neither_returned_nor_built_upon() {
 #[test]
 fn a_newer_store_is_left_alone() {
     let dir = TempDir::new();
-    execute(&mut open(&dir), "PRAGMA user_version = 5");
+    execute(&mut open(&dir), "PRAGMA user_version = 6");
     let before = fs::read(dir.join(NAME)).unwrap();
     let store = &mut open(&dir);
     add(store, "/a", b"1");

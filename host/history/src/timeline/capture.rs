@@ -7,7 +7,7 @@ use std::{io, mem};
 use apex_replica::sort::Sort;
 use apex_sys::project;
 
-use super::withholding::{Candidate, Withholding};
+use super::withholding::{Candidate, Untracked, Withholding};
 use crate::apply::git;
 use crate::apply::host::{Host, OBJECT_LEN_MAX, Survey};
 use crate::clock::now_ms;
@@ -57,6 +57,7 @@ pub(super) struct Capture<'a> {
     pub(super) host: &'a dyn Host,
     pub(super) paths: &'a Paths,
     pub(super) copies: Copies,
+    pub(super) untracked: Untracked,
     pub(super) provenance: Provenance<'a>,
 }
 
@@ -126,6 +127,7 @@ impl Capture<'_> {
             stored,
         } = take_stock(&mut disk);
         let sorter = Withholding {
+            untracked: self.untracked,
             timeline: self.timeline,
             host: self.host,
             paths: self.paths,

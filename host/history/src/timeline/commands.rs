@@ -1,12 +1,14 @@
 //! Records the commands of shells as operations.
 //!
 //! A key never waits for a snapshot, so a command cannot begin with one. Instead a snapshot is kept
-//! ready while the shell is idle, and a command gets its row when it has ended.
+//! ready while the shell is idle. A command is stored when it starts, and withdrawn if it has
+//! changed nothing.
 
 use std::time::Duration;
 
 use apex_replica::protocol::v2::extension::timeline::OperationKind;
 
+use super::capture::Copies;
 use super::period;
 use super::project::Project;
 use super::recording::{is_counted, one_line};
@@ -14,33 +16,60 @@ use super::repository::RepositoryChange;
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
-use crate::model::ids::SnapshotId;
-use crate::model::operation::{About, NewRecord, Stage};
-use crate::model::paths::{PathSet, Paths};
+use crate::model::ids::{OperationId, SnapshotId};
+use crate::model::operation::{About, Details, NewRecord, Record, Stage};
+use crate::model::paths::{PathSet, parents};
 use crate::model::snapshot::{Captured, Extent, Snapshot};
-use crate::plan::inverse::Spared;
+use crate::model::tree::Entry;
+use crate::plan::arrivals;
+use crate::plan::differences::Difference;
 use crate::plan::span::Span;
 
-/// A command that runs longer, as a server does, is not taken for the author of what has changed.
-/// Its row says so, and the user is asked before it is taken back.
-pub const OWNING_TIME_MAX: Duration = Duration::from_secs(10);
 /// File times come from a clock that can be this far behind.
 pub const CLOCK_TICK: Duration = Duration::from_millis(10);
 
-/// A command line that has ended.
+/// The programs of a command line. Its arguments may hold secrets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Programs {
+    pub names: String,
+    /// Whether none of them can move a file.
+    pub cannot_move: bool,
+}
+
+/// A command line that has just been entered.
 #[derive(Debug)]
-pub struct ShellCommand {
-    /// The names of its programs. Its arguments may hold secrets.
-    pub programs: String,
+pub struct NewCommand {
+    pub programs: Programs,
+    pub terminal: Option<u64>,
     pub started_ms: u64,
-    /// The time from its start to the snapshot after it.
-    pub duration: Duration,
     /// The newest snapshot that was complete when it started.
     pub baseline: Option<SnapshotId>,
     /// Whether nothing had changed between that snapshot and its start.
     pub is_ready: bool,
-    /// Whether a file is known to have changed since its start.
-    pub has_touched_files: bool,
+}
+
+#[derive(Debug)]
+pub struct RunningCommand {
+    programs: Programs,
+    started_ms: u64,
+    /// None if the project had no snapshot.
+    row: Option<OperationId>,
+    /// The row that it has added for the changes before it.
+    earlier_row: Option<OperationId>,
+}
+
+impl RunningCommand {
+    pub(super) fn of(record: &Record) -> Self {
+        Self {
+            programs: Programs {
+                names: record.about.summary.clone(),
+                cannot_move: record.details.cannot_move,
+            },
+            started_ms: record.time_ms,
+            row: Some(record.id),
+            earlier_row: None,
+        }
+    }
 }
 
 /// The result of bringing a project's newest snapshot up to date.
@@ -60,7 +89,7 @@ pub fn time_before(age: Duration) -> u64 {
 
 /// Takes a snapshot for the next command. It adds no row to the timeline.
 pub fn prepare(project: Project<'_>) -> Result<Refreshed> {
-    Ok(refreshed(&project.refresh()?))
+    Ok(refreshed(&project.refresh(Copies::None)?))
 }
 
 /// Returns the newest snapshot, if that covers the whole project.
@@ -69,79 +98,177 @@ pub fn baseline(project: Project<'_>) -> Result<Option<SnapshotId>> {
     Ok(newest.as_ref().and_then(whole_id))
 }
 
-/// Adds a command's row, if it has changed the project.
-pub fn record(project: Project<'_>, command: &ShellCommand) -> Result<Refreshed> {
-    let captured = project.refresh()?;
+/// Stores a command as a running operation, if there is a snapshot from before it.
+pub fn start(project: Project<'_>, command: NewCommand) -> Result<RunningCommand> {
+    let timeline = project.timeline;
+    let mut running = RunningCommand {
+        programs: command.programs,
+        started_ms: command.started_ms,
+        row: None,
+        earlier_row: None,
+    };
+    let Some(before) = command.baseline else {
+        return Ok(running);
+    };
+
+    let open = timeline.open_records()?;
+    if !open.iter().any(|(other, _)| other.covers_project(now_ms())) {
+        running.earlier_row = project.account_until(before)?;
+    }
+
+    let summary = one_line(&running.programs.names);
+    let about = About::new(OperationKind::Change, Author::Shell, summary);
+    let new = NewRecord {
+        details: Details {
+            was_unready: !command.is_ready,
+            cannot_move: running.programs.cannot_move,
+            terminal: command.terminal,
+            saves: saves_after(project, before)?,
+            ..Details::default()
+        },
+        ..NewRecord::new(command.started_ms, about)
+    };
+    running.row = Some(timeline.add(new, Stage::Running { before })?.id);
+    Ok(running)
+}
+
+/// Returns the files that apex has saved since a snapshot, and that the next one would have had.
+fn saves_after(project: Project<'_>, id: SnapshotId) -> Result<Vec<(String, Entry)>> {
+    let Some(header) = project.timeline.header(id)? else {
+        return Ok(Vec::new());
+    };
+    let mut saves = project.timeline.saves_since(header.started_ms)?;
+    if saves.is_empty() {
+        return Ok(saves);
+    }
+
+    let snapshot = project.timeline.snapshot(id)?;
+    saves.retain(|(name, saved)| {
+        let mut known = parents(name).chain([name.as_str()]);
+        let is_ignored = known.any(|path| snapshot.entry(path).is_some_and(|it| it.is_ignored));
+        !is_ignored && snapshot.entry(name).and_then(Entry::hash) != saved.hash()
+    });
+    Ok(saves)
+}
+
+/// Stores the programs of a command, once its line is known.
+pub fn name(project: Project<'_>, command: &mut RunningCommand, programs: Programs) -> Result<()> {
+    if command.programs == programs {
+        return Ok(());
+    }
+
+    command.programs = programs;
+    match row_of(project, command)? {
+        Some(record) => project.timeline.update(record, None),
+        None => Ok(()),
+    }
+}
+
+/// Removes the row of a command that has changed nothing.
+pub fn withdraw(project: Project<'_>, command: &RunningCommand) -> Result<()> {
+    let remove = |id| project.timeline.remove_with(id, command.earlier_row);
+    command.row.map_or(Ok(()), remove)
+}
+
+/// Ends a command's row, or withdraws it. `has_touched_files` says whether a file is known to have
+/// changed since its start.
+pub fn end(
+    project: Project<'_>,
+    command: &RunningCommand,
+    has_touched_files: bool,
+) -> Result<Refreshed> {
+    let result = end_row(project, command, has_touched_files);
+    if let (Err(_), Some(id)) = (&result, command.row) {
+        // The next snapshot that succeeds ends it as interrupted.
+        project.timeline.untrack(id);
+    }
+    result
+}
+
+fn end_row(
+    project: Project<'_>,
+    command: &RunningCommand,
+    has_touched_files: bool,
+) -> Result<Refreshed> {
+    let timeline = project.timeline;
+    let captured = project.refresh(Copies::None)?;
     let result = refreshed(&captured);
     let Captured { previous, new } = captured;
-
-    let is_long = command.duration > OWNING_TIME_MAX;
-    let is_covered = project.has_unconfined_operation()?;
-    let accounted = project.timeline.accounted()?;
-
-    // The rows that were added while it ran have all the changes until then.
-    let mut start = command.baseline;
-    if is_long && accounted > start {
-        if is_covered {
-            return Ok(result);
-        }
-        start = accounted;
-    }
-
-    let before = match start {
-        Some(id) if previous.id == start => Some((id, previous)),
-        Some(id) => match project.timeline.snapshot(id) {
-            Ok(snapshot) => Some((id, snapshot)),
-            Err(HistoryError::NotFound(_)) => None,
-            Err(error) => return Err(error),
-        },
-        None => None,
+    let give_up = || {
+        withdraw(project, command)?;
+        report_unrecorded(project, command, has_touched_files, &new)?;
+        Ok(result)
     };
-    let Some((first, before)) = before.filter(|(_, snapshot)| snapshot.extent == Extent::Whole)
-    else {
-        report_unrecorded(project, command, &new)?;
+
+    let Some(mut record) = row_of(project, command)? else {
+        return give_up();
+    };
+    let first = record.stage.before().expect("it is running");
+    let before = match previous.id == Some(first) {
+        true => previous,
+        false => match timeline.snapshot(first) {
+            Err(HistoryError::NotFound(_)) => return give_up(),
+            snapshot => snapshot?,
+        },
+    };
+
+    // It may have reverted a file that was saved while it ran, which no snapshot shows.
+    let mut saves = saves_after(project, first)?;
+    saves.retain(|(name, _)| {
+        let [old, new] = [&before, &new].map(|end| end.entry(name).map(Entry::hash));
+        old == new
+    });
+    record.details.saves.extend(saves);
+
+    let span = period::of_operation(timeline, record.clone(), before, &new)?;
+    let Some(changes) = own_changes(project, &span, &new) else {
+        if record.details.was_unready && span.overlap.enclosed.is_empty() {
+            return give_up();
+        }
+        withdraw(project, command)?;
         return Ok(result);
     };
 
-    let span = Span {
-        overlap: period::overlap(project.timeline, None, [&before, &new])?,
-        spared: Spared::Users {
-            operator: Some(Author::Shell),
-        },
-        before,
-        ..Span::default()
-    };
-    let Some(file_count) = count_changes(project, &span, &new) else {
-        if !command.is_ready && span.overlap.enclosed.is_empty() {
-            report_unrecorded(project, command, &new)?;
-        }
-        return Ok(result);
-    };
+    let open = timeline.open_records()?;
+    let is_company = |other: &Record| other.id != record.id && !other.paths.is_confined;
+    record.details.had_company = open.iter().any(|(other, _)| is_company(other));
+    record.details.arrivals = arrivals::find(&record, &changes);
+    record.about.file_count = changes.iter().filter(|change| is_counted(change)).count() as u64;
 
-    if !is_covered {
-        project.account_until(first, Some(&span.before))?;
-    }
-
-    let programs = &command.programs;
-    let mut row = if is_long {
-        unclear_row(command, &format!("changes while {programs} ran"))
-    } else if command.is_ready {
-        row(command, OperationKind::Change, programs)
+    let programs = &command.programs.names;
+    let unclear = if record.is_long_at(now_ms()) {
+        Some(format!("changes while {programs} ran"))
     } else {
         let summary = format!("{programs}, for which the previous state was not ready");
-        unclear_row(command, &summary)
+        record.details.was_unready.then_some(summary)
     };
-    row.about.file_count = file_count;
-    let stage = Stage::Ended {
-        before: first,
-        after: result.newest,
-    };
-    project.timeline.add(row, stage)?;
+    if let Some(summary) = unclear {
+        record.about.kind = OperationKind::Other;
+        record.about.summary = one_line(&summary);
+    }
+
+    timeline.end_at(record, result.newest)?;
     Ok(result)
 }
 
+/// Returns a command's row with its programs, unless that has expired or was ended as interrupted.
+fn row_of(project: Project<'_>, command: &RunningCommand) -> Result<Option<Record>> {
+    let open = project.timeline.open_records()?.into_iter();
+    let mut own = open.filter(|(record, _)| Some(record.id) == command.row);
+
+    Ok(own.next().map(|(mut record, _)| {
+        record.about.summary = one_line(&command.programs.names);
+        record.details.cannot_move = command.programs.cannot_move;
+        record
+    }))
+}
+
 /// Returns none unless something has changed that is neither ignored nor known to be another's.
-fn count_changes(project: Project<'_>, span: &Span, after: &Snapshot) -> Option<u64> {
+fn own_changes<'a>(
+    project: Project<'_>,
+    span: &'a Span,
+    after: &'a Snapshot,
+) -> Option<Vec<Difference<'a>>> {
     let mut changes = span.differences(after, &PathSet::default());
     changes.retain(|change| {
         change.is_on_disk() && !change.is_ignored() && !span.is_users(&project, change, after)
@@ -149,30 +276,17 @@ fn count_changes(project: Project<'_>, span: &Span, after: &Snapshot) -> Option<
 
     // If git cannot say what has changed, taking the row back will say why.
     let has_changed_git = || !matches!(RepositoryChange::of(project, span, after), Ok(None));
-    if changes.is_empty() && !has_changed_git() {
-        return None;
-    }
-    Some(changes.iter().filter(|change| is_counted(change)).count() as u64)
-}
-
-/// Returns a row that may have changes which are not the command's.
-fn unclear_row(command: &ShellCommand, summary: &str) -> NewRecord {
-    row(command, OperationKind::Other, summary)
-}
-
-fn row(command: &ShellCommand, kind: OperationKind, summary: &str) -> NewRecord {
-    NewRecord {
-        time_ms: command.started_ms,
-        about: About::new(kind, Author::Shell, one_line(summary)),
-        paths: Paths::default(),
-        note: String::new(),
-    }
+    (!changes.is_empty() || has_changed_git()).then_some(changes)
 }
 
 /// Adds a row without files if the command seems to have changed some, and no snapshot shows it.
-fn report_unrecorded(project: Project<'_>, command: &ShellCommand, now: &Snapshot) -> Result<()> {
+fn report_unrecorded(
+    project: Project<'_>,
+    command: &RunningCommand,
+    mut has_touched_files: bool,
+    now: &Snapshot,
+) -> Result<()> {
     let started_ms = command.started_ms.saturating_sub(millis(CLOCK_TICK));
-    let mut has_touched_files = command.has_touched_files;
     now.disk.visit("", &mut |_, _, entry| {
         let modified_ms = entry.stamp.modified_ns / 1_000_000;
         has_touched_files |= !entry.is_ignored && modified_ms >= started_ms.cast_signed();
@@ -181,9 +295,10 @@ fn report_unrecorded(project: Project<'_>, command: &ShellCommand, now: &Snapsho
         return Ok(());
     }
 
-    let programs = &command.programs;
+    let programs = &command.programs.names;
     let summary = format!("{programs}, not recorded because the previous state was not ready");
-    let row = unclear_row(command, &summary);
+    let about = About::new(OperationKind::Other, Author::Shell, one_line(&summary));
+    let row = NewRecord::new(command.started_ms, about);
     project.timeline.add(row, Stage::WithoutFiles).map(drop)
 }
 

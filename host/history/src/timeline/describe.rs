@@ -6,7 +6,7 @@ use apex_replica::protocol::v2::extension::timeline::{Operation, SnapshotSummary
 use jiff::tz::TimeZone;
 
 use super::recording::Begun;
-use crate::clock::local_time;
+use crate::clock::{local_time, now_ms};
 use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 
@@ -19,7 +19,11 @@ const NAMED_COUNT_MAX: usize = 1000;
 pub(super) fn operations(records: Vec<Record>) -> Vec<Operation> {
     let mut undone = BTreeSet::new();
     let mut operations = Vec::new();
-    for record in records.into_iter().take(LISTED_COUNT_MAX) {
+
+    // Most commands end at once without having changed anything.
+    let now = now_ms();
+    let is_listed = |record: &Record| !record.is_running_command() || !record.is_brief_at(now);
+    for record in records.into_iter().filter(is_listed).take(LISTED_COUNT_MAX) {
         let is_undone = undone.contains(&record.id);
         if !is_undone {
             undone.extend(record.about.undoes.iter().copied());

@@ -1,11 +1,12 @@
 //! Records a tool's creation, editing, renaming or deletion of a file as an operation.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use apex_replica::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::project::Project;
 use crate::error::Result;
+use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 use crate::model::paths::PathSet;
 use crate::service::timeline::relative;
@@ -13,35 +14,42 @@ use crate::service::timeline::relative;
 #[derive(Clone, Copy, Debug)]
 pub enum FileAction<'a> {
     Create(&'a Path),
-    Rename { from: &'a Path, to: &'a Path },
+    Rename {
+        from: &'a Path,
+        to: &'a Path,
+    },
     Delete(&'a Path),
-    Edit(&'a Path),
+    /// There is at least one file, and all are in one project.
+    Edit(&'a [PathBuf]),
 }
 
 impl<'a> FileAction<'a> {
     /// Returns the path that decides to which project it belongs.
     #[must_use]
-    pub const fn path(self) -> &'a Path {
+    pub fn path(self) -> &'a Path {
         match self {
-            Self::Create(path)
-            | Self::Rename { from: path, .. }
-            | Self::Delete(path)
-            | Self::Edit(path) => path,
+            Self::Create(path) | Self::Rename { from: path, .. } | Self::Delete(path) => path,
+            Self::Edit(paths) => &paths[0],
         }
     }
 
-    /// Runs `perform` as an operation, unless it is part of one that the requester has begun.
-    pub fn record<T>(self, project: Project<'_>, perform: impl FnOnce() -> T) -> T {
-        if project.timeline.has_running_operation().unwrap_or(false) {
-            return perform();
+    /// Runs `perform` as an operation, unless it is part of one that the requester has begun. It is
+    /// given that operation.
+    pub fn record<T>(
+        self,
+        project: Project<'_>,
+        perform: impl FnOnce(Option<OperationId>) -> T,
+    ) -> T {
+        if let Ok(Some(id)) = project.timeline.running_operation() {
+            return perform(Some(id));
         }
         // The trash has a copy too, so a failure of the history stops nothing.
         let Ok(record) = self.begin(project) else {
-            return perform();
+            return perform(None);
         };
 
         let id = record.id;
-        let result = perform();
+        let result = perform(Some(id));
         if project.end(record).is_err() {
             project.timeline.remove(id).ok();
         }
@@ -49,15 +57,19 @@ impl<'a> FileAction<'a> {
     }
 
     fn begin(self, project: Project<'_>) -> Result<Record> {
-        let name = |path| relative(&project.timeline.root, path);
+        let name = |path: &Path| relative(&project.timeline.root, path);
         let (verb, names) = match self {
             Self::Create(path) => ("create", vec![name(path)]),
             Self::Rename { from, to } => ("rename", vec![name(from), name(to)]),
             Self::Delete(path) => ("delete", vec![name(path)]),
-            Self::Edit(path) => ("edit", vec![name(path)]),
+            Self::Edit(paths) => ("edit", paths.iter().map(|path| name(path)).collect()),
+        };
+        let subject = match self {
+            Self::Edit([_, _, ..]) => format!("{} files", names.len()),
+            _ => names.join(" to "),
         };
         let plan = Plan {
-            summary: format!("{verb} {}", names.join(" to ")),
+            summary: format!("{verb} {subject}"),
             paths: names,
             is_confined: true,
             ..Plan::default()

@@ -6,16 +6,13 @@ use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
 use crate::model::ids::{OperationId, SnapshotId};
 use crate::model::operation::{Record, Stage};
+use crate::model::paths::PathSet;
 use crate::model::snapshot::{Extent, Snapshot};
 use crate::plan::differences;
 use crate::plan::inverse::Spared;
 use crate::plan::overlap::Overlap;
 use crate::plan::span::Span;
 use crate::service::Timeline;
-
-/// Beside an operation that may change any file, a command that runs longer than this is not taken
-/// for the author of what has changed, so the user is asked.
-const BRIEF_COMMAND_MS: u64 = 2000;
 
 pub(super) fn load(timeline: &Timeline, period: &Period) -> Result<Span> {
     let record = |id: &u64| timeline.record(OperationId::new(*id));
@@ -28,6 +25,7 @@ pub(super) fn load(timeline: &Timeline, period: &Period) -> Result<Span> {
             keeps_new: true,
             ..Span::default()
         }),
+        Period::Unfinished(_) => Err(HistoryError::Denied("that has not happened yet".into())),
         Period::Since(id) => since(timeline, &record(id)?),
         Period::Operations(ids) => {
             let mut records = ids.iter().map(record).collect::<Result<Vec<_>>>()?;
@@ -51,39 +49,40 @@ fn between_marks(timeline: &Timeline, first: &str, last: &str) -> Result<Span> {
     records.retain(|record| Some(record.stage) == stage && record.about.author != Author::Shell);
 
     let own = records.first();
-    Ok(Span {
-        overlap: match own {
-            Some(record) => overlap(timeline, Some(record), [&before, &after])?,
-            None => Overlap::default(),
-        },
+    let mut span = Span {
+        before,
         first: own.map(|record| record.id),
         title: own.map_or(first, |record| &record.about.summary).into(),
-        spared: Spared::Users {
-            operator: own.map(|record| record.about.author.clone()),
-        },
-        before,
-        after: Some(after),
-        records,
+        arrivals: arrivals(&records),
         ..Span::default()
-    })
+    };
+    if own.is_some() {
+        span.overlap = overlap(timeline, own, [&span.before, &after])?;
+    }
+    spare_users(timeline, &mut span, own.map(|own| own.about.author.clone()))?;
+    span.after = Some(after);
+    Ok(Span { records, ..span })
 }
 
 fn since(timeline: &Timeline, first: &Record) -> Result<Span> {
-    let before = snapshot_or_empty(timeline, first.stage.before())?;
+    let mut before = snapshot_or_empty(timeline, first.stage.before())?;
+    move_to_start(&mut before, first);
     if before.extent != Extent::Whole {
         let why = "the whole project was not recorded at that time; choose another operation";
         return Err(HistoryError::Denied(why.into()));
     }
 
     let mut records = timeline.records()?;
-    // A command gets its id when it ends, after the operations that began while it ran.
+    // Before format 5 a command got its id when it ended, after those that began while it ran.
     let is_later = |record: &Record| record.id >= first.id || record.stage.before() >= before.id;
     records.retain(|record| is_later(record) && record.about.kind != OperationKind::Mark);
+    records.retain(|record| !record.is_running_command());
     records.reverse();
     check_ended(&records)?;
 
     Ok(Span {
         before,
+        arrivals: arrivals(&records),
         records,
         first: Some(first.id),
         title: format!("everything since \"{}\"", first.about.summary),
@@ -96,28 +95,22 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
 
     let load = |id| snapshot_or_empty(timeline, id);
     let stages = || records.iter().map(|record| record.stage);
+    let before = load(stages().find_map(Stage::before))?;
+    let after = load(stages().rev().find_map(Stage::after))?;
+    if let [only] = &records[..] {
+        let span = of_operation(timeline, only.clone(), before, &after)?;
+        let after = Some(after);
+        return Ok(Span { after, ..span });
+    }
+
     let mut span = Span {
-        before: load(stages().find_map(Stage::before))?,
-        after: Some(load(stages().rev().find_map(Stage::after))?),
+        before,
+        after: Some(after),
         first: Some(records[0].id),
         title: format!("\"{}\"", records[0].about.summary),
+        arrivals: arrivals(&records),
         ..Span::default()
     };
-
-    if let [only] = &records[..] {
-        span.paths = only.paths.clone();
-        if let Some(after) = &span.after
-            && only.about.kind != OperationKind::Undo
-        {
-            span.overlap = overlap(timeline, Some(only), [&span.before, after])?;
-        }
-        if only.about.kind == OperationKind::Change || only.about.is_unclear_command() {
-            span.spared = Spared::Users {
-                operator: Some(only.about.author.clone()),
-            };
-        }
-        return Ok(Span { records, ..span });
-    }
 
     // Files that have changed only between the operations are not part of them.
     span.paths.is_confined = true;
@@ -133,20 +126,82 @@ fn during(timeline: &Timeline, records: Vec<Record>) -> Result<Span> {
     Ok(Span { records, ..span })
 }
 
-/// Collects the other operations that have run between two snapshots, which are those of `own`.
-pub(super) fn overlap(
+/// Returns the span of one operation, which is left open although `after` is its last snapshot.
+pub(super) fn of_operation(
     timeline: &Timeline,
-    own: Option<&Record>,
-    ends: [&Snapshot; 2],
-) -> Result<Overlap> {
+    record: Record,
+    mut before: Snapshot,
+    after: &Snapshot,
+) -> Result<Span> {
+    move_to_start(&mut before, &record);
+    let about = &record.about;
+    let mut span = Span {
+        before,
+        first: Some(record.id),
+        title: format!("\"{}\"", about.summary),
+        paths: record.paths.clone(),
+        arrivals: record.details.arrivals.clone(),
+        doubt: doubt(&record, after),
+        ..Span::default()
+    };
+
+    if about.kind != OperationKind::Undo {
+        span.overlap = overlap(timeline, Some(&record), [&span.before, after])?;
+    }
+    if about.kind == OperationKind::Change || about.is_unclear_command() {
+        spare_users(timeline, &mut span, Some(about.author.clone()))?;
+    }
+    span.records.push(record);
+    Ok(span)
+}
+
+/// Says why the changes in an operation's time may not be its own.
+fn doubt(record: &Record, after: &Snapshot) -> Option<&'static str> {
+    if record.details.is_interrupted {
+        Some("it was interrupted, and counts all changes until apex noticed that")
+    } else if record.about.author != Author::Shell {
+        None
+    } else if !record.is_brief_at(after.started_ms) {
+        Some("the command ran for over two seconds")
+    } else if record.details.had_company {
+        Some("another command or operation was running at the same time")
+    } else if record.about.is_unclear_command() {
+        Some("the project had changed shortly before the command")
+    } else {
+        None
+    }
+}
+
+/// Brings the snapshot that was kept ready for a command up to the command's start.
+fn move_to_start(before: &mut Snapshot, record: &Record) {
+    if record.about.author != Author::Shell {
+        return;
+    }
+
+    for (name, saved) in &record.details.saves {
+        before.unsaved.remove(name);
+        before.disk.set(name, saved.clone());
+    }
+    before.started_ms = before.started_ms.max(record.time_ms);
+}
+
+fn spare_users(timeline: &Timeline, span: &mut Span, operator: Option<Author>) -> Result<()> {
+    span.spared = Spared::Users { operator };
+    let is_spared = |author: &Author| !span.spared.takes_back(author);
+    span.edited = timeline.edited_after(span.before.last_version, is_spared)?;
+    Ok(())
+}
+
+fn arrivals(records: &[Record]) -> PathSet {
+    PathSet::of(records.iter().flat_map(|record| &record.details.arrivals.0))
+}
+
+/// Collects the other operations that have run between two snapshots, which are those of `own`.
+fn overlap(timeline: &Timeline, own: Option<&Record>, ends: [&Snapshot; 2]) -> Result<Overlap> {
     let mut overlap = Overlap::default();
     let [Some(start), Some(end)] = ends.map(|end| end.id) else {
         return Ok(overlap);
     };
-
-    let command = own.filter(|own| own.about.author == Author::Shell);
-    let is_slow = command.is_some_and(|own| ends[1].started_ms > own.time_ms + BRIEF_COMMAND_MS);
-    overlap.is_unclear = command.is_some_and(|own| own.about.is_unclear_command());
 
     for listed in timeline.records()?.into_iter().rev() {
         let about = &listed.about;
@@ -176,8 +231,6 @@ pub(super) fn overlap(
         let is_inside = first >= start && last.is_some_and(|last| last <= end);
         let is_around = first <= start && last.is_none_or(|last| last >= end);
         if is_around && !is_inside {
-            let is_rival = is_slow && !other.paths.is_confined || about.is_unclear_command();
-            overlap.is_unclear |= command.is_some() && is_rival;
             continue;
         }
 

@@ -16,12 +16,14 @@ pub struct Project<'a> {
 }
 
 impl Archive for Project<'_> {
-    fn version(&self, id: VersionId) -> Result<Vec<u8>> {
-        Ok(self.timeline.contents(id)?.bytes.to_vec())
+    fn versions(&self, ids: &[VersionId]) -> Vec<Result<Vec<u8>>> {
+        let all = self.timeline.all_contents(ids.into()).into_iter();
+        all.map(|contents| Ok(contents?.bytes.to_vec())).collect()
     }
 
-    fn git_object(&self, object: &[u8]) -> Result<Vec<u8>> {
-        Ok(self.host.read_object(object)?)
+    fn git_objects(&self, objects: &[&[u8]]) -> Vec<Result<Vec<u8>>> {
+        let all = self.host.read_objects(objects).into_iter();
+        all.map(|bytes| Ok(bytes?)).collect()
     }
 
     fn revisions(&self, names: [&str; 2], ends: [&Snapshot; 2]) -> Result<Vec<Revision>> {

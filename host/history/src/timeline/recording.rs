@@ -6,16 +6,19 @@ use apex_replica::protocol::v2::extension::timeline::{OperationKind, Plan};
 
 use super::capture::{Capture, Copies};
 use super::project::Project;
+use super::withholding::Untracked;
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
 use crate::model::ids::{OperationId, SnapshotId};
-use crate::model::operation::{About, Boundary, NewRecord, Record, Stage};
+use crate::model::operation::{About, Boundary, Details, NewRecord, Record, Stage};
 use crate::model::paths::{PathSet, Paths};
 use crate::model::repository::GIT_NAME;
 use crate::model::snapshot::{Captured, Extent, Snapshot};
+use crate::plan::arrivals;
 use crate::plan::differences::{self, Difference};
 use crate::plan::transition::Transition;
+use crate::service::Report;
 use crate::service::timeline::Provenance;
 
 const SUMMARY_LEN_MAX: usize = 200;
@@ -53,6 +56,7 @@ impl Project<'_> {
                 needs_copies: true,
             },
             note: plan.note,
+            details: Details::default(),
         })
     }
 
@@ -60,12 +64,21 @@ impl Project<'_> {
     pub(super) fn begin(self, new: NewRecord) -> Result<Begun> {
         let verb = new.about.summary.split(' ').next().unwrap_or_default();
         let reason = &format!("before {verb}");
-        let provenance = if new.paths.named.is_empty() || new.paths.spares_untracked() {
+        let provenance = if new.paths.named.is_empty() || new.paths.names_only_repository() {
             FOUND
         } else {
             Provenance { reason, ..FOUND }
         };
-        let captured = self.capture(&new.paths, copies(&new.about, &new.paths), provenance)?;
+        let untracked = match self.spares_untracked(&new.about, &new.paths) {
+            true => Untracked::Named,
+            false => Untracked::All,
+        };
+        let captured = self.capture(
+            &new.paths,
+            copies(&new.about, &new.paths),
+            untracked,
+            provenance,
+        )?;
 
         let mut boundaries = self.account_for(&captured)?;
         if new.about.kind == OperationKind::Mark {
@@ -99,12 +112,17 @@ impl Project<'_> {
             ..FOUND
         };
         let copies = copies(&record.about, &record.paths);
-        let captured = self.capture(&record.paths, copies, provenance)?;
+        let untracked = match self.spares_untracked(&record.about, &record.paths) {
+            true => Untracked::Changed,
+            false => Untracked::All,
+        };
+        let captured = self.capture(&record.paths, copies, untracked, provenance)?;
 
         let has_changes = self.count_changes(&mut record, &captured);
         let about = &record.about;
         let has_remarks = !about.problems.is_empty() || !about.kept.is_empty();
-        if !has_changes && !has_remarks && record.note.is_empty() && about.mark.is_empty() {
+        let has_content = has_remarks || !record.note.is_empty() || !about.mark.is_empty();
+        if !has_changes && !has_content {
             self.timeline.remove(record.id)?;
             return Ok(None);
         }
@@ -113,20 +131,20 @@ impl Project<'_> {
         Ok(records.pop())
     }
 
-    /// Takes a snapshot that belongs to no operation.
-    pub(super) fn look(self, copies: Copies) -> Result<Snapshot> {
-        let captured = self.capture(&Paths::default(), copies, FOUND)?;
+    /// Gives the changes since the last operation their row.
+    pub(super) fn catch_up(self) -> Result<()> {
+        let captured = self.capture(&Paths::default(), Copies::None, Untracked::All, FOUND)?;
         let boundaries = self.account_for(&captured)?;
-        let (snapshot, _) = self.save(captured, boundaries)?;
-        Ok(snapshot)
+        self.save(captured, boundaries).map(drop)
     }
 
     /// Brings the newest snapshot up to date, and leaves the changes to a later row.
-    pub(super) fn refresh(self) -> Result<Captured> {
-        let mut captured = self.capture(&Paths::default(), Copies::None, FOUND)?;
+    pub(super) fn refresh(self, copies: Copies) -> Result<Captured> {
+        let mut captured = self.capture(&Paths::default(), copies, Untracked::All, FOUND)?;
 
         let Captured { previous, new } = &mut captured;
-        let is_current = previous.extent == Extent::Whole
+        let is_current = copies == Copies::None
+            && previous.extent == Extent::Whole
             && previous.policy == new.policy
             && previous.repository == new.repository
             && differences::between([previous, new], false).is_empty()
@@ -139,10 +157,10 @@ impl Project<'_> {
         Ok(self.timeline.save_snapshot(captured, Vec::new())?.0)
     }
 
-    /// Returns whether an operation is running that may change any file.
-    pub(super) fn has_unconfined_operation(self) -> Result<bool> {
-        let open = self.timeline.open_records()?;
-        Ok(open.iter().any(|(record, _)| !record.paths.is_confined))
+    /// Returns whether an operation needs no copies of the untracked files that it does not name.
+    fn spares_untracked(self, about: &About, paths: &Paths) -> bool {
+        let needs_all = about.kind == OperationKind::Undo || !about.mark.is_empty();
+        !needs_all && paths.spares_untracked() && self.host.git().is_some()
     }
 
     /// Returns one of the requester's running operations.
@@ -161,6 +179,7 @@ impl Project<'_> {
         self,
         paths: &Paths,
         copies: Copies,
+        untracked: Untracked,
         provenance: Provenance<'_>,
     ) -> Result<Captured> {
         self.host.refresh()?;
@@ -175,6 +194,7 @@ impl Project<'_> {
             host: self.host,
             paths: &paths,
             copies,
+            untracked,
             provenance,
         };
         capture.run()
@@ -186,12 +206,35 @@ impl Project<'_> {
         boundaries: Vec<Boundary>,
     ) -> Result<(Snapshot, Vec<Record>)> {
         let (saved, records) = self.timeline.save_snapshot(captured, boundaries)?;
+        for record in records.iter().filter(|it| it.details.is_interrupted) {
+            self.report_interruption(record)?;
+        }
+
         let mut snapshot = saved.new;
         if snapshot.extent != Extent::Whole {
             // It only refers to the directories that it has not read.
             snapshot = self.timeline.snapshot(snapshot.id.expect("it is saved"))?;
         }
         Ok((snapshot, records))
+    }
+
+    fn report_interruption(self, record: &Record) -> Result<()> {
+        let Record { id, about, .. } = record;
+        let can_finish = self.timeline.job(*id)?.is_some();
+        let files = match about.file_count {
+            0 if !can_finish => return Ok(()),
+            1 => "1 file".into(),
+            count => format!("{count} files"),
+        };
+
+        let (summary, root) = (&about.summary, self.timeline.root.display());
+        let mut text = format!("{summary} has changed {files} in {root}; ");
+        if can_finish {
+            text += &format!("`History finish {id}` does the rest, and ");
+        }
+        text += &format!("`History undo {id}` takes it back");
+        self.timeline.tell(Report::Interrupted(text));
+        Ok(())
     }
 
     /// Ends the operations that were interrupted, or else makes one of all other changes.
@@ -204,12 +247,15 @@ impl Project<'_> {
         let mut interrupted = Vec::new();
         let mut is_covered = false;
         for (mut record, requester) in self.timeline.open_records()? {
-            is_covered |= !record.paths.is_confined;
+            is_covered |= record.covers_project(now_ms());
 
-            let is_running = requester.map_or(Ok(false), |id| self.host.is_attached(id))?;
+            let is_running = match requester {
+                Some(_) if record.is_running_command() => true,
+                Some(id) => self.host.is_attached(id)?,
+                None => false,
+            };
             if !is_running {
-                record.about.summary += " (interrupted)";
-                record.about.mark.clear();
+                record.interrupt();
                 self.count_changes(&mut record, captured);
                 interrupted.push(record);
             }
@@ -217,10 +263,7 @@ impl Project<'_> {
 
         let mut others = None;
         if !is_covered {
-            match self.host.command_baseline() {
-                Some(id) => self.account_until(id, None)?,
-                None => others = self.unaccounted(captured, &interrupted)?,
-            }
+            others = self.unaccounted(captured, &interrupted)?;
         }
 
         Ok(interrupted
@@ -245,29 +288,21 @@ impl Project<'_> {
             .map(|(id, record)| Boundary::EndsSince(id, record)))
     }
 
-    /// Adds an operation for the changes between the last row and a stored snapshot, which the
-    /// caller may have `loaded`.
-    pub(super) fn account_until(self, after: SnapshotId, loaded: Option<&Snapshot>) -> Result<()> {
+    /// Adds an operation for the changes between the last row and a stored snapshot, if any.
+    pub(super) fn account_until(self, after: SnapshotId) -> Result<Option<OperationId>> {
         let Some(before) = self.timeline.accounted()?.filter(|id| *id < after) else {
-            return Ok(());
+            return Ok(None);
         };
 
         // If a snapshot has expired, so has the row.
-        let Ok(first) = self.timeline.snapshot(before) else {
-            return Ok(());
+        let [Ok(first), Ok(last)] = [before, after].map(|id| self.timeline.snapshot(id)) else {
+            return Ok(None);
         };
-        let last = match loaded {
-            Some(last) => last,
-            None => &match self.timeline.snapshot(after) {
-                Ok(last) => last,
-                Err(_) => return Ok(()),
-            },
+        let Some(new) = self.other_changes([&first, &last], &[])? else {
+            return Ok(None);
         };
-
-        if let Some(record) = self.other_changes([&first, last], &[])? {
-            self.timeline.add(record, Stage::Ended { before, after })?;
-        }
-        Ok(())
+        let record = self.timeline.add(new, Stage::Ended { before, after })?;
+        Ok(Some(record.id))
     }
 
     /// Returns the snapshot at which the rows end, if that is older than the newest one and covers
@@ -301,18 +336,14 @@ impl Project<'_> {
         changes.retain(is_counted);
         let author = self.authors(&changes, ends)?;
         let summary = "edits and other changes".into();
-        Ok(Some(NewRecord {
-            time_ms: now_ms(),
-            about: About {
-                file_count: changes.len() as u64,
-                ..About::new(OperationKind::Other, author, summary)
-            },
-            paths: Paths::default(),
-            note: String::new(),
-        }))
+        let about = About {
+            file_count: changes.len() as u64,
+            ..About::new(OperationKind::Other, author, summary)
+        };
+        Ok(Some(NewRecord::new(now_ms(), about)))
     }
 
-    /// Sets the file count of an operation that ends now. Returns whether it has changed anything.
+    /// Notes the changes of an operation that ends now. Returns whether it has any.
     fn count_changes(self, record: &mut Record, Captured { previous, new }: &Captured) -> bool {
         let earlier = record.stage.before().filter(|id| Some(*id) != previous.id);
         let earlier = earlier.and_then(|id| self.timeline.snapshot(id).ok());
@@ -321,6 +352,9 @@ impl Project<'_> {
         let mut changes = differences::between(ends, true);
         changes.retain(|change| change.is_within(&record.paths));
         record.about.file_count = changes.iter().filter(|change| is_counted(change)).count() as u64;
+        if !record.paths.is_confined {
+            record.details.arrivals = arrivals::find(record, &changes);
+        }
         !changes.is_empty() || record.owns_repository() && !repository_change(ends).is_empty()
     }
 

@@ -118,8 +118,13 @@ impl<'a> RepositoryChange<'a> {
 
         let start = span.before.repository.as_ref();
         let start = start.and_then(|state| state.commit.as_deref());
-        let commits =
-            RemovedCommits::find(git, &restoration.transition, start, span.before.started_ms)?;
+        let commits = RemovedCommits::find(
+            git,
+            &restoration.transition,
+            state,
+            start,
+            span.before.started_ms,
+        )?;
 
         let can_ask = reversal.plan.command == GIT_UNDO;
         let warning = commits.pushed(git, can_ask)?;

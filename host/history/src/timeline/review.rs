@@ -34,7 +34,7 @@ impl<'a> Review<'a> {
         let mut span = period::load(project.timeline, period)?;
         let after = match span.after.take() {
             Some(after) => after,
-            None => project.look(Copies::None)?,
+            None => project.refresh(Copies::None)?.new,
         };
         Ok(Self {
             project,

@@ -37,7 +37,7 @@ pub(super) fn list(project: Project<'_>, moment: &str) -> Result<Since> {
         });
     };
 
-    let now = project.look(Copies::All)?;
+    let now = project.refresh(Copies::All)?.new;
     let mut files = Vec::new();
     let mut problems = Vec::new();
     for change in differences::between([before, &now], false) {

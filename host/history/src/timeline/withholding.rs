@@ -1,10 +1,12 @@
 //! Decides which files a snapshot leaves unread, although their present names would allow a copy.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use crate::apply::git;
 use crate::apply::host::Host;
 use crate::error::Result;
-use crate::model::paths::Paths;
+use crate::model::paths::{PathSet, Paths};
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::{Entry, Gap, Kind, Source};
 use crate::names::path_of;
@@ -18,7 +20,17 @@ pub(super) struct Candidate<'a> {
     pub(super) entry: &'a mut Entry,
 }
 
+/// Which of the files that git does not track are copied, apart from those that have a copy.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Untracked {
+    All,
+    Named,
+    /// The named ones, and those that are not as in the previous snapshot.
+    Changed,
+}
+
 pub(super) struct Withholding<'a> {
+    pub(super) untracked: Untracked,
     pub(super) timeline: &'a Timeline,
     pub(super) host: &'a dyn Host,
     pub(super) paths: &'a Paths,
@@ -38,8 +50,9 @@ impl Withholding<'_> {
             self.timeline.follow_renames(&renames)?;
         }
 
+        let tracked = OnceCell::new();
         files.retain_mut(|file| {
-            let Some(gap) = self.reason(file) else {
+            let Some(gap) = self.reason(file, &tracked) else {
                 return true;
             };
             file.entry.kind = Kind::File(Source::Nowhere(gap));
@@ -66,7 +79,7 @@ impl Withholding<'_> {
         renames
     }
 
-    fn reason(&self, file: &Candidate<'_>) -> Option<Gap> {
+    fn reason(&self, file: &Candidate<'_>, tracked: &OnceCell<Option<PathSet>>) -> Option<Gap> {
         let Candidate { name, entry } = file;
         if self.paths.at_risk.covers(name) {
             return None;
@@ -82,7 +95,18 @@ impl Withholding<'_> {
         }
 
         let has_copy = old.is_some_and(|old| old.hash().is_some() && is_same(old, entry));
-        if self.paths.spares_untracked() && !has_copy && is_untracked() {
+        let is_unneeded = match self.untracked {
+            Untracked::All => false,
+            Untracked::Named => true,
+            Untracked::Changed => old.is_some_and(|old| is_same(old, entry)),
+        };
+        // Only git knows every kind of index. A file in a submodule counts as tracked.
+        let is_safe = || {
+            let tracked = tracked.get_or_init(|| git::read::tracked(self.host.git()?).ok());
+            tracked.as_ref().is_some_and(|all| !all.covers(name))
+        };
+        if is_unneeded && !has_copy && !self.paths.named.covers(name) && is_untracked() && is_safe()
+        {
             return Some(Gap::Untracked);
         }
         None

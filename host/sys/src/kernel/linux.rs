@@ -160,6 +160,10 @@ pub(crate) fn hostname() -> Vec<u8> {
     fs::read("/proc/sys/kernel/hostname").unwrap_or_default()
 }
 
+pub(crate) fn sync_file_system(file: &File) -> io::Result<()> {
+    Ok(rustix::fs::syncfs(file)?)
+}
+
 pub(crate) fn is_process_memory(file: &File) -> bool {
     let path = || fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok();
     rustix::fs::fstatfs(file).is_ok_and(|it| it.f_type == rustix::fs::PROC_SUPER_MAGIC)

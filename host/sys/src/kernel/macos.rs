@@ -175,6 +175,10 @@ pub(crate) fn hostname() -> Vec<u8> {
     text(&name).as_bytes().to_vec()
 }
 
+pub(crate) fn sync_file_system(_: &File) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
 /// macOS has no such files.
 pub(crate) const fn is_process_memory(_: &File) -> bool {
     false

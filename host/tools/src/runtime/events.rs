@@ -395,7 +395,7 @@ fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
     })
 }
 
-/// Returns whether a record only tells UIs about tools. Tools get no events for it.
+/// Returns whether a record is only for UIs. Tools get no events for it.
 fn is_for_uis(key: &str) -> bool {
     ANSWERS_OFFERS.parameter(key).is_some()
         || records::TOOL_STARTED.parameter(key).is_some()
@@ -403,7 +403,10 @@ fn is_for_uis(key: &str) -> bool {
         || records::TOOL_WORDS.parameter(key).is_some()
         || records::CANDIDATE_WORDS.parameter(key).is_some()
         || records::REPLACED_WORDS.parameter(key).is_some()
+        || records::UNRECORDED.parameter(key).is_some()
         || key == records::TOOLS_UNLISTED.key()
+        || key == records::FILE_PROGRESS.key()
+        || key == records::HISTORY_REVISION.key()
 }
 
 fn meta_event(op: &MetaOp, state: &State) -> Option<Event> {

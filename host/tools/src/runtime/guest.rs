@@ -245,6 +245,7 @@ impl Guest {
 
     pub(super) fn begin_call(&mut self) {
         self.effects.clear();
+        self.requests.open_edits = None;
         self.consoles.count = 0;
         self.consoles.len = 0;
         self.warning = None;

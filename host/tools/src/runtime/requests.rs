@@ -1,9 +1,9 @@
 //! Tracks an instance's unfinished requests, and turns the session's replies into callbacks.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::discriminant;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 use apex_commands::exec::ToolAccess;
 use apex_daemon::channels::reply;
@@ -11,7 +11,9 @@ use apex_daemon::channels::tool_port::ToolPort;
 use apex_replica::ids::{RequestId, TermId, Version};
 use apex_replica::model::decoration::{Diagnostic, Severity};
 use apex_replica::protocol::event::Topic;
-use apex_replica::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
+use apex_replica::protocol::request::{
+    FileRequest, LineEdit, Request, TerminalRequest, ToolRequest, ToolTerminalReply,
+};
 use apex_replica::protocol::v2::extension::exec::Packet;
 use apex_replica::protocol::v2::extension::timeline::{
     ChangedFile, ChangedTexts, Operation, SnapshotSummary, TakenBack, Timeline,
@@ -37,6 +39,10 @@ const WALK_COUNT_MAX: usize = 2;
 
 /// Ids are never reused, so a late reply cannot reach the next instance.
 static NEXT_ID: AtomicU64 = AtomicU64::new(1);
+
+pub(super) fn next_id() -> u64 {
+    NEXT_ID.fetch_add(1, Ordering::Relaxed)
+}
 
 /// Stops a list, search or watch.
 #[derive(Debug, Default)]
@@ -70,6 +76,8 @@ pub(super) enum Pending {
     Scan(Scan),
     Load,
     FileOperation,
+    /// One job on many files, with the id that the tool knows for each.
+    LineEdits(Vec<u64>),
     Command(ToolAccess),
     Setting,
     /// A lease of this buffer. It is pending until it ends.
@@ -81,6 +89,18 @@ pub(super) enum Pending {
     Diagnostics,
     /// A program in a terminal. The task of its stream takes the replies.
     Terminal(mpsc::Sender<reply::Response>),
+}
+
+type FileEdits = (String, Vec<LineEdit>);
+
+/// The job of line edits that the present call can still add to.
+#[derive(Debug)]
+pub(super) struct OpenEdits {
+    pub(super) request: u64,
+    pub(super) files: Arc<Mutex<Vec<FileEdits>>>,
+    pub(super) text_len: usize,
+    /// The call's effects so far. A later one must come between this job and the next edit.
+    pub(super) effect_count: usize,
 }
 
 /// A request that opens, updates or closes a comparison. It has no callback.
@@ -137,6 +157,7 @@ impl Pending {
             Self::Scan(_)
                 | Self::Load
                 | Self::FileOperation
+                | Self::LineEdits(_)
                 | Self::Command(_)
                 | Self::Setting
                 | Self::Diagnostics
@@ -152,7 +173,7 @@ impl Pending {
             Self::Fetch(_) => (16, "HTTP requests"),
             Self::Scan(_) => (16, "lists, searches and watches"),
             Self::Load => (REQUEST_COUNT_MAX, "loads"),
-            Self::FileOperation => (64, "file operations"),
+            Self::FileOperation | Self::LineEdits(_) => (64, "file operations"),
             Self::Command(_) => (16, "built-in commands"),
             Self::Setting => (64, "setting changes"),
             Self::Lease(..) => (16, "leases"),
@@ -174,6 +195,9 @@ pub(super) struct Requests {
     sender: mpsc::Sender<Callback>,
     receiver: mpsc::Receiver<Callback>,
     pub(super) pending: BTreeMap<u64, Pending>,
+    pub(super) open_edits: Option<OpenEdits>,
+    /// The results of edited files that the tool has yet to be given.
+    edited: VecDeque<(u64, Result<Response>)>,
     pub(super) answered: Option<Answered>,
     pub(super) walks: Arc<Semaphore>,
     pub(super) loaded: BTreeSet<u64>,
@@ -194,6 +218,8 @@ impl Requests {
             sender,
             receiver,
             pending: BTreeMap::new(),
+            open_edits: None,
+            edited: VecDeque::new(),
             answered: None,
             walks: Arc::new(Semaphore::new(WALK_COUNT_MAX)),
             loaded: BTreeSet::new(),
@@ -208,12 +234,16 @@ impl Requests {
     }
 
     pub(super) async fn next(&mut self) -> Option<Callback> {
-        self.receiver.recv().await
+        let Some((id, result)) = self.edited.pop_front() else {
+            return self.receiver.recv().await;
+        };
+        self.pending.insert(id, Pending::FileOperation);
+        Some(Callback::Finished(id, result))
     }
 
     /// Returns whether the instance can be replaced without losing a result.
     pub(super) fn is_idle(&self) -> bool {
-        self.pending.values().all(|it| matches!(it, Pending::Hook))
+        self.edited.is_empty() && self.pending.values().all(|it| matches!(it, Pending::Hook))
     }
 
     pub(super) fn comparisons(&self) -> impl Iterator<Item = &ComparisonChange> {
@@ -251,7 +281,7 @@ impl Requests {
                 (LOADED_COUNT_MAX, "loaded buffers")
             }
             _ => {
-                let id = NEXT_ID.fetch_add(1, Ordering::Relaxed);
+                let id = next_id();
                 self.pending.insert(id, request);
                 return Ok(id);
             }
@@ -273,6 +303,23 @@ impl Requests {
                 }
                 drop(task.try_send(answer));
                 return None;
+            }
+            Pending::LineEdits(ids) => {
+                // A replay answers without a list.
+                let decode = |answer| FileRequest::EDIT_LINES_CODEC.decode(&answer);
+                let failures = answer.map(|answer| decode(answer).unwrap_or_default());
+                for (index, id) in ids.drain(..).enumerate() {
+                    let failure = failures.as_ref().map_or_else(Some, |all| all.get(&index));
+                    let result = failure
+                        .cloned()
+                        .map(convert)
+                        .map_or_else(|| response(&Answer::Done), Err);
+                    self.edited.push_back((id, result));
+                }
+                return self
+                    .edited
+                    .pop_front()
+                    .map(|(id, it)| Callback::Finished(id, it));
             }
             Pending::Hook => return held_put(&answer.ok()?).map(Callback::BeforePut),
             &mut (Pending::History(kind) | Pending::Snapshot(kind)) => {
@@ -443,14 +490,15 @@ pub(super) fn taken_back(
     answer: &Answer,
 ) -> Result<Option<Operation>> {
     match codec.decode(answer).map_err(convert)? {
-        TakenBack::Done(operation) => Ok(Some(*operation)),
-        TakenBack::Nothing => Ok(None),
-        TakenBack::Tool(tool, _) => {
+        TakenBack::Done(operation, _) => Ok(Some(*operation)),
+        TakenBack::Nothing | TakenBack::Planned(_) => Ok(None),
+        TakenBack::Tool(tool, ..) => {
             Err(Code::Refused.error(format!("only {tool} can take that back")))
         }
-        TakenBack::Unclear(_) => {
-            Err(Code::Conflict.error("it is unclear who has made the changes"))
-        }
+        TakenBack::Unapproved(plan) => Err(Code::Conflict.error(format!(
+            "the changes may be someone else's, because {}; take them back in the timeline",
+            plan.doubt.unwrap_or_default()
+        ))),
     }
 }
 

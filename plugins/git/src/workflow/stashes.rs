@@ -2,7 +2,7 @@
 
 use super::context::{Context, Outcome, Stop, fail};
 use super::{rewrite, work_tree};
-use crate::recording::Risk;
+use crate::recording::{Reach, Risk};
 use crate::state::Stash;
 use crate::{ask, risk};
 
@@ -15,12 +15,16 @@ pub async fn push(ctx: Context<'_>, message: &str, with_untracked: bool) -> Outc
         message = answer.ok_or(Stop::Cancelled)?;
     }
     let message = format!("--message={message}");
-    let untracked = match with_untracked {
-        true => "--include-untracked",
-        false => "--no-include-untracked",
+    let (untracked, reach) = match with_untracked {
+        true => ("--include-untracked", Reach::Everything),
+        false => ("--no-include-untracked", Reach::WorkTree),
+    };
+    let risk = Risk {
+        reach,
+        ..Risk::default()
     };
     let git = ctx.at.git("stash push").arguments(&[untracked, &message]);
-    let printed = work_tree::change(ctx, "stashing", Risk::default(), git).await?;
+    let printed = work_tree::change(ctx, "stashing", risk, git).await?;
     Ok(printed.trim().into())
 }
 

@@ -4,7 +4,7 @@ use apex_sdk::answers::{self, Operation, OperationKind, OperationState, Remark};
 use apex_sdk::timeline::{self, Period, Plan, Reversal};
 use apex_sdk::{Error, Result};
 
-use super::context::{Context, Outcome, fail};
+use super::context::{Context, Outcome, Stop, fail};
 use super::{steps, undone, work_tree};
 use crate::recording::{Record, UNDO};
 use crate::repository::Repository;
@@ -20,6 +20,17 @@ struct Chosen {
     title: String,
     /// Oldest first.
     records: Vec<Record>,
+}
+
+/// What the user is asked before anything changes.
+struct Question {
+    title: String,
+    /// The answer to a trial. Its problems are the lines of the plan, and its summary says why the
+    /// changes may be someone else's.
+    preview: Operation,
+    warnings: Vec<String>,
+    is_forced: bool,
+    is_approved: bool,
 }
 
 /// Returns the repository that apex names at the end of `undo ID WORD DIRECTORY`.
@@ -66,7 +77,19 @@ pub async fn run(ctx: Context<'_>, argument: &str) -> Outcome {
         },
     };
     let preview = take_back(&reversal).await?;
-    confirm(ctx, preview, &chosen.records, &now).await?;
+    // apex names the directory, and has then shown the plan for the operation that it has named.
+    let is_widened = matches!(&reversal.period, Period::Operations(ids) if ids.len() > 1);
+    let is_approved = words.next().is_some() && !is_widened;
+    if let Some(preview) = preview {
+        let question = Question {
+            title: format!("Take back {}?", chosen.title),
+            warnings: warnings(&at.root, &preview, &chosen.records).await?,
+            is_forced: manner == "force",
+            is_approved,
+            preview,
+        };
+        question.ask(ctx, &now).await?;
+    }
 
     reversal.trial = false;
     let Some(done) = take_back(&reversal).await? else {
@@ -87,30 +110,55 @@ async fn take_back(reversal: &Reversal) -> Result<Option<Operation>> {
     tasks::answer(timeline::take_back(reversal)?, answers::taken_back).await
 }
 
-/// Asks about a commit that is pushed, and about those that another program has made at a stop of a
-/// rebase. A script only gets warnings.
-async fn confirm(
-    ctx: Context<'_>,
-    preview: Option<Operation>,
-    records: &[Record],
-    now: &State,
-) -> Outcome<()> {
-    let root = &ctx.at.root;
-    let pushed = preview.into_iter().flat_map(|preview| preview.kept);
-    let mut warnings = Vec::from_iter(pushed.map(|remark| (remark.reason, "the remote keeps it")));
+/// Warns of a commit that is pushed, and of those that another program made at a rebase's stop.
+async fn warnings(root: &str, preview: &Operation, records: &[Record]) -> Outcome<Vec<String>> {
+    let mut warnings = Vec::from_iter(preview.kept.iter().map(|remark| remark.reason.clone()));
     if let Some(names) = steps::made_at_stops(root, records).await? {
-        let warning = format!("this also removes {names}");
-        warnings.push((warning, "with the commits made outside the git tool"));
+        warnings.push(format!("this also removes {names}"));
     }
+    Ok(warnings)
+}
 
-    for (warning, detail) in &warnings {
-        ctx.caution(warning, ask::item("Undo anyway", detail))
-            .await?;
+impl Question {
+    /// A script only gets the warnings, and must not take back what may be someone else's.
+    async fn ask(&self, ctx: Context<'_>, now: &State) -> Outcome<()> {
+        let doubt = Some(&self.preview.summary).filter(|doubt| !doubt.is_empty());
+        if !ctx.call.is_interactive() {
+            if let Some(doubt) = doubt.filter(|_| !self.is_approved && !self.is_forced) {
+                return fail(format!(
+                    "the changes may be someone else's, because {doubt}; use \
+                     `apex history undo --yes`"
+                ));
+            }
+            for warning in &self.warnings {
+                ctx.call.print(&format!("warning: {warning}\n"))?;
+            }
+            return Ok(());
+        }
+        if self.is_approved && self.warnings.is_empty() {
+            return Ok(());
+        }
+
+        let doubt =
+            doubt.map(|why| format!("Some of this may be someone else's work, because {why}."));
+        let warnings = self
+            .warnings
+            .iter()
+            .map(|warning| format!("Warning: {warning}."));
+        let steps = self.preview.problems.iter().map(|step| step.reason.clone());
+        let detail = Vec::from_iter(warnings.chain(doubt).chain(steps)).join("\n");
+        let step = match self.warnings.is_empty() {
+            true => "Take back",
+            false => "Undo anyway",
+        };
+        let chosen = ask::offer(ctx.call, &self.title, &detail, &[step]).await?;
+        chosen.ok_or(Stop::Cancelled)?;
+
+        if State::read(&ctx.at.root).await? != *now {
+            return fail("the repository changed meanwhile, so nothing was undone; try again");
+        }
+        Ok(())
     }
-    if !warnings.is_empty() && State::read(root).await? != *now {
-        return fail("the repository changed meanwhile, so nothing was undone; try again");
-    }
-    Ok(())
 }
 
 fn report(done: &Operation) -> Outcome {
@@ -137,9 +185,11 @@ async fn choose(root: &str, id: Option<u64>, is_since: bool) -> Outcome<Chosen> 
             || it.summary.starts_with("unstage ")
             || it.summary == "git add";
         let is_undone = it.state.contains(OperationState::UNDONE);
+        let is_running_command = it.author == SHELL && it.state.contains(OperationState::RUNNING);
         (is_own(it) || is_git_in_shell(it))
             && it.kind != OperationKind::Undo
             && !is_undone
+            && !is_running_command
             && !is_staging
     };
     let Some(index) = all

@@ -36,7 +36,7 @@ pub async fn change_saved(
     risk: Risk,
     git: impl Into<Change>,
 ) -> Outcome {
-    let reach = Reach::WorkTree;
+    let reach = risk.reach.max(Reach::WorkTree);
     ctx.begin(activity, &Risk { reach, ..risk }).await?;
     let before = ctx.at.status().await?;
     let change = git.into();

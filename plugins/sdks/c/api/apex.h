@@ -2880,7 +2880,8 @@ extern bool files_delete(apex_string_t *path, files_request_id_t *ret, files_err
 // Changes lines of a file on disk, for more files than a user can have open. The edits ascend by
 // line, and have up to 4 MiB. It runs in order with `create`, and the timeline can take it back.
 // It changes nothing and fails if a line has another text, or if the file is open, private, not
-// UTF-8 or larger than 64 MiB.
+// UTF-8 or larger than 64 MiB. Up to 20,000 calls in a row become one job, which is much faster
+// and which the user can finish after a crash.
 extern bool files_edit_lines(apex_string_t *path, files_list_line_edit_t *edits, files_request_id_t *ret, files_error_t *err);
 
 // Imported Functions from `apex:tool/editor@1.5.0`
@@ -3413,7 +3414,8 @@ extern bool timeline_operations(apex_string_t *directory, timeline_request_id_t 
 extern bool timeline_note(apex_string_t *directory, uint64_t id, timeline_request_id_t *ret, timeline_error_t *err);
 // Takes back changes, as `history.revert` does for one file, and follows moves.
 // `answers.taken-back` returns the new operation. Another tool's operation that has a command is
-// refused (10). Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for
+// refused (10), and changes that may be someone else's are a conflict (8) unless they are
+// overwritten. Requires `history.read`, `history.write`, `dir.write`, and `shard.propose` for
 // all the files.
 extern bool timeline_take_back(timeline_reversal_t *reversal, timeline_request_id_t *ret, timeline_error_t *err);
 

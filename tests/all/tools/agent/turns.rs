@@ -124,8 +124,11 @@ fn a_review_takes_back_one_file_or_all_also_after_a_restart() {
     assert_eq!(project.sh("ls"), "a.txt\nb\nd\n");
     project.0.kill_daemon();
     project.0.command("Agent review");
-    project.0.ui.keys("Rq");
+    project.0.ui.keys("R");
+    project.0.ui.wait_for("delete d");
+    project.0.ui.choose(1);
     project.hear("Took back turn 1 in 2 files");
+    project.0.ui.keys("q");
     project.0.ui.wait_gone("take back all");
     assert_eq!(project.sh("ls"), "a.txt\n");
 }

@@ -3,8 +3,10 @@
 use std::fs;
 
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::processes::listener;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Home, of_run};
+use rustix::process::{Signal, kill_process};
 
 const ESC: &str = "\x1b[27u";
 
@@ -84,6 +86,40 @@ fn closing_a_panel_closes_its_comparison() {
 }
 
 #[test]
+fn an_interrupted_replacement_is_reported_and_can_be_finished() {
+    let home = Home::new();
+    let paths = Vec::from_iter((1000..3500).map(|number| home.file(&number.to_string(), b"old\n")));
+    let start = home.file("start", b"START\n");
+    home.commit_files();
+    home.ok(&["trust"]);
+    let count = |text: &str| {
+        let texts = paths.iter().map(|path| fs::read_to_string(path).unwrap());
+        texts.filter(|found| found == text).count()
+    };
+
+    // Replacing a second time would give another result.
+    let mut editor = Editor::open(home, "find", &start);
+    let daemon = listener(&editor.home.socket()).unwrap();
+    editor.command("GrepReplace old");
+    editor.ui.keys("older\r");
+    editor.ui.wait_for("2500 of 2500 changes");
+    editor.ui.keys("a");
+    editor.ui.choose(1);
+
+    let patience = Patience::new();
+    while fs::read(&paths[0]).unwrap() == b"old\n" {
+        patience.check_without_pause(|| "nothing is replaced".into());
+    }
+    kill_process(daemon, Signal::KILL).unwrap();
+
+    editor.ui.wait_for("replace (interrupted)");
+    assert!(count("old\n") > 0);
+    let id = editor.home.json(&["history", "timeline", "--json"])[0]["id"].to_string();
+    editor.home.ok(&["history", "finish", &id]);
+    assert_eq!(count("older\n"), paths.len());
+}
+
+#[test]
 fn a_large_replacement_is_one_operation_that_skips_what_has_changed() {
     let file_count = of_run((1100, 10_000));
     let home = Home::new();
@@ -112,7 +148,6 @@ fn a_large_replacement_is_one_operation_that_skips_what_has_changed() {
     assert_eq!(on_disk(&editor.home, 2), old);
     editor.ui.choose(1);
 
-    // Each file is synced, so the whole may take longer than one wait allows.
     let new = old.replace("old", "new");
     let mut in_order = Vec::from_iter(2..file_count);
     in_order.sort_by_key(|number| name(*number));

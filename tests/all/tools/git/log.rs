@@ -23,7 +23,12 @@ fn keys_that_are_typed_ahead_reorder_and_squash_and_keep_what_is_staged() {
         editor.command("Git log");
         answer(&mut editor, "(main) # z", "JJKs");
         wait_output(&editor, "git log -1 --format=%B HEAD~", "# x\n\n# z");
-        editor.ui.keys("ZZ");
+        for undone in ["squashed", "moved"] {
+            editor.ui.keys("Z");
+            editor.ui.wait_for(&format!("Take back \"{undone}"));
+            editor.ui.choose(1);
+            editor.ui.wait_for(&format!("took back \"{undone}"));
+        }
         wait_output(&editor, SUBJECTS, "# y # x # z base");
         editor.ui.keys("d");
         wait_output(&editor, SUBJECTS, "# y # z base");

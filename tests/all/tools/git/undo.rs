@@ -155,12 +155,14 @@ fn one_key_in_the_panel_undoes_step_after_step() {
     sh(&editor.home, "echo second >a; git add a");
     run(&editor, "0", "Commit second");
     editor.ui.keys("Z");
+    choose(&mut editor, "remove the commit", 1);
     editor.ui.wait_for("took back");
     editor.ui.wait_for("Staged 1");
     assert_eq!(sh(&editor.home, "git log --format=%s"), "base");
     sh(&editor.home, "git reset --hard");
     editor.ui.wait_gone("Staged 1");
     editor.ui.keys("Z");
+    choose(&mut editor, "restore a", 1);
     wait_output(&editor, "cat a", "mine");
 }
 

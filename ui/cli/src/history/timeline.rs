@@ -1,25 +1,30 @@
-//! `apex history timeline` and `apex history undo`.
+//! `apex history timeline`, `undo` and `finish`.
 
-use std::io;
+use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 
 use apex_client::path::name_of;
 use apex_replica::ids::WindowId;
-use apex_replica::protocol::features::Feature;
+use apex_replica::model::records::FILE_PROGRESS;
 use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 use apex_replica::protocol::v2::extension::timeline::{
-    OnConflict, Operation, Period, Remark, Reversal, SnapshotSummary, TakenBack, Timeline,
-    TimelineRequest, UnclearChanges,
+    Approval, OnConflict, Operation, Period, Preview, Remark, Reversal, SnapshotSummary, TakenBack,
+    Timeline, TimelineRequest,
 };
 use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
 
-use super::{History, Project, WHAT};
+use serde_json::json;
+
+use super::{History, Project};
 use crate::error::CliError;
 use crate::output::{Output, can_ask, complain, confirm};
 use crate::place::name_parser;
 use crate::window::exec;
+
+/// The most steps of a plan that a question shows.
+const ASKED_COUNT_MAX: usize = 200;
 
 /// Takes back an operation, and keeps the later changes that are unrelated.
 #[derive(Debug, clap::Args)]
@@ -32,11 +37,51 @@ pub(super) struct Undo {
     /// Also takes back everything that has happened since.
     #[arg(long)]
     since: bool,
-    /// Overwrites later changes that are in the way. The new operation keeps them.
-    #[arg(long)]
-    force: bool,
+    #[command(flatten)]
+    consent: Consent,
     #[command(flatten)]
     project: Project,
+}
+
+/// Does the rest of a take-back or a replacement that was interrupted.
+#[derive(Debug, clap::Args)]
+pub(super) struct Finish {
+    /// An id from `apex history timeline`.
+    pub(super) id: Option<u64>,
+    #[command(flatten)]
+    consent: Consent,
+    #[command(flatten)]
+    project: Project,
+}
+
+#[derive(Debug, clap::Args)]
+struct Consent {
+    /// Also takes back changes that may be someone else's. It overwrites no later change.
+    #[arg(long, short)]
+    yes: bool,
+    /// Overwrites later changes that are in the way. The new operation keeps them. Implies --yes.
+    #[arg(long)]
+    force: bool,
+    /// Only prints the plan.
+    #[arg(long, short = 'n')]
+    dry_run: bool,
+}
+
+impl Consent {
+    fn reversal(&self, period: Period) -> Reversal {
+        let mut reversal = Reversal::of(period);
+        reversal.is_trial = self.dry_run;
+        if self.yes || self.dry_run {
+            reversal.approval = Approval::Blanket;
+        }
+        if self.force {
+            reversal.on_conflict = OnConflict::Overwrite;
+        } else if self.dry_run {
+            // The plan lists what is in the way.
+            reversal.on_conflict = OnConflict::Skip;
+        }
+        reversal
+    }
 }
 
 pub(super) async fn list(history: &mut History<'_>, project: &Project) -> Result<(), CliError> {
@@ -46,67 +91,113 @@ pub(super) async fn list(history: &mut History<'_>, project: &Project) -> Result
 }
 
 pub(super) async fn undo(history: &mut History<'_>, undo: Undo) -> Result<(), CliError> {
-    let usage = || CliError::Usage("give an id from `apex history timeline`".into());
-    let id = undo.id.ok_or_else(usage)?;
+    let id = undo.id.ok_or_else(missing_id)?;
     let directory = history.context.absolute(&undo.project.directory)?;
-    let Timeline { root, operations } = read(history, &directory, false).await?;
+    let timeline = read(history, &directory, false).await?;
     let period = if undo.since {
         Period::Since(id)
     } else {
         Period::Operations(vec![id])
     };
-    let mut reversal = Reversal {
-        paths: relative(&root, &history.resolve(&undo.paths).await?)?,
-        on_conflict: if undo.force {
-            OnConflict::Overwrite
-        } else if can_ask() && history.following.daemon_has(Feature::UnclearChanges) {
-            OnConflict::Ask
-        } else {
-            OnConflict::Refuse
-        },
-        ..Reversal::of(period)
+
+    let reversal = Reversal {
+        paths: relative(&timeline.root, &history.resolve(&undo.paths).await?)?,
+        ..undo.consent.reversal(period)
     };
+    take_back(history, &timeline, reversal).await
+}
 
-    let mut answer = ask(history, &root, TimelineRequest::take_back(reversal.clone())).await?;
-    if let TakenBack::Unclear(changes) = &answer {
-        let question = format!("{}\n{}", changes.list(), UnclearChanges::QUESTION);
-        if confirm(&question)? == Some(true) {
-            reversal.on_conflict = OnConflict::Confirmed;
-            answer = ask(history, &root, TimelineRequest::take_back(reversal)).await?;
-        }
-    }
+pub(super) async fn finish(history: &mut History<'_>, finish: Finish) -> Result<(), CliError> {
+    let id = finish.id.ok_or_else(missing_id)?;
+    let directory = history.context.absolute(&finish.project.directory)?;
+    let timeline = read(history, &directory, false).await?;
+    take_back(
+        history,
+        &timeline,
+        finish.consent.reversal(Period::Unfinished(id)),
+    )
+    .await
+}
 
-    let done = match answer {
-        TakenBack::Done(operation) => *operation,
-        TakenBack::Unclear(_) => {
-            let message = format!("nothing was taken back; use `apex history undo {id} PATH`");
-            return Err(exec::failure(ErrorCode::ChangedOnDisk, &message));
-        }
-        TakenBack::Nothing => {
-            return Err(exec::failure(
-                ErrorCode::NotFound,
-                "nothing is left to take back",
-            ));
-        }
-        TakenBack::Tool(tool, line) => {
-            let result = run_tool(history, &tool, line).await;
-            let last = operations.first().map_or(0, |it| it.id);
-            let later = read(history, &root, false).await?.operations.into_iter();
-            match later
-                .take_while(|it| it.id > last)
-                .find(|it| !it.undoes.is_empty())
-            {
-                Some(done) if result.is_ok() => done,
-                Some(done) => return history.print(&done, [done.cells()]).and(result),
-                None => return result,
+fn missing_id() -> CliError {
+    CliError::Usage("give an id from `apex history timeline`".into())
+}
+
+async fn take_back(
+    history: &mut History<'_>,
+    Timeline { root, operations }: &Timeline,
+    mut reversal: Reversal,
+) -> Result<(), CliError> {
+    let (done, plan) = loop {
+        match ask(history, root, TimelineRequest::take_back(reversal.clone())).await? {
+            TakenBack::Done(done, plan) => break (*done, plan),
+            TakenBack::Nothing => {
+                let message = "nothing is left to take back";
+                return Err(exec::failure(ErrorCode::NotFound, message));
+            }
+            TakenBack::Planned(plan) => return print(history, None, &plan),
+            TakenBack::Tool(_, _, plan) if reversal.is_trial => return print(history, None, &plan),
+            TakenBack::Unapproved(plan) => reversal.approval = approval(history, &plan)?,
+            TakenBack::Tool(tool, line, plan) => {
+                let result = run_tool(history, &tool, line).await;
+                let last = operations.first().map_or(0, |it| it.id);
+                let later = read(history, root, false).await?.operations.into_iter();
+                let mut later = later.take_while(|it| it.id > last);
+                match later.find(|it| !it.undoes.is_empty()) {
+                    Some(done) if result.is_ok() => break (done, plan),
+                    Some(done) => return print(history, Some(&done), &plan).and(result),
+                    None => return result,
+                }
             }
         }
     };
-    history.print(&done, [done.cells()])?;
+
+    print(history, Some(&done), &plan)?;
     for line in Remark::lines(&done.kept, "was kept") {
         complain(&format!("apex: {line}\n"));
     }
     check_complete(&done.problems)
+}
+
+/// Asks about a plan. A script gets the plan and an error.
+fn approval(history: &mut History<'_>, plan: &Preview) -> Result<Approval, CliError> {
+    let doubt = plan.doubt.as_deref().unwrap_or("the project has changed");
+    if !can_ask() {
+        print(history, None, plan)?;
+        let message = format!(
+            "nothing was taken back: the changes may be someone else's, because {doubt}; \
+             confirm with --yes, or name single files"
+        );
+        return Err(exec::failure(ErrorCode::ChangedOnDisk, &message));
+    }
+
+    let (steps, title) = (plan.lines(ASKED_COUNT_MAX).join("\n"), &plan.title);
+    let question = format!("{steps}\nThese may be someone else's, because {doubt}. {title}?");
+    match confirm(&question)? {
+        Some(true) => Ok(Approval::Of(plan.digest)),
+        _ => Err(exec::failure(
+            ErrorCode::ChangedOnDisk,
+            "nothing was taken back",
+        )),
+    }
+}
+
+/// Prints the row of the new operation, if there is one, and then the steps of its plan.
+fn print(
+    history: &mut History<'_>,
+    done: Option<&Operation>,
+    plan: &Preview,
+) -> Result<(), CliError> {
+    let mut value = done.map_or_else(|| json!({}), |done| json!(done));
+    value["plan"] = json!(plan.steps);
+    value["doubt"] = json!(plan.doubt);
+    history.print(&value, done.map(Operation::cells))?;
+
+    if history.is_json {
+        return Ok(());
+    }
+    let lines = plan.lines(usize::MAX).into_iter();
+    history.print(&value, lines.map(|line| [line]))
 }
 
 /// Writes the files of a mark, and deletes none. Returns the problems by absolute path.
@@ -121,7 +212,7 @@ pub(super) async fn restore(
         on_conflict: OnConflict::Overwrite,
         ..Reversal::of(Period::SinceMark(mark.into()))
     };
-    let TakenBack::Done(done) = ask(history, root, TimelineRequest::take_back(reversal)).await?
+    let TakenBack::Done(done, _) = ask(history, root, TimelineRequest::take_back(reversal)).await?
     else {
         return Ok(Vec::new());
     };
@@ -205,11 +296,38 @@ async fn read(
     ask(history, directory, TimelineRequest::list(is_fresh)).await
 }
 
+/// Waits for as long as the daemon works, and shows a terminal how far it has come.
 async fn ask<T: Payload>(
     history: &mut History<'_>,
     directory: &str,
     request: Typed<TimelineRequest, T>,
 ) -> Result<T, CliError> {
-    let request = request.map(|request| Request::Timeline(directory.into(), request));
-    history.following.ask_typed(WHAT, request).await
+    let Typed { request, codec } = request;
+    let following = &mut history.following;
+    following.begin_request(Request::Timeline(directory.into(), request))?;
+
+    let mut shown = String::new();
+    loop {
+        following.step().await?;
+        let reply = following.take_reply();
+
+        let progress = FILE_PROGRESS.get(following.node().state().meta());
+        let progress = progress.filter(|_| reply.is_none()).unwrap_or_default();
+        if progress != shown && io::stderr().is_terminal() {
+            show_progress(progress);
+            progress.clone_into(&mut shown);
+        }
+
+        if let Some(reply) = reply {
+            return codec
+                .decode(&reply.map_err(CliError::Answer)?)
+                .map_err(CliError::Answer);
+        }
+    }
+}
+
+/// Replaces the last line of a terminal.
+fn show_progress(text: &str) {
+    let text = text.replace(char::is_control, "");
+    write!(io::stderr(), "\r\x1b[K{text}").ok();
 }

@@ -11,6 +11,7 @@ pub(super) mod win;
 
 use apex_commands::exec::Invocation;
 use apex_replica::ids::{TermId, ViewId};
+use apex_replica::model::records::UNRECORDED;
 use apex_replica::model::term::{Term, mode};
 use apex_replica::text::Span;
 
@@ -270,6 +271,13 @@ pub(super) fn status(ws: &Workspace, term: &Term) -> String {
         Some(0) => format!("the program {exit}; Del closes its window"),
         _ => format!("the program {exit}"),
     }
+}
+
+/// Says why the commands of the focused terminal do not reach the timeline, if they do not.
+pub(super) fn unrecorded(ws: &Workspace) -> Option<String> {
+    let (term, _) = program(ws, ws.focus?)?;
+    let why = UNRECORDED.at(term.text()).get(ws.state().meta())?;
+    Some(format!("not recorded: {why}"))
 }
 
 /// Returns a view's terminal while its program is running.

@@ -24,7 +24,7 @@ use crate::exec::context::{Context, Purpose, Then, ThenWith};
 use crate::exec::effect::{Effect, Step};
 use crate::exec::error::{Error, Result};
 
-const LIST: &str = "+Tools";
+pub(super) const LIST: &str = "+Tools";
 const ROWS_MAX: u16 = 16;
 
 pub(crate) fn tools(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -128,7 +128,13 @@ fn usage() -> Error {
     Error::alert("usage: Tools [WORD...], or Tools -install|-update|-enable|-disable|-remove NAME")
 }
 
-fn list(cx: &mut Context<'_>, words: String, current: String, then: impl Then) -> Result {
+pub(super) fn list(
+    cx: &mut Context<'_>,
+    words: String,
+    current: String,
+    then: impl Then,
+) -> Result {
+    let source = format!("Tools {words}");
     ask(cx, CatalogueRequest::search(words), move |cx, listing| {
         let rows = rows(&listing);
         if rows.is_empty() {
@@ -149,6 +155,7 @@ fn list(cx: &mut Context<'_>, words: String, current: String, then: impl Then) -
             current: current.map(|it| it.id.clone()),
             rows,
             activate: "Tools -row",
+            source,
             // A catalogue's address is not for tools or viewers.
             is_private: true,
             ..List::default()

@@ -50,12 +50,14 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
     })
 }
 
-fn open_list(cx: &mut Context<'_>, author: String) -> Result {
+pub(super) fn open_list(cx: &mut Context<'_>, author: String) -> Result {
     comparisons::require_support(&cx.env)?;
+    let source = format!("Changes {author}");
     let request = ComparisonRequest::list_changes(author).map(Request::Comparison);
     cx.ask_typed(Purpose::Query, request, |cx, rows| {
         let list = List {
             keys: &[("r", "Revert")],
+            source,
             ..List::of_comparisons(LIST.into(), rows)
         };
         lists::open(cx, list, |cx, view| {

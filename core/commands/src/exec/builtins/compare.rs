@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::buffer::is_recovered_name;
-use apex_replica::model::comparison::{Description, Mode, Row};
+use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{
@@ -81,8 +81,17 @@ fn compare_with(cx: &mut Context<'_>, view: ViewId, other: String) -> Result {
 
 fn compare_paths(cx: &mut Context<'_>, paths: [String; 2]) -> Result {
     let name = name_for(&paths[0], &paths[1]);
+    let source = format!(
+        "Compare {} {}",
+        name::quote(&paths[0]),
+        name::quote(&paths[1])
+    );
     pair(cx, paths, |cx, pairing| match pairing {
-        Pairing::Directories(rows) => list(cx, name, rows),
+        Pairing::Directories(rows) => {
+            let rows = List::of_comparisons(name, rows);
+            list(cx, List { source, ..rows })
+        }
+        Pairing::Files(_) if cx.is_refresh() => Ok(()),
         Pairing::Files([before, after]) => {
             let description = describe(name, &before, &after);
             with_content(cx, &before, move |cx, before| {
@@ -100,12 +109,18 @@ fn pair(cx: &mut Context<'_>, paths: [String; 2], then: impl ThenWith<Pairing>) 
     cx.ask_typed(Purpose::Query, request, then)
 }
 
-fn list(cx: &mut Context<'_>, name: String, rows: Vec<Row>) -> Result {
-    if rows.is_empty() {
+/// Compares the two directories that an open list was made from.
+pub(super) fn list_again(cx: &mut Context<'_>, paths: &str) -> Result {
+    let paths = Vec::from_iter(name::split(paths)).try_into();
+    paths.map_or(Ok(()), |paths| compare_paths(cx, paths))
+}
+
+fn list(cx: &mut Context<'_>, list: List) -> Result {
+    if list.rows.is_empty() && !cx.is_refresh() {
         cx.say("the directories have the same files");
         return Ok(());
     }
-    lists::open(cx, List::of_comparisons(name, rows), |cx, view| {
+    lists::open(cx, list, |cx, view| {
         cx.focus(view, lists::ROWS_MAX)?;
         show_row(cx, view, Mode::Show)
     })

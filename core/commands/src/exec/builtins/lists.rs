@@ -1,6 +1,7 @@
 //! Built-in lists: panels that belong to no tool. A list's buffer holds the ids of its rows, so any
 //! UI can run its commands.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -8,8 +9,10 @@ use alloc::vec::Vec;
 use apex_replica::ids::{BufferId, Shard, ViewId};
 use apex_replica::model::comparison::Row;
 use apex_replica::model::entry::{BufferKind, BufferOp};
-use apex_replica::model::panel::{self, Dock, Expander, Side};
-use apex_replica::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
+use apex_replica::model::panel::{self, Check, Dock, Expander, Side};
+use apex_replica::model::records::{
+    DOCK, LIST_BUTTON, LIST_FOLLOW, LIST_KEYS, LIST_ROWS, LIST_SOURCE,
+};
 use apex_replica::replica::buffers;
 use apex_replica::replica::windows::{self, Placement, sides};
 use apex_replica::text::Span;
@@ -42,6 +45,10 @@ pub(crate) struct List {
     pub(crate) on_check: &'static str,
     /// Keys and their command lines.
     pub(crate) keys: &'static [(&'static str, &'static str)],
+    /// The command line for the button in each row. It must act on the current row alone.
+    pub(crate) button: &'static str,
+    /// The command line that makes the list again when its subject has changed.
+    pub(crate) source: String,
     pub(crate) is_private: bool,
     /// The id of the row that becomes the current one. By default, the current row stays.
     pub(crate) current: Option<String>,
@@ -96,6 +103,10 @@ pub(super) fn capture(cx: &mut Context<'_>, rows: &[Row]) {
 
 /// Opens a list or replaces its rows, and continues with its body. The focus stays where it is.
 pub(crate) fn open(cx: &mut Context<'_>, list: List, then: impl ThenWith<ViewId>) -> Result {
+    if cx.is_refresh() {
+        return update(cx, list);
+    }
+
     let old = cx.env.state().buffer_named(&list.name);
     cx.with_lead(Vec::from_iter(old.map(Shard::Buffer)), move |cx| {
         cx.env.require_lead()?;
@@ -112,7 +123,10 @@ pub(crate) fn current(env: &Env<'_>, view: ViewId) -> Option<(String, String)> {
 
 /// Returns a list's rows, from the list or from its comparison.
 pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<Row>> {
-    let list = env.state().list_of(env.window(view).ok()?)?;
+    rows_of(env, env.state().list_of(env.window(view).ok()?)?)
+}
+
+fn rows_of(env: &Env<'_>, list: BufferId) -> Option<Vec<Row>> {
     let buffer = env.state().buffer(list)?;
     let ids = LIST_ROWS.get(buffer)?.into_iter();
     let row = |(id, line): (&str, &str)| Row {
@@ -124,6 +138,39 @@ pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<Row>> {
             .map(row)
             .collect(),
     )
+}
+
+/// Flips the check boxes of the rows with the current row's id.
+pub(super) fn toggle(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let no_row = || Error::alert("no row is chosen");
+    let list = cx.env.state().list_of(cx.env.window(view)?);
+    let list = list.ok_or_else(no_row)?;
+
+    cx.with_lead([Shard::Buffer(list)].into(), move |cx| {
+        let found = current_id(&cx.env, list).zip(rows_of(&cx.env, list));
+        let (id, mut rows) = found.ok_or_else(no_row)?;
+        for row in rows.iter_mut().filter(|row| row.id == id) {
+            set_check(row, !is_checked(row));
+        }
+
+        let body = ViewId::Body(windows::window_of_buffer(cx.env.node(), list).ok_or_else(no_row)?);
+        let dot = cx.env.dot(body);
+        let text = String::from_iter(rows.iter().map(line));
+        buffers::set_fixed_text(cx.env.node_mut(), list, &text)?;
+        cx.select(body, dot)
+    })
+}
+
+pub(super) fn is_checked(row: &Row) -> bool {
+    row.text.starts_with(Check::On.mark())
+}
+
+/// Does nothing to a row without a check box.
+fn set_check(row: &mut Row, is_on: bool) {
+    let marks = [Check::Off.mark(), Check::On.mark()];
+    if let Some(rest) = marks.iter().find_map(|mark| row.text.strip_prefix(mark)) {
+        row.text = [marks[usize::from(is_on)], rest].concat();
+    }
 }
 
 /// Closes a list and its comparison, if it is open.
@@ -139,6 +186,52 @@ pub(super) fn close(cx: &mut Context<'_>, name: &str, then: impl Then) -> Result
         cx.emit(Effect::Closed);
         then(cx)
     })
+}
+
+/// Gives an open list its new rows. The current row and the check marks stay with their subjects.
+fn update(cx: &mut Context<'_>, mut list: List) -> Result {
+    let Some(id) = cx.task().refreshes else {
+        return Ok(());
+    };
+    let state = cx.env.state();
+    let source = state.buffer(id).and_then(|buffer| LIST_SOURCE.get(buffer));
+    let is_same_list = state.buffer_named(&list.name) == Some(id) && source == Some(&list.source);
+    let may_write = cx.env.is_leading() && cx.env.node().leads(Shard::Buffer(id));
+    let Some(old) = rows_of(&cx.env, id).filter(|_| is_same_list && may_write) else {
+        return Ok(());
+    };
+
+    let checked = old.iter().filter(|row| is_checked(row));
+    let checked = BTreeSet::from_iter(checked.map(|row| subject(&row.id)));
+    for row in &mut list.rows {
+        if checked.contains(subject(&row.id)) {
+            set_check(row, true);
+        }
+    }
+    let is_same = |(old, new): (&Row, &Row)| old.id == new.id && line(old) == line(new);
+    if old.len() == list.rows.len() && old.iter().zip(&list.rows).all(is_same) {
+        return Ok(());
+    }
+
+    // Someone who comes back to the newest row expects what has happened last.
+    let window = cx.env.focus.and_then(ViewId::window);
+    let is_in_use = window.and_then(|window| state.list_of(window)) == Some(id);
+    let mut current = current_id(&cx.env, id);
+    current.take_if(|current| !is_in_use && old.first().is_some_and(|row| row.id == *current));
+
+    let current = current.as_deref().map(subject);
+    let row = list
+        .rows
+        .iter()
+        .find(|row| Some(subject(&row.id)) == current);
+    list.current = row.or(list.rows.first()).map(|row| row.id.clone());
+    fill(cx, list).map(drop)
+}
+
+/// Returns the part of a row's id that outlasts a refresh: the path that ends it, or else all.
+fn subject(id: &str) -> &str {
+    let last = id.rsplit('\t').next().filter(|last| !last.is_empty());
+    last.unwrap_or(id)
 }
 
 fn current_id(env: &Env<'_>, list: BufferId) -> Option<String> {
@@ -162,6 +255,8 @@ fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
         LIST_ROWS.set(ids),
         LIST_FOLLOW.set(list.follow),
         LIST_KEYS.set(list.keys.into()),
+        LIST_BUTTON.set(list.button),
+        LIST_SOURCE.replace(Some(list.source.as_str()).filter(|line| !line.is_empty())),
         DOCK.set(dock),
     ] {
         node.append_buffer(id, setting.into())?;

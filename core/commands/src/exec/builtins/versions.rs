@@ -5,6 +5,7 @@ mod panels;
 mod requests;
 mod restore;
 mod rows;
+mod take_back;
 mod timeline;
 mod travel;
 
@@ -19,6 +20,7 @@ use apex_replica::protocol::v2::extension::versions::VersionRequest;
 use apex_replica::replica::undo::Direction;
 use apex_replica::text::name;
 
+use self::panels::Rows;
 use self::requests::{ask, counted, send};
 use self::restore::{Options, Target};
 use crate::exec::call::Call;
@@ -44,29 +46,32 @@ fn after_first_version(cx: &mut Context<'_>, path: &str, then: impl Then) -> Res
     }
 }
 
-fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
+pub(super) fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
     let (verb, rest) = argument.split_once(' ').unwrap_or((argument, ""));
     match (verb, rest.trim()) {
         ("since", "") => panels::list_moments(cx),
         ("since", moment) => panels::list_changes(cx, name::unquote(moment).into()),
         // A file may have this name.
-        ("timeline", "") if !is_open(cx, verb) => timeline::list(cx),
-        ("undo" | "undo!" | "back", id) if !id.is_empty() || !is_open(cx, verb) => {
-            timeline::take_back(cx, view, verb, id)
+        ("timeline", "") if cx.is_refresh() || !is_open(cx, verb) => timeline::list(cx),
+        ("undo" | "undo!" | "back" | "finish", id) if !id.is_empty() || !is_open(cx, verb) => {
+            take_back::begin(cx, view, verb, id)
         }
         ("-operation", "") => timeline::list_files(cx, view),
         ("-operation", named) => timeline::list_named(cx, named),
-        ("-confirm", named) => timeline::take_back_unclear(cx, view, named),
+        ("-approve", "") => take_back::approve_checked(cx, view),
+        ("-approve", order) => take_back::approve(cx, view, order),
+        ("-plan", order) => take_back::list_plan(cx, order),
         ("-change", "") => timeline::compare(cx, view, Mode::Show),
         ("-change", "enter") => timeline::compare(cx, view, Mode::Focus),
-        ("-undo", "file") => timeline::take_back_file(cx, view),
+        ("-undo", "file") => take_back::begin_with_file(cx, view),
         ("mark", label) => mark(cx, name::unquote(label).into()),
         ("forget", file) => offer_to_forget(cx, view, file),
         ("earlier", distance) => travel::go(cx, view, Direction::Back, distance),
         ("later", distance) => travel::go(cx, view, Direction::Forth, distance),
-        ("select", "") => panels::toggle_row(cx, view),
-        ("restore", "") => panels::restore_rows(cx, view, false),
-        ("restore", "all") => panels::restore_rows(cx, view, true),
+        ("select", "") => super::lists::toggle(cx, view),
+        ("restore", "") => panels::restore_rows(cx, view, Rows::Checked),
+        ("-restore", "row") => panels::restore_rows(cx, view, Rows::Current),
+        ("restore", "all") => panels::restore_rows(cx, view, Rows::All),
         ("restore", pairs) => restore_named(cx, pairs, false),
         ("-save", pairs) => restore_named(cx, pairs, true),
         ("-row", "") => panels::compare_row(cx, view, Mode::Show),

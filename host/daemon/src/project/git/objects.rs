@@ -1,6 +1,6 @@
 //! The contents that a repository can give back, so that a snapshot need not store them.
 
-use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::io::{self, BufRead, BufReader, Read as _, Write as _};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
@@ -9,6 +9,9 @@ use apex_history::apply::host::OBJECT_LEN_MAX;
 
 use super::{Config, INDEX_LEN_MAX, Index, Repository, plumbing};
 use crate::storage::files::path_of;
+
+/// The names of so many objects fit in a pipe, so that sending them never waits for git.
+const ASKED_COUNT_MAX: usize = 60;
 
 /// The staged objects of the repository at a root. There are none if it has no readable index.
 #[derive(Debug)]
@@ -41,34 +44,45 @@ impl Objects {
         Self { root, git: None }
     }
 
-    pub(crate) fn read(&mut self, object: &[u8]) -> io::Result<Vec<u8>> {
-        let result = self.request(object);
-        result.inspect_err(|_| self.stop())
+    /// Returns a result for each object.
+    pub(crate) fn read(&mut self, objects: &[&[u8]]) -> Vec<io::Result<Vec<u8>>> {
+        let mut results = Vec::new();
+        for group in objects.chunks(ASKED_COUNT_MAX) {
+            match self.request(group) {
+                Ok(found) => results.extend(found),
+                Err(error) => {
+                    self.stop();
+                    results.extend(
+                        group
+                            .iter()
+                            .map(|_| Err(io::Error::other(error.to_string()))),
+                    );
+                }
+            }
+        }
+        results
     }
 
-    fn request(&mut self, object: &[u8]) -> io::Result<Vec<u8>> {
+    fn request(&mut self, objects: &[&[u8]]) -> io::Result<Vec<io::Result<Vec<u8>>>> {
         let git = match &mut self.git {
             Some(git) => git,
             none => none.insert(start(&self.root)?),
         };
         let pipes = git.stdin.as_mut().zip(git.stdout.as_mut());
         let (input, output) = pipes.expect("both are piped");
-        let hex: String = object.iter().map(|byte| format!("{byte:02x}")).collect();
-        input.write_all(format!("{hex}\n").as_bytes())?;
-        // Git sends nothing beyond this answer, so the buffer ends up empty.
+
+        let mut names = Vec::new();
+        for object in objects {
+            object
+                .iter()
+                .try_for_each(|byte| write!(names, "{byte:02x}"))?;
+            names.push(b'\n');
+        }
+        input.write_all(&names)?;
+
+        // Git sends nothing beyond these answers, so the buffer ends up empty.
         let mut output = BufReader::new(output);
-        let mut len = String::new();
-        output.read_line(&mut len)?;
-        let len = len
-            .trim_end()
-            .parse()
-            .ok()
-            .filter(|it| *it <= OBJECT_LEN_MAX);
-        let len: u64 = len.ok_or_else(|| io::Error::other("the object is missing"))?;
-        let mut bytes = Vec::new();
-        output.take(len + 1).read_to_end(&mut bytes)?;
-        bytes.pop();
-        Ok(bytes)
+        objects.iter().map(|_| read_answer(&mut output)).collect()
     }
 
     fn stop(&mut self) {
@@ -82,6 +96,23 @@ impl Drop for Objects {
     fn drop(&mut self) {
         self.stop();
     }
+}
+
+/// The inner error is that of one object, after which the next answer can be read.
+fn read_answer(output: &mut impl BufRead) -> io::Result<io::Result<Vec<u8>>> {
+    let mut header = String::new();
+    output.read_line(&mut header)?;
+    let Ok(len) = header.trim_end().parse::<u64>() else {
+        return Ok(Err(io::Error::other("the object is missing")));
+    };
+    if len > OBJECT_LEN_MAX {
+        return Err(io::Error::other("the object is too large"));
+    }
+
+    let mut bytes = Vec::new();
+    output.take(len + 1).read_to_end(&mut bytes)?;
+    bytes.pop();
+    Ok(Ok(bytes))
 }
 
 fn start(root: &Path) -> io::Result<Child> {

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use apex_history::apply::host::Git;
+use apex_history::timeline::commands::CLOCK_TICK;
 
 use super::{Config, PROGRAM, Repository};
 use crate::storage::files::{name_of, path_of};
@@ -46,6 +47,32 @@ impl Plumbing {
             is_trusted: false,
             is_unchanged: false,
         })
+    }
+
+    /// Returns whether git's log shows that HEAD has moved to another commit between two times.
+    pub(crate) fn has_switched(&self, [start_ms, end_ms]: [u64; 2]) -> bool {
+        // The log has only seconds, but its own time is exact.
+        let path = self.git_directory.join("logs/HEAD");
+        let start = UNIX_EPOCH + Duration::from_millis(start_ms) - CLOCK_TICK;
+        let written = path.metadata().and_then(|log| log.modified());
+        if !written.is_ok_and(|written| written >= start) {
+            return false;
+        }
+
+        // A line is `OLD NEW NAME <ADDRESS> SECONDS ZONE`, a tab and a message.
+        let is_switch = |line: &str| {
+            let fields = Vec::from_iter(line.split('\t').next().unwrap_or_default().split(' '));
+            let [old, new, .., seconds, _] = fields[..] else {
+                return false;
+            };
+            let period = start_ms / 1000..=end_ms / 1000;
+            old != new
+                && seconds
+                    .parse()
+                    .is_ok_and(|seconds| period.contains(&seconds))
+        };
+        let log = apex_sys::file::read_bounded(&path, OUTPUT_LEN_MAX).unwrap_or_default();
+        String::from_utf8_lossy(&log).lines().any(is_switch)
     }
 }
 

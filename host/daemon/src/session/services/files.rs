@@ -5,11 +5,11 @@
 //! an [`Event`].
 
 mod agent;
-mod baselines;
 mod comparing;
 mod errors;
 mod history;
 mod history_host;
+mod line_edits;
 mod line_merge;
 mod loading;
 mod lookup;
@@ -52,7 +52,6 @@ use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 use tokio::time::Instant;
 
-pub(in crate::session) use self::baselines::Runner;
 use self::history::authors::Authors;
 use self::history::{listing, revert};
 pub(in crate::session) use self::loading::first_piece;
@@ -61,6 +60,7 @@ use self::operations::Operation;
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
+pub(in crate::session) use self::shell_commands::Runner;
 use self::shell_commands::ShellCommands;
 use self::tracker::Tracker;
 use self::worker::Worker;
@@ -173,6 +173,13 @@ impl Files {
         self.saves.clean_up(ctx.state().clone());
     }
 
+    /// Continues to follow the commands of adopted terminals, and ends the operations that the
+    /// previous daemon has left running. It must be the worker's first job.
+    pub(in crate::session) fn recover_operations(&mut self, ctx: &mut Context) {
+        worker::show_progress(ctx, None);
+        self.commands.recover(ctx.state(), &mut self.worker);
+    }
+
     /// Logs the recovered saves and reports the unfinished loads, now that the session can change.
     pub(in crate::session) fn journal_started(&mut self, ctx: &mut Context) {
         self.saves.log_recovered(ctx);
@@ -235,9 +242,12 @@ impl Files {
                 let (from, to) = (path_of(&from), path_of(&to));
                 self.operate(reply, Operation::Copy { from, to });
             }
-            FileRequest::EditLines(path, edits) => {
-                self.operate(reply, Operation::EditLines(path_of(&path), edits));
-            }
+            FileRequest::EditLines(files) => self.worker.enqueue(reply, |session| {
+                let failures = line_edits::perform(session, files)?;
+                FileRequest::EDIT_LINES_CODEC
+                    .encode(&failures)
+                    .map(Served::Answer)
+            }),
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Comparison(request) => self.compare(ctx, reply, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
@@ -292,7 +302,7 @@ impl Files {
         state: &State,
         directory: &str,
     ) -> Option<PathBuf> {
-        self.commands.root_of(state, &path_of(directory))
+        self.commands.root_of(state, &path_of(directory)).ok()
     }
 
     /// Queues the snapshot that lets a command start without leaving a change unrecorded.
@@ -327,12 +337,12 @@ impl Files {
 
     pub(in crate::session) fn shell_event(
         &mut self,
-        state: &State,
+        ctx: &mut Context,
         term: TermId,
         event: ShellEvent,
     ) {
         self.commands
-            .shell_event(state, &mut self.worker, term, event);
+            .shell_event(ctx, &mut self.worker, term, event);
     }
 
     fn operate(&mut self, reply: Reply, operation: Operation) {
@@ -503,7 +513,7 @@ impl Files {
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.start_saves(ctx);
         self.opens.advance(ctx, &self.tracker.loader);
-        self.commands.advance(ctx.state(), &mut self.worker);
+        self.commands.advance(ctx, &mut self.worker);
         self.continue_operations();
     }
 

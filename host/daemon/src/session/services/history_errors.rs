@@ -10,7 +10,7 @@ pub(super) fn to_wire(error: HistoryError) -> ErrorMessage {
         HistoryError::Conflict(_)
         | HistoryError::Conflicts(_)
         | HistoryError::Obstacle(_)
-        | HistoryError::Unclear(_) => ErrorCode::ChangedOnDisk,
+        | HistoryError::Mismatch(_) => ErrorCode::ChangedOnDisk,
         HistoryError::Invalid(_) => ErrorCode::Limit,
         HistoryError::NotFound(_) => ErrorCode::NotFound,
         HistoryError::Denied(_) | HistoryError::Untrusted => ErrorCode::Denied,

@@ -296,8 +296,13 @@ impl Terminals {
         let terminal = self.launch(ctx, term, &launch).map_err(failed)?;
         if !is_interactive_shell(terminal.command()) {
             let directory = run.directory.clone();
-            self.mailbox
-                .post(Event::Shell(term, ShellEvent::Started { directory, at }));
+            let line = terminal.command().into();
+            let started = ShellEvent::Started {
+                directory,
+                at,
+                line,
+            };
+            self.mailbox.post(Event::Shell(term, started));
         }
         let keys = terminal.keys();
         self.register(ctx, reply, term, terminal);
@@ -339,7 +344,7 @@ impl Terminals {
             owner: opener.attachment,
             command: terminal.command().into(),
         });
-        self.spawn_task(ctx, term, terminal);
+        self.spawn_task(ctx, term, terminal, false);
         ctx.settle();
         if let Some(handle) = self.open.get_mut(&term) {
             handle.opener = ctx.cause_of(opener);
@@ -378,12 +383,18 @@ impl Terminals {
         Ok(terminal)
     }
 
-    fn spawn_task(&mut self, ctx: &Context, term: TermId, mut terminal: Terminal) {
+    fn spawn_task(
+        &mut self,
+        ctx: &Context,
+        term: TermId,
+        mut terminal: Terminal,
+        is_adopted: bool,
+    ) {
         let observer = self.mailbox.map(move |it| Event::Activity(term, it));
         terminal.share(&self.shared, observer);
         let directory = ctx.state().term(term).map(|shown| shown.cwd.clone());
         let observer = self.mailbox.map(move |event| Event::Shell(term, event));
-        terminal.follow_commands(observer, directory.unwrap_or_default());
+        terminal.follow_commands(observer, directory.unwrap_or_default(), is_adopted);
         self.shared.update(ctx.state().meta());
         let (controls, receiver) = mpsc::unbounded_channel();
         let handle = Handle {
@@ -573,7 +584,7 @@ impl Terminals {
             match attach(ctx, term, held) {
                 Ok(mut terminal) => {
                     record_frame(ctx, term, &terminal.first_frame());
-                    self.spawn_task(ctx, term, terminal);
+                    self.spawn_task(ctx, term, terminal, true);
                 }
                 Err(error) => tracing::error!("cannot adopt a terminal: {error}"),
             }

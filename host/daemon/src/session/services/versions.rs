@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use apex_history::error::HistoryError;
 use apex_history::service::{History, Report};
+use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 use apex_replica::protocol::v2::extension::typed::AnswerCodec;
@@ -23,6 +25,8 @@ use crate::tasks;
 
 /// The most requests that wait for the history's thread.
 const REQUEST_COUNT_MAX: usize = 4096;
+/// How long changes gather before the open lists are told.
+const REVISION_PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Debug)]
 pub(in crate::session) enum Event {
@@ -32,6 +36,8 @@ pub(in crate::session) enum Event {
     /// The answer has the version for the first side.
     Compared(Reply, Box<Response>, AnswerCodec<Contents>, Box<Show>),
     Report(Report),
+    /// The open lists are to be told of the changes so far.
+    Revise,
 }
 
 #[derive(Debug)]
@@ -39,6 +45,8 @@ pub(in crate::session) struct Versions {
     mailbox: Mailbox<Event>,
     pub(in crate::session) history: History,
     request_count: usize,
+    /// Whether an [`Event::Revise`] is on its way.
+    is_revising: bool,
 }
 
 impl Versions {
@@ -48,6 +56,7 @@ impl Versions {
             history: History::start(dir, move |report| _ = reports.post(report)),
             mailbox,
             request_count: 0,
+            is_revising: false,
         }
     }
 
@@ -115,7 +124,16 @@ impl Versions {
                     mailbox.post(Event::Answer(reply, answer));
                 });
             }
-            Event::Report(Report::Erased) => drop(journal.rewrite()),
+            Event::Report(Report::Erased) => {
+                drop(journal.rewrite());
+                self.note_change(ctx);
+            }
+            Event::Report(Report::Changed) => self.note_change(ctx),
+            Event::Revise => {
+                self.is_revising = false;
+                revise_lists(ctx);
+            }
+            Event::Report(Report::Interrupted(text)) => ctx.warn(vec![text]),
             Event::Report(Report::Secrets(paths)) => {
                 ctx.notify(Level::Info, secrets_notice(&paths));
             }
@@ -129,9 +147,37 @@ impl Versions {
         }
     }
 
+    fn note_change(&mut self, ctx: &Context) {
+        if self.is_revising || !has_lists(ctx) {
+            return;
+        }
+
+        self.is_revising = true;
+        let mailbox = self.mailbox.clone();
+        tasks::spawn(async move {
+            tokio::time::sleep(REVISION_PAUSE).await;
+            mailbox.post(Event::Revise);
+        });
+    }
+
     pub(in crate::session) async fn stop(&self, is_deleted: bool) {
         let history = self.history.clone();
         drop(tasks::run_blocking(move || history.stop(is_deleted)).await);
+    }
+}
+
+fn has_lists(ctx: &Context) -> bool {
+    let mut buffers = ctx.state().buffers();
+    buffers.any(|(_, buffer)| LIST_SOURCE.exists(buffer))
+}
+
+/// Has the leading UI bring the built-in lists up to date, if any are open.
+pub(in crate::session) fn revise_lists(ctx: &mut Context) {
+    if has_lists(ctx) {
+        let last = HISTORY_REVISION.get(ctx.state().meta());
+        let last: u64 = last.and_then(|last| last.parse().ok()).unwrap_or_default();
+        ctx.append_meta(HISTORY_REVISION.set(&(last + 1).to_string()).into());
+        ctx.settle();
     }
 }
 

@@ -76,7 +76,10 @@ fn mode_of_copy(original: &Path) -> Option<u32> {
 }
 
 /// Returns an empty file with all attributes of `target`, or `None` if none can replace it.
-fn replacement(target: &Path, old: &fs::Metadata) -> io::Result<Option<(Temporary, Attributes)>> {
+pub(super) fn replacement(
+    target: &Path,
+    old: &fs::Metadata,
+) -> io::Result<Option<(Temporary, Attributes)>> {
     if old.nlink() > 1 {
         return Ok(None);
     }
@@ -92,7 +95,7 @@ fn replacement(target: &Path, old: &fs::Metadata) -> io::Result<Option<(Temporar
 }
 
 /// Returns whether the error comes from an unwritable directory or a bind mount.
-fn forbids_replacing(error: &io::Error) -> bool {
+pub(super) fn forbids_replacing(error: &io::Error) -> bool {
     matches!(
         error.kind(),
         ErrorKind::PermissionDenied
@@ -102,7 +105,7 @@ fn forbids_replacing(error: &io::Error) -> bool {
     )
 }
 
-fn in_place(
+pub(super) fn in_place(
     target: &Path,
     backups: Option<&Path>,
     write: impl FnOnce(&File) -> io::Result<Digest>,
@@ -234,6 +237,6 @@ mod tests {
         let others = others.map(|name| dir.write(name, ""));
         save(&path, None, std::iter::empty(), None, Umask::default()).unwrap();
         assert_eq!(others.map(|other| other.exists()), [false, true, true]);
-        assert!(live.path.exists());
+        assert!(live.path.as_ref().exists());
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn save(
     let copied = backup
         .iter()
         .try_for_each(|it| copy_all(&it.file, &old.file));
-    let output = copied.and_then(|()| run(target, &new.path, &old.path, password));
+    let output = copied.and_then(|()| run(target, new.path.as_ref(), old.path.as_ref(), password));
     let has_succeeded = output.as_ref().is_ok_and(|it| it.status.success());
     let found = digest(target).ok();
     // A new file may be readable only by root.

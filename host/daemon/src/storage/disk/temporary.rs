@@ -12,11 +12,14 @@ use super::umask::Umask;
 
 const PREFIX: &str = ".apex-";
 
-/// A file that is locked while in use, and removed when dropped unless it was renamed.
+/// A file that is locked while in use.
 pub(super) struct Temporary {
     pub(super) file: File,
-    pub(super) path: PathBuf,
+    pub(super) path: TemporaryPath,
 }
+
+/// Its file is removed when this is dropped, unless it was renamed.
+pub(super) struct TemporaryPath(PathBuf);
 
 impl Temporary {
     /// Creates an empty file in the directory of `target`.
@@ -30,6 +33,7 @@ impl Temporary {
                 Ok(file) => {
                     // On a file system without locks, the process id alone protects the file.
                     drop(file.try_lock());
+                    let path = TemporaryPath(path);
                     return Ok(Self { file, path });
                 }
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
@@ -39,9 +43,15 @@ impl Temporary {
     }
 }
 
-impl Drop for Temporary {
+impl AsRef<Path> for TemporaryPath {
+    fn as_ref(&self) -> &Path {
+        &self.0
+    }
+}
+
+impl Drop for TemporaryPath {
     fn drop(&mut self) {
-        drop(fs::remove_file(&self.path));
+        drop(fs::remove_file(&self.0));
     }
 }
 

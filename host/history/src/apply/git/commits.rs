@@ -1,13 +1,17 @@
 //! Accounts for the commits that taking a period back removes from a branch.
 
+use std::collections::BTreeSet;
+
 use super::read::text;
 use crate::apply::host::Git;
 use crate::error::Result;
-use crate::model::repository::BRANCH_PREFIX;
+use crate::model::repository::{BRANCH_PREFIX, GitState};
 use crate::plan::transition::{Transition, objects};
 
 /// A message counts the commits after these.
 const NAMED_COUNT_MAX: usize = 5;
+/// A plan does so after these.
+const PLANNED_COUNT_MAX: usize = 20;
 /// The most commits that are listed for one branch.
 const LISTED_COUNT_MAX: usize = 1000;
 
@@ -15,6 +19,8 @@ const LISTED_COUNT_MAX: usize = 1000;
 pub(crate) struct RemovedCommits {
     /// Newest first for each branch.
     removed: Vec<Commit>,
+    /// Those of them that another branch keeps, as the new base of a rebase does.
+    kept: BTreeSet<String>,
     /// The commits that return in their place.
     restored: Vec<Commit>,
     /// The commits at which the branches are.
@@ -31,10 +37,11 @@ struct Commit {
 }
 
 impl RemovedCommits {
-    /// `transition` ends at the present. Its period began at the commit `start`, at `started_ms`.
+    /// `transition` ends at `now`. Its period began at the commit `start`, at `started_ms`.
     pub(crate) fn find(
         git: &dyn Git,
         transition: &Transition,
+        now: &GitState,
         start: Option<&str>,
         started_ms: u64,
     ) -> Result<Self> {
@@ -72,7 +79,43 @@ impl RemovedCommits {
                 [_, None] => {}
             }
         }
+        found.kept = found.on_other_branches(git, transition, now)?;
         Ok(found)
+    }
+
+    fn on_other_branches(
+        &self,
+        git: &dyn Git,
+        transition: &Transition,
+        now: &GitState,
+    ) -> Result<BTreeSet<String>> {
+        let mut hashes = BTreeSet::from_iter(self.removed.iter().map(|commit| commit.hash.clone()));
+        if hashes.is_empty() {
+            return Ok(hashes);
+        }
+
+        let mut input = String::from_iter(hashes.iter().map(|hash| format!("{hash}\n")));
+        for (name, tip) in &now.refs {
+            let stays = transition
+                .refs
+                .get(name)
+                .is_none_or(|[old, new]| old == new);
+            if name.starts_with(BRANCH_PREFIX) && stays {
+                input += &format!("^{}\n", tip.object);
+            }
+        }
+
+        let lost = git.run(&["rev-list", "--stdin", "--"], input.as_bytes())?;
+        for hash in String::from_utf8_lossy(&lost).lines() {
+            hashes.remove(hash);
+        }
+        Ok(hashes)
+    }
+
+    /// Returns the removed commits that no other branch has.
+    fn lost(&self) -> impl Iterator<Item = &Commit> {
+        let removed = self.removed.iter();
+        removed.filter(|commit| !self.kept.contains(&commit.hash))
     }
 
     /// Describes a pushed commit that was made in the period, such as "1234567 has been pushed to
@@ -106,6 +149,28 @@ impl RemovedCommits {
         )))
     }
 
+    /// Returns a line for each of the first commits that leave a branch, and that return to one.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        let removed = Vec::from_iter(self.lost());
+        for (verb, commits) in [
+            ("remove", removed),
+            ("bring back", self.restored.iter().collect()),
+        ] {
+            let (named, rest) = commits.split_at(commits.len().min(PLANNED_COUNT_MAX));
+            let line =
+                |it: &&Commit| format!("{verb} the commit {:.7} {:.50}", it.hash, it.subject);
+            lines.extend(named.iter().map(line));
+
+            match commits.len() {
+                ..=PLANNED_COUNT_MAX => {}
+                LISTED_COUNT_MAX.. => lines.push(format!("{verb} many more commits")),
+                _ => lines.push(format!("{verb} {} more commits", rest.len())),
+            }
+        }
+        lines
+    }
+
     /// Adds the removed commits to a summary, except those that it names or whose originals return.
     pub(crate) fn describe(&self, summary: &str) -> String {
         let is_unnamed = |commit: &&Commit| {
@@ -114,7 +179,7 @@ impl RemovedCommits {
             });
             !is_copy && !summary.contains(&commit.hash[..7])
         };
-        let unnamed = Vec::from_iter(self.removed.iter().filter(is_unnamed));
+        let unnamed = Vec::from_iter(self.lost().filter(is_unnamed));
 
         let named = unnamed.iter().take(NAMED_COUNT_MAX);
         let named = named.map(|commit| format!("{:.7} {:.50}", commit.hash, commit.subject));

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::apply::host::Git;
 use crate::error::Result;
+use crate::model::paths::PathSet;
 use crate::model::repository::{GitState, GitStop, IndexEntry, IndexPairs, IndexStage, Stash, Tip};
 use crate::names::name_of_bytes;
 use crate::plan::transition::Transition;
@@ -274,4 +275,10 @@ fn stop(git: &dyn Git, refs: BTreeMap<String, String>) -> Result<Option<GitStop>
         files: if has_patches { None } else { files.collect() },
         autostash,
     }))
+}
+
+/// Returns the paths in the index.
+pub(crate) fn tracked(git: &dyn Git) -> Result<PathSet> {
+    let names = name_of_bytes(&git.run(&["ls-files", "-z"], b"")?);
+    Ok(PathSet::of(names.split_terminator('\0')))
 }

@@ -10,9 +10,9 @@ use apex_replica::text::charset::Charset;
 use apex_replica::text::edit;
 
 use super::world::{Body, Versions, World};
-use crate::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};
+use crate::apply::host::{BufferUpdate, Git, Host, NewFile, OpenBuffer, Survey};
 use crate::error::{HistoryError, Result};
-use crate::model::ids::{SnapshotId, VersionId};
+use crate::model::ids::VersionId;
 use crate::model::paths::is_inside;
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::Tree;
@@ -128,7 +128,20 @@ impl Host for Memory {
         Ok(())
     }
 
-    fn note_deletion(&self, _: &Path) {}
+    fn open_files(&self) -> Result<BTreeSet<PathBuf>> {
+        let world = self.step("open_files")?;
+        Ok(world
+            .buffers
+            .keys()
+            .map(|name| self.root().join(name))
+            .collect())
+    }
+
+    fn note_changes(&self, _: Vec<PathBuf>) {}
+
+    fn show_progress(&self, _: usize, _: usize) {}
+
+    fn remove_leftovers(&self, _: &[PathBuf]) {}
 
     fn exists(&self, path: &Path) -> bool {
         self.world.borrow().body(name(path)).is_some()
@@ -167,14 +180,33 @@ impl Host for Memory {
         result
     }
 
-    fn create_file(&self, path: &Path, mode: u32) -> io::Result<()> {
-        self.change("create_file", path)?
-            .create(name(path), Body::File(String::new()), mode)
-    }
+    fn write_all(
+        &self,
+        files: &[NewFile<'_>],
+        check: &dyn Fn(usize) -> Result<()>,
+    ) -> Vec<Result<()>> {
+        let write = |index: usize, file: &NewFile<'_>| {
+            check(index)?;
 
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let text = String::from_utf8(bytes.into()).unwrap();
-        self.change("write", path)?.replace(name(path), text)
+            let (name, text) = (
+                name(file.path),
+                String::from_utf8(file.bytes.into()).unwrap(),
+            );
+            if file.is_new {
+                let mut world = self.change("write", parent(file.path))?;
+                return Ok(world.create(name, Body::File(text), file.mode.unwrap_or(0o644))?);
+            }
+            let mut world = self.change("write", file.path)?;
+            world.replace(name, text)?;
+            let node = world.node(name)?;
+            node.mode = file.mode.unwrap_or(node.mode);
+            Ok(())
+        };
+
+        let files = files.iter().enumerate();
+        let locked =
+            |(index, file): (_, &NewFile<'_>)| self.with_lock(file.path, &|| write(index, file));
+        files.map(locked).collect()
     }
 
     fn set_mode(&self, path: &Path, mode: u32) -> io::Result<()> {
@@ -237,13 +269,13 @@ impl Host for Memory {
         unreachable!("only snapshots need it")
     }
 
-    fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>> {
-        self.step("git_object")?;
-        Ok(object.into())
+    fn read_objects(&self, objects: &[&[u8]]) -> Vec<io::Result<Vec<u8>>> {
+        let read = |object: &&[u8]| self.step("git_object").map(|_| object.to_vec());
+        objects.iter().map(read).collect()
     }
 
-    fn command_baseline(&self) -> Option<SnapshotId> {
-        unreachable!("only snapshots need it")
+    fn has_switched(&self, _: &Path, _: [u64; 2]) -> bool {
+        false
     }
 
     fn git(&self) -> Option<&dyn Git> {
@@ -252,18 +284,22 @@ impl Host for Memory {
 }
 
 impl Archive for Memory {
-    fn version(&self, id: VersionId) -> Result<Vec<u8>> {
-        self.step("version")?;
-        let (text, _) = self
-            .versions
-            .iter()
-            .find(|(_, other)| **other == id)
-            .unwrap();
-        Ok(text.as_str().into())
+    fn versions(&self, ids: &[VersionId]) -> Vec<Result<Vec<u8>>> {
+        let read = |id: &VersionId| {
+            self.step("version")?;
+            let (text, _) = self
+                .versions
+                .iter()
+                .find(|(_, other)| *other == id)
+                .unwrap();
+            Ok(text.as_str().into())
+        };
+        ids.iter().map(read).collect()
     }
 
-    fn git_object(&self, object: &[u8]) -> Result<Vec<u8>> {
-        Ok(self.read_object(object)?)
+    fn git_objects(&self, objects: &[&[u8]]) -> Vec<Result<Vec<u8>>> {
+        let all = self.read_objects(objects).into_iter();
+        all.map(|bytes| Ok(bytes?)).collect()
     }
 
     fn revisions(&self, _: [&str; 2], _: [&Snapshot; 2]) -> Result<Vec<Revision>> {

@@ -121,9 +121,12 @@ pub(super) fn request(request: &Request) -> Option<String> {
         Request::File(FileRequest::CreateDirectory(path)) => format!("create {path}/"),
         Request::File(FileRequest::Trash(path)) => format!("trash {path}"),
         Request::File(FileRequest::Copy(from, to)) => format!("copy {from} {to}"),
-        Request::File(FileRequest::EditLines(path, edits)) => {
-            let lines = edits.iter().map(|edit| (edit.line, &edit.after));
-            format!("edit {path} {:?}", Vec::from_iter(lines))
+        Request::File(FileRequest::EditLines(files)) => {
+            let files = files.iter().map(|(path, edits)| {
+                let lines = edits.iter().map(|edit| (edit.line, &edit.after));
+                format!("edit {path} {:?}", Vec::from_iter(lines))
+            });
+            Vec::from_iter(files).join("\n")
         }
         Request::File(FileRequest::Comparison(ComparisonRequest::Show(show))) => {
             let [before, after] = show.sides.each_ref().map(|side| match side {

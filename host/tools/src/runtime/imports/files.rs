@@ -23,6 +23,7 @@ use crate::runtime::bindings::wit::files::{Host, LineEdit as GivenEdit, Query};
 use crate::runtime::bindings::{Code, Result, check_limit};
 use crate::runtime::effects::{Action, Effect};
 use crate::runtime::guest::Guest;
+use crate::runtime::line_edits;
 use crate::runtime::requests::{Pending, Scan};
 
 const READ_LEN_MAX: usize = 8 << 20;
@@ -194,7 +195,7 @@ impl Host for Guest {
             after: edit.after,
         };
         let edits = edits.into_iter().map(convert).collect();
-        operate(self, FileRequest::EditLines(name_of(&path), edits))
+        line_edits::add(self, name_of(&path), edits)
     }
 }
 

@@ -91,11 +91,11 @@ impl wit::Host for Guest {
             other => return Err(Code::Unsupported.error(format!("unknown on-conflict {other}"))),
         };
         let request = TimelineRequest::take_back(Reversal {
-            period,
             paths: given.paths,
             on_conflict,
             is_trial: given.trial,
             plan,
+            ..Reversal::of(period)
         });
         ask_snapshots(self, &directory, HistoryAnswer::TakenBack, request)
     }

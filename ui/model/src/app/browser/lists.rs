@@ -7,6 +7,7 @@ use apex_replica::ids::{BufferId, ViewId, WindowId};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::decoration::Kind;
 use apex_replica::model::panel::{self, COLUMN_SEPARATOR, Check, Dock, Expander, ICON_STYLE};
+use apex_replica::model::records::LIST_BUTTON;
 use apex_replica::protocol::v2::extension::highlight::StyledSpan;
 use apex_replica::sort::Sort;
 use apex_replica::text::Span;
@@ -51,13 +52,8 @@ pub(super) fn describe(offers: Offers<'_>, sheet: &mut Sheet<'_>, window: &Windo
     let text = buffer.text();
     // The lists of apex itself all have the same owner.
     let is_own = |row: &&table::Row| {
-        let is_bound = || {
-            ws.state()
-                .list_keys(id)
-                .iter()
-                .any(|(_, line)| *line == row.name())
-        };
-        row.tool == dock.tool && (!dock.tool.is_empty() || is_bound())
+        let is_button = || LIST_BUTTON.get(buffer) == Some(row.name());
+        row.tool == dock.tool && (!dock.tool.is_empty() || is_button())
     };
     let panel = Panel {
         offers,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_editing::clip::Shape;
-use apex_replica::model::records::UNWRITABLE;
+use apex_replica::model::records::{FILE_PROGRESS, UNWRITABLE};
 
 use super::Router;
 use crate::app::browser::{Offers, bars, panes};
@@ -104,6 +104,10 @@ impl Router {
         if self.awaits_edit() && !self.overlays.is_modal() && !self.gate.is_announced(ws.now) {
             progress = None;
         }
+        let progress = progress.or_else(|| {
+            let state = ws.session.client.node()?.state();
+            FILE_PROGRESS.get(state.meta()).map(String::from)
+        });
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
@@ -129,6 +133,7 @@ impl Router {
         let is_read_only =
             ws.session.is_viewer() || is_fixed || file.is_some_and(|file| UNWRITABLE.exists(file));
         let marked = attention::summary(ws);
+        let unrecorded = terminal::unrecorded(ws);
         let mode = self.bindings.mode(ws);
         for state in mode
             .as_deref()
@@ -138,6 +143,7 @@ impl Router {
             .chain(self.vim.departure_hint())
             .chain(marked.as_deref())
             .chain(hung.as_deref())
+            .chain(unrecorded.as_deref())
             .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())
             .chain(is_read_only.then_some("read-only"))
             .chain(file.is_some_and(binary::is_binary).then_some("binary"))

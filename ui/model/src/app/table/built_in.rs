@@ -8,7 +8,13 @@ use super::row::{Row, capitalized};
 use crate::input::{Definition, Input};
 
 /// The command lines of apex's own lists, each with its label and its hint.
-const IN_LISTS: [[&str; 3]; 15] = [
+const IN_LISTS: [[&str; 3]; 17] = [
+    ["History -restore row", "Restore this file", "restore"],
+    [
+        "History -approve",
+        "Take back the checked files",
+        "take back",
+    ],
     ["History restore", "Restore this version", "restore"],
     ["History select", "Select or deselect", "select"],
     ["History restore all", "Restore all", "restore all"],
@@ -31,7 +37,12 @@ const IN_LISTS: [[&str; 3]; 15] = [
 ];
 
 /// Those that are also buttons on the rows, each with its icon.
-const ROW_BUTTONS: [[&str; 2]; 2] = [["History restore", "history"], ["History undo", "discard"]];
+const ROW_BUTTONS: [[&str; 2]; 4] = [
+    ["History restore", "history"],
+    ["History -restore row", "history"],
+    ["History undo", "discard"],
+    ["History -undo file", "discard"],
+];
 
 pub(super) fn rows(state: &State, actions: &[Definition]) -> Vec<Row> {
     let mut rows: Vec<_> = actions.iter().map(of_action).collect();

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode, Row};
-use apex_replica::model::panel::Check;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_replica::protocol::v2::extension::versions::{Since, VersionRequest};
@@ -24,7 +23,7 @@ use crate::exec::error::{Error, Result};
 
 type Keys = &'static [(&'static str, &'static str)];
 
-const SELECT: &str = "History select";
+pub(super) const SELECT: &str = "History select";
 const FILE_KEYS: Keys = &[("r", "History restore")];
 const PROJECT_KEYS: Keys = &[
     ("r", "History restore"),
@@ -32,6 +31,15 @@ const PROJECT_KEYS: Keys = &[
     ("Shift-R", "History restore all"),
 ];
 const MOMENTS: &str = "+Since";
+
+/// The rows of a project's list that are restored.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Rows {
+    Current,
+    /// Or the current one, if none is.
+    Checked,
+    All,
+}
 
 pub(super) fn list_versions(cx: &mut Context<'_>, path: String) -> Result {
     let request = VersionRequest::list(path.clone());
@@ -42,7 +50,8 @@ pub(super) fn list_versions(cx: &mut Context<'_>, path: String) -> Result {
                 name::one_line(&path)
             )));
         }
-        let mut list = new_list(format!("{path}{SUFFIX}"), rows::of_versions(&versions));
+        let rows = rows::of_versions(&versions);
+        let mut list = new_list(format!("{path}{SUFFIX}"), &name::quote(&path), rows);
         let first_different = versions.iter().position(|it| !it.current).unwrap_or(0);
         list.current = Some(list.rows[first_different].id.clone());
         open(cx, list)
@@ -53,12 +62,15 @@ pub(super) fn list_moments(cx: &mut Context<'_>) -> Result {
     let directory = cx.task().directory.clone();
     let name = format!("{directory}{MOMENTS}");
     ask(cx, VersionRequest::marks(directory), |cx, marks| {
-        cx.status("Enter lists the files that have changed since then");
+        if !cx.is_refresh() {
+            cx.status("Enter lists the files that have changed since then");
+        }
         let list = List {
             activate: "History -moment",
             follow: "",
             keys: &[],
-            ..new_list(name, rows::of_moments(marks))
+            button: "",
+            ..new_list(name, "since", rows::of_moments(marks))
         };
         open(cx, list)
     })
@@ -71,12 +83,13 @@ pub(super) fn choose_moment(cx: &mut Context<'_>, view: ViewId) -> Result {
 
 pub(super) fn list_changes(cx: &mut Context<'_>, since: String) -> Result {
     let directory = cx.task().directory.clone();
+    let argument = format!("since {}", name::quote(&since));
     let request = VersionRequest::changes(directory, since);
-    ask(cx, request, |cx, answer| {
+    ask(cx, request, move |cx, answer| {
         let Since {
             changes, problems, ..
         } = answer;
-        if changes.files.is_empty() && problems.is_empty() {
+        if changes.files.is_empty() && problems.is_empty() && !cx.is_refresh() {
             return Err(Error::hint(format!(
                 "no file has changed since {}",
                 changes.since
@@ -85,12 +98,18 @@ pub(super) fn list_changes(cx: &mut Context<'_>, since: String) -> Result {
         let root = format!("{}/", changes.root.trim_end_matches('/'));
         let mut all = rows::of_changes(&changes, &root);
         all.extend(rows::of_problems(&problems, &root));
-        open(cx, new_list(format!("{root}{SUFFIX}"), all))
+        open(cx, new_list(format!("{root}{SUFFIX}"), &argument, all))
     })
 }
 
-fn new_list(name: String, rows: Vec<Row>) -> List {
+/// `History` makes it with this argument.
+fn new_list(name: String, argument: &str, rows: Vec<Row>) -> List {
     List {
+        source: format!("History {argument}"),
+        button: match is_of_project(&name) {
+            true => "History -restore row",
+            false => "History restore",
+        },
         activate: "History -enter",
         follow: "History -row",
         on_check: if is_of_project(&name) { SELECT } else { "" },
@@ -184,26 +203,12 @@ fn compare(cx: &mut Context<'_>, list: String, subject: Subject, mode: Mode) -> 
     })
 }
 
-pub(super) fn toggle_row(cx: &mut Context<'_>, view: ViewId) -> Result {
-    let found = lists::current(&cx.env, view).filter(|(list, _)| is_of_project(list));
-    let (name, id) = found.ok_or_else(no_row)?;
-    let mut all = lists::rows(&cx.env, view).ok_or_else(no_row)?;
-    all.iter_mut()
-        .filter(|row| row.id == id)
-        .for_each(rows::toggle);
-    let list = List {
-        current: Some(id),
-        ..new_list(name, all)
-    };
-    lists::open(cx, list, |_, _| Ok(()))
-}
-
-/// Restores all rows of a project's list, or the selected ones, or else the current row.
-pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, takes_all: bool) -> Result {
+pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, wanted: Rows) -> Result {
+    let takes_all = wanted == Rows::All;
     let (list, current) = current(&cx.env, view)?;
     let mut subjects = Vec::new();
     let mut missed = Vec::new();
-    if is_of_project(&list) {
+    if is_of_project(&list) && wanted != Rows::Current {
         for row in lists::rows(&cx.env, view).ok_or_else(no_row)? {
             missed.extend(
                 row.id
@@ -211,7 +216,7 @@ pub(super) fn restore_rows(cx: &mut Context<'_>, view: ViewId, takes_all: bool) 
                     .filter(|_| takes_all)
                     .map(String::from),
             );
-            let is_selected = row.text.starts_with(Check::On.mark());
+            let is_selected = lists::is_checked(&row);
             let is_wanted = |it: &Subject| is_selected || takes_all && it.label != rows::TRANSIENT;
             subjects.extend(Subject::parse(&list, &row.id).filter(is_wanted));
         }
@@ -260,7 +265,7 @@ pub(super) fn close_except(cx: &mut Context<'_>, kept: &[String]) -> Result {
     let buffers = cx.env.state().private_buffers();
     let mut names: Vec<String> = buffers.map(|(_, it)| it.name().into()).collect();
     names.retain(|it| {
-        [SUFFIX, MOMENTS, rows::TIMELINE, rows::OPERATION]
+        [SUFFIX, MOMENTS, rows::TIMELINE, rows::OPERATION, rows::PLAN]
             .iter()
             .any(|end| it.ends_with(end))
             && !kept.contains(it)

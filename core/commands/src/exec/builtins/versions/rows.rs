@@ -21,6 +21,8 @@ pub(super) const SUFFIX: &str = "+History";
 pub(super) const TIMELINE: &str = "+Timeline";
 /// The list of one operation's files.
 pub(super) const OPERATION: &str = "+Operation";
+/// The list in which the user leaves files out of a take-back.
+pub(super) const PLAN: &str = "+Plan";
 /// Starts the id of a row that stands for a change which no version can take back.
 pub(super) const PROBLEM: &str = "!";
 /// The label of a file that was both created and deleted since the moment.
@@ -110,12 +112,4 @@ pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<Row> {
         let cells = [format!("since {name}"), detail];
         (name, cells)
     })
-}
-
-pub(super) fn toggle(row: &mut Row) {
-    if let Some(rest) = row.text.strip_prefix(Check::On.mark()) {
-        row.text = [Check::Off.mark(), rest].concat();
-    } else if let Some(rest) = row.text.strip_prefix(Check::Off.mark()) {
-        row.text = [Check::On.mark(), rest].concat();
-    }
 }

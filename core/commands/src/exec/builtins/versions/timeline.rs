@@ -1,4 +1,4 @@
-//! The private lists of a project's operations and of one operation's files, and taking them back.
+//! The private lists of a project's operations and of one operation's files.
 //!
 //! A row's id is the operation's, followed in a list of files by a tab and the file's path.
 
@@ -10,22 +10,19 @@ use alloc::vec::Vec;
 
 use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode};
-use apex_replica::protocol::features::Feature;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 use apex_replica::protocol::v2::extension::timeline::{
-    ChangedFile, OnConflict, Operation, Period, Remark, Reversal, TakenBack, Timeline,
-    TimelineRequest, UnclearChanges,
+    ChangedFile, Period, Timeline, TimelineRequest,
 };
 use apex_replica::text::name::{quote, unquote};
 
 use super::panels::close_others;
-use super::requests::{ask_timeline, counted};
+use super::requests::ask_timeline;
 use super::rows::{OPERATION, TIMELINE};
+use crate::exec::builtins::comparisons;
 use crate::exec::builtins::lists::{self, List, aligned};
-use crate::exec::builtins::{comparisons, tools};
 use crate::exec::context::Context;
-use crate::exec::effect::{Effect, Step};
 use crate::exec::error::{Error, Result};
 
 const TIMELINE_KEYS: &[(&str, &str)] = &[("u", "History undo"), ("b", "History back")];
@@ -38,23 +35,24 @@ const OPERATION_KEYS: &[(&str, &str)] = &[
 const ROWS_MAX: u16 = 12;
 
 /// The operation that a row stands for.
-struct Chosen {
+pub(super) struct Chosen {
     /// With its slash.
-    root: String,
-    id: u64,
-    path: String,
+    pub(super) root: String,
+    pub(super) id: u64,
+    pub(super) path: String,
 }
 
 pub(super) fn list(cx: &mut Context<'_>) -> Result {
     let directory = cx.task().directory.clone();
-    let is_fresh = true;
+    // Otherwise each pause in typing would add a row.
+    let is_fresh = !cx.is_refresh();
     let request = TimelineRequest::list(is_fresh);
     ask_timeline(
         cx,
         &directory,
         request,
         |cx, Timeline { root, operations }| {
-            if operations.is_empty() {
+            if operations.is_empty() && !cx.is_refresh() {
                 return Err(Error::hint(
                     "this project has no operations yet; `History mark NAME` starts its timeline",
                 ));
@@ -80,6 +78,8 @@ pub(super) fn list(cx: &mut Context<'_>) -> Result {
                 activate: "History -operation",
                 follow: "",
                 keys: TIMELINE_KEYS,
+                button: "History undo",
+                source: "History timeline".into(),
                 is_private: true,
                 ..List::of_comparisons(name, rows)
             };
@@ -105,7 +105,7 @@ fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Res
         &root.clone(),
         request,
         move |cx, files: Vec<ChangedFile>| {
-            if files.is_empty() {
+            if files.is_empty() && !cx.is_refresh() {
                 return Err(Error::hint("there are no changed files in this row"));
             }
             let rows = aligned(files, |it| {
@@ -120,6 +120,8 @@ fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Res
                 activate: "History -change enter",
                 follow: "History -change",
                 keys: OPERATION_KEYS,
+                button: "History -undo file",
+                source: format!("History -operation {id} {}", quote(&root)),
                 current: Some(format!("{id}\t{path}")),
                 is_private: true,
                 ..List::of_comparisons(format!("{root}{OPERATION}"), rows)
@@ -129,7 +131,11 @@ fn list_files_of(cx: &mut Context<'_>, Chosen { root, id, path }: Chosen) -> Res
     )
 }
 
-fn open(cx: &mut Context<'_>, list: List, then: fn(&mut Context<'_>, ViewId) -> Result) -> Result {
+pub(super) fn open(
+    cx: &mut Context<'_>,
+    list: List,
+    then: fn(&mut Context<'_>, ViewId) -> Result,
+) -> Result {
     lists::capture(cx, &list.rows);
     if !cx.env.has_ui() {
         return Ok(());
@@ -170,131 +176,6 @@ pub(super) fn compare(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result 
     Ok(())
 }
 
-/// Runs `History undo`, `History undo!` or `History back`, for an id or for the current row.
-pub(super) fn take_back(cx: &mut Context<'_>, view: ViewId, verb: &str, id: &str) -> Result {
-    let (root, id) = match id {
-        "" => chosen(cx, view).map(|it| (it.root, it.id))?,
-        id => {
-            let invalid = |_| {
-                Error::alert(format!(
-                    "History {verb} takes an id from `History timeline`"
-                ))
-            };
-            (cx.task().directory.clone(), id.parse().map_err(invalid)?)
-        }
-    };
-    let mut reversal = Reversal::of(match verb {
-        "back" => Period::Since(id),
-        _ => Period::Operations(vec![id]),
-    });
-    if verb == "undo!" {
-        reversal.on_conflict = OnConflict::Overwrite;
-    } else if can_ask(cx) {
-        reversal.on_conflict = OnConflict::Ask;
-    }
-    request(cx, view, &root, reversal)
-}
-
-/// Takes back the operation in `ID ROOT`, with the changes that the user was asked about.
-pub(super) fn take_back_unclear(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
-    let Chosen { root, id, .. } = named(argument)?;
-    let reversal = Reversal {
-        on_conflict: OnConflict::Confirmed,
-        ..Reversal::of(Period::Operations(vec![id]))
-    };
-    request(cx, view, &root, reversal)
-}
-
-fn can_ask(cx: &mut Context<'_>) -> bool {
-    let features = cx.env.node().daemon_features();
-    features.has(Feature::UnclearChanges) && cx.env.has_ui() && cx.task().script.is_none()
-}
-
-/// Shows the changes that may not be an operation's own, and asks whether to take them back.
-fn ask_about(cx: &mut Context<'_>, changes: &UnclearChanges) {
-    let root = format!("{}/", changes.root.trim_end_matches('/'));
-    let operation = format!("{} {}", changes.operation, quote(&root));
-    let view = cx.env.focus.unwrap_or(ViewId::Top);
-    cx.emit(Effect::Choose {
-        title: UnclearChanges::QUESTION.into(),
-        detail: changes.list(),
-        steps: vec![
-            Step::built_in(
-                "Take back all",
-                view,
-                format!("History -confirm {operation}"),
-            ),
-            Step::built_in(
-                "Choose single files",
-                view,
-                format!("History -operation {operation}"),
-            ),
-        ],
-    });
-}
-
-pub(super) fn take_back_file(cx: &mut Context<'_>, view: ViewId) -> Result {
-    let Chosen { root, id, path } = chosen(cx, view)?;
-    let reversal = Reversal {
-        paths: vec![path],
-        ..Reversal::of(Period::Operations(vec![id]))
-    };
-    request(cx, view, &root, reversal)
-}
-
-fn request(cx: &mut Context<'_>, view: ViewId, root: &str, reversal: Reversal) -> Result {
-    let is_of_file = !reversal.paths.is_empty();
-    ask_timeline(
-        cx,
-        root,
-        TimelineRequest::take_back(reversal),
-        move |cx, answer| {
-            let done = match answer {
-                TakenBack::Done(operation) => operation,
-                TakenBack::Nothing => return Err(Error::hint("nothing is left to take back")),
-                TakenBack::Unclear(changes) => {
-                    ask_about(cx, &changes);
-                    return Err(Error::hint("nothing has been taken back"));
-                }
-                // The script would not learn of the result.
-                TakenBack::Tool(tool, _) if cx.task().script.is_some() => {
-                    let message =
-                        format!("{tool} takes this back; use `apex history undo` in a script");
-                    return Err(Error::alert(message));
-                }
-                TakenBack::Tool(tool, line) => {
-                    // The lists would not show the result.
-                    close_others(cx, "")?;
-                    return tools::run_own(cx, &tool, ViewId::Top, None, line);
-                }
-            };
-            cx.join(move |cx| report(cx, &done));
-            match lists::current(&cx.env, view) {
-                Some((name, _)) if is_of_file && name.ends_with(OPERATION) => list_files(cx, view),
-                Some((name, _)) if name.ends_with(TIMELINE) || name.ends_with(OPERATION) => {
-                    list(cx)
-                }
-                _ => Ok(()),
-            }
-        },
-    )
-}
-
-fn report(cx: &mut Context<'_>, done: &Operation) -> Result {
-    let count = counted(
-        usize::try_from(done.file_count).unwrap_or(usize::MAX),
-        "file",
-    );
-    let mut parts = Remark::lines(&done.problems, "was not restored");
-    parts.push(format!("{} ({count})", done.summary));
-    parts.extend(Remark::lines(&done.kept, "was kept"));
-    if !done.problems.is_empty() {
-        return Err(Error::alert(parts.join("; ")));
-    }
-    cx.say(&parts.join("; "));
-    Ok(())
-}
-
 /// Parses `ID ROOT`.
 fn named(argument: &str) -> Result<Chosen> {
     let parse = |(id, root): (&str, &str)| {
@@ -308,7 +189,7 @@ fn named(argument: &str) -> Result<Chosen> {
     found.ok_or_else(|| Error::alert("this takes an operation's id and its project's root"))
 }
 
-fn chosen(cx: &Context<'_>, view: ViewId) -> Result<Chosen> {
+pub(super) fn chosen(cx: &Context<'_>, view: ViewId) -> Result<Chosen> {
     let parse = |(list, row): (String, String)| {
         let root = list
             .strip_suffix(TIMELINE)

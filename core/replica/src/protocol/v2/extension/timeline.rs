@@ -3,6 +3,8 @@
 //! `wit/timeline.wit` describes them for tools. Paths are relative to the project's root. The
 //! field names of the answers are also their JSON form.
 
+mod preview;
+
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
@@ -10,10 +12,10 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::preview::{Action, PlannedStep, Preview};
 use super::comparison::Show;
 use super::typed::{Payload, answer_types};
 pub use super::versions::{Remark, Since, SnapshotSummary};
-use crate::text::name;
 
 /// Encoded by index: add variants at the end only.
 ///
@@ -97,7 +99,7 @@ pub struct Plan {
     pub note: String,
 }
 
-/// The time in which changes were made.
+/// The time in which changes were made. Stored by index: add variants at the end only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Period {
     /// Between two marks.
@@ -108,6 +110,8 @@ pub enum Period {
     Since(u64),
     /// From a mark until now. Taking that back deletes and moves nothing.
     SinceMark(String),
+    /// The rest of the work of an operation that was interrupted, which is finished instead.
+    Unfinished(u64),
 }
 
 /// The changes to take back.
@@ -116,8 +120,11 @@ pub struct Reversal {
     pub period: Period,
     /// Files and directories, or else everything.
     pub paths: Vec<String>,
+    /// Those that stay as they are. `.git` stands for git's state.
+    pub spared: Vec<String>,
     pub on_conflict: OnConflict,
-    /// Whether only to look for conflicts.
+    pub approval: Approval,
+    /// Whether only to make the plan.
     pub is_trial: bool,
     /// The summary, mark, command and note of the operation that this becomes.
     pub plan: Plan,
@@ -131,19 +138,17 @@ pub enum OnConflict {
     Skip,
     /// It gets its old contents.
     Overwrite,
-    /// Like `Refuse`, but the answer may be [`TakenBack::Unclear`]. This and the next one need the
-    /// feature `unclear-changes`.
-    Ask,
-    /// Like `Refuse`, after the user has agreed to take back the changes in that answer.
-    Confirmed,
 }
 
-impl OnConflict {
-    /// Returns whether one conflict stops everything.
-    #[must_use]
-    pub const fn is_all_or_nothing(self) -> bool {
-        matches!(self, Self::Refuse | Self::Ask | Self::Confirmed)
-    }
+/// The extent to which the user has agreed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Approval {
+    /// Nothing, so changes that may be someone else's are not taken back.
+    Unasked,
+    /// Any plan.
+    Blanket,
+    /// The plan with this digest, of which they may have spared a part.
+    Of(u64),
 }
 
 impl Reversal {
@@ -153,7 +158,9 @@ impl Reversal {
         Self {
             period,
             paths: Vec::new(),
+            spared: Vec::new(),
             on_conflict: OnConflict::Refuse,
+            approval: Approval::Unasked,
             is_trial: false,
             plan: Plan::default(),
         }
@@ -162,41 +169,16 @@ impl Reversal {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TakenBack {
-    /// This operation has done it.
-    Done(Box<Operation>),
-    /// Nothing was left to do, or a trial has found no conflict.
+    /// This operation has carried out this plan.
+    Done(Box<Operation>, Preview),
+    /// Nothing was left to do.
     Nothing,
-    /// Only a tool can do it. This is its name, and the command line to run.
-    Tool(String, String),
-    /// Nothing was done, and the user has to be asked.
-    Unclear(UnclearChanges),
-}
-
-/// The changes in an operation's time that something else may have made.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnclearChanges {
-    pub root: String,
-    pub operation: u64,
-    /// Files, and parts of git's state.
-    pub names: Vec<String>,
-}
-
-impl UnclearChanges {
-    pub const QUESTION: &str =
-        "Something else may have changed these in the same time. Take them back?";
-
-    /// Returns a line for each of the first names.
-    #[must_use]
-    pub fn list(&self) -> String {
-        const NAMED_COUNT_MAX: usize = 200;
-
-        let (named, rest) = self.names.split_at(self.names.len().min(NAMED_COUNT_MAX));
-        let mut lines = Vec::from_iter(named.iter().map(|it| name::one_line(it)));
-        if !rest.is_empty() {
-            lines.push(format!("and {} more", rest.len()).into());
-        }
-        lines.join("\n")
-    }
+    /// Only a tool can carry out the plan. This is its name, and the command line to run.
+    Tool(String, String, Preview),
+    /// The result of a trial.
+    Planned(Preview),
+    /// Nothing was done, because the plan needs approval, or is not the one that was approved.
+    Unapproved(Preview),
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -1,14 +1,14 @@
 //! Gives the timeline a session's buffers, and a project's files and repository. It all blocks.
 
 use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
 use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
-use apex_history::apply::host::{BufferUpdate, Git, Host, OpenBuffer, Survey};
+use apex_history::apply::host::{BufferUpdate, Git, Host, NewFile, OpenBuffer, Survey};
 use apex_history::error::{HistoryError, Result};
-use apex_history::model::ids::SnapshotId;
 use apex_history::model::stamp::MODE_MASK;
 use apex_history::model::tree::Tree;
 use apex_history::service::Timeline;
@@ -28,10 +28,13 @@ use crate::project::git::objects::{Objects, Staged};
 use crate::project::git::plumbing::Plumbing;
 use crate::project::survey;
 use crate::session::services::history_errors::to_wire;
-use crate::storage::disk::save::save;
-use crate::storage::disk::sync_dir;
+use crate::storage::disk::batch::Batch;
+use crate::storage::disk::{DiskError, sync_dir, temporary};
 use crate::storage::files::{name_of, paths};
 use crate::trust::TrustStatus;
+
+/// A job on fewer files ends before anyone could read its progress.
+const PROGRESS_COUNT_MIN: usize = 100;
 
 /// It lasts for one job of the worker.
 struct SessionHost<'a> {
@@ -109,8 +112,10 @@ impl Host for SessionHost<'_> {
         Ok(self.state()?.meta().attachments.contains_key(&id))
     }
 
-    fn command_baseline(&self) -> Option<SnapshotId> {
-        self.session.baselines.oldest(&self.root)
+    fn open_files(&self) -> Result<BTreeSet<PathBuf>> {
+        let state = self.state()?;
+        let names = lookup::on_disk(&state).map(|(_, buffer)| buffer.name());
+        Ok(names.map(paths::canonical).collect())
     }
 
     fn buffer(&self, path: &Path) -> Result<Option<OpenBuffer>> {
@@ -156,17 +161,24 @@ impl Host for SessionHost<'_> {
         Ok(())
     }
 
-    fn note_deletion(&self, path: &Path) {
-        self.session.history.changed(path, self.session.requester);
+    fn note_changes(&self, paths: Vec<PathBuf>) {
+        self.session.history.changed(paths, self.session.requester);
+    }
+
+    fn show_progress(&self, done_count: usize, total_count: usize) {
+        if total_count >= PROGRESS_COUNT_MIN {
+            let text = format!("changing files: {done_count} of {total_count}");
+            self.session.show_progress(text);
+        }
     }
 
     fn survey(&self, survey: &Survey<'_>, previous: &Tree) -> io::Result<Tree> {
         let run = |pass: Option<&Pass<'_>>| survey::run(&self.root, survey, previous, pass);
         match self.changes {
             KnownChanges::Pass(pass) => run(Some(pass)),
-            // A commit puts no file at risk, so it is recorded like one that was typed in a shell.
+            // A commit or a switch that puts no file at risk is recorded as in a shell.
             // Other operations do not rely on events, which some ways of writing do not cause.
-            KnownChanges::Watch(watch) if survey.paths.spares_untracked() => {
+            KnownChanges::Watch(watch) if survey.paths.names_only_repository() => {
                 run(Some(&watch.peek()))
             }
             KnownChanges::Watch(_) | KnownChanges::None => run(None),
@@ -202,16 +214,30 @@ impl Host for SessionHost<'_> {
         work()
     }
 
-    fn create_file(&self, path: &Path, mode: u32) -> io::Result<()> {
-        let umask = self.session.umasks.for_entry(path);
-        umask.create_file(path, mode).map(drop)
+    fn write_all(
+        &self,
+        files: &[NewFile<'_>],
+        check: &dyn Fn(usize) -> Result<()>,
+    ) -> Vec<Result<()>> {
+        let failed = |error: DiskError| HistoryError::Failed(error.to_string());
+        let batch = Batch::new(files, &self.session.backups);
+        let staged = match batch.stage(|path| self.session.umasks.for_entry(path)) {
+            Ok(staged) => staged,
+            Err(error) => return vec![Err(error.into()); files.len()],
+        };
+
+        let mut results = Vec::new();
+        for (index, staged) in staged.into_iter().enumerate() {
+            let _turn = wait_for_turn(files[index].path);
+            let staged = check(index).and(staged.map_err(failed));
+            results.push(staged.and_then(|staged| batch.commit(index, staged).map_err(failed)));
+        }
+        batch.finish();
+        results
     }
 
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let pieces = std::iter::once(bytes.to_vec());
-        let umask = self.session.umasks.for_entry(path);
-        save(path, None, pieces, Some(&self.session.backups), umask).map_err(io::Error::other)?;
-        Ok(())
+    fn remove_leftovers(&self, paths: &[PathBuf]) {
+        temporary::remove_abandoned(paths);
     }
 
     fn set_mode(&self, path: &Path, mode: u32) -> io::Result<()> {
@@ -264,8 +290,12 @@ impl Host for SessionHost<'_> {
         staged.object(name)
     }
 
-    fn read_object(&self, object: &[u8]) -> io::Result<Vec<u8>> {
-        self.objects.borrow_mut().read(object)
+    fn read_objects(&self, objects: &[&[u8]]) -> Vec<io::Result<Vec<u8>>> {
+        self.objects.borrow_mut().read(objects)
+    }
+
+    fn has_switched(&self, work_tree: &Path, times_ms: [u64; 2]) -> bool {
+        Plumbing::open(work_tree).is_some_and(|git| git.has_switched(times_ms))
     }
 
     fn git(&self) -> Option<&dyn Git> {

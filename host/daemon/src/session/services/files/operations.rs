@@ -1,8 +1,7 @@
-//! Creates, copies, edits, renames and deletes files for tools. No file ever takes the place of
+//! Creates, copies, renames and deletes files for tools. No file ever takes the place of
 //! another. It all blocks.
 
 mod copying;
-mod lines;
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -11,25 +10,21 @@ use std::path::{Path, PathBuf};
 use apex_history::service::History;
 use apex_history::timeline::{FileAction, Scope};
 use apex_replica::model::state::State;
-use apex_replica::protocol::request::LineEdit;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_sys::case;
 
 use super::history_host::with_project;
 use super::rebasing::{self, Names, buffers_under, new_names};
-use super::saving::job::wait_for_turn;
 use super::worker::Session;
 use crate::channels::session::Move;
 use crate::environment::Umasks;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
-use crate::storage::disk::DiskError;
-use crate::storage::disk::save::save;
 use crate::storage::disk::umask::{NEW_DIRECTORY_MODE, NEW_FILE_MODE, Umask};
 use crate::storage::files::name_of;
 
-/// The largest file whose lines are edited.
-const EDITED_LEN_MAX: u64 = 64 << 20;
+pub(super) const PROTECTED: &str =
+    "it involves a private file or version control metadata; use a shell instead";
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -44,7 +39,6 @@ pub(super) enum Operation {
         from: PathBuf,
         to: PathBuf,
     },
-    EditLines(PathBuf, Vec<LineEdit>),
 }
 
 impl Operation {
@@ -53,8 +47,7 @@ impl Operation {
         if let Self::Rename(Move { from: path, .. })
         | Self::Delete(path)
         | Self::Trash(path)
-        | Self::Copy { from: path, .. }
-        | Self::EditLines(path, _) = self
+        | Self::Copy { from: path, .. } = self
         {
             *path = case::stored(std::mem::take(path));
         }
@@ -65,7 +58,7 @@ impl Operation {
 enum OperationError {
     #[error(transparent)]
     System(#[from] io::Error),
-    #[error("it involves a private file or version control metadata; use a shell instead")]
+    #[error("{PROTECTED}")]
     Protected,
     #[error("it has unsaved changes; save or discard them first")]
     Unsaved,
@@ -75,12 +68,6 @@ enum OperationError {
     Trash(String),
     #[error("a directory cannot go into itself; choose another place")]
     IntoItself,
-    #[error("it is open; edit it there")]
-    Loaded,
-    #[error(transparent)]
-    Lines(#[from] lines::Mismatch),
-    #[error(transparent)]
-    Disk(#[from] DiskError),
 }
 
 /// Performs an operation and records it, unless it is part of one that the tool has begun.
@@ -90,7 +77,6 @@ pub(super) fn perform(session: &Session, mut operation: Operation) -> Result<(),
         Operation::Create(path, _)
         | Operation::CreateDirectory(path)
         | Operation::Copy { to: path, .. } => FileAction::Create(path),
-        Operation::EditLines(path, _) => FileAction::Edit(path),
         Operation::Rename(Move { from, to }) => FileAction::Rename { from, to },
         Operation::Delete(path) | Operation::Trash(path) => FileAction::Delete(path),
         Operation::Follow(_) => return apply(session, &operation),
@@ -99,7 +85,7 @@ pub(super) fn perform(session: &Session, mut operation: Operation) -> Result<(),
     let path = action.path();
     let scope = Scope::Project(name_of(path.parent().unwrap_or(path)));
     with_project(session, &scope, |project| {
-        Ok(action.record(project, || apply(session, &operation))?)
+        Ok(action.record(project, |_| apply(session, &operation))?)
     })
 }
 
@@ -111,8 +97,8 @@ fn apply(session: &Session, operation: &Operation) -> Result<(), ErrorMessage> {
     match operation {
         Operation::Create(path, _) => history.created(path, *requester),
         Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
-        Operation::Delete(path) | Operation::Trash(path) | Operation::EditLines(path, _) => {
-            history.changed(path, *requester);
+        Operation::Delete(path) | Operation::Trash(path) => {
+            history.changed(vec![path.clone()], *requester);
         }
         Operation::Copy { to, .. } if to.is_file() => history.created(to, *requester),
         Operation::CreateDirectory(_) | Operation::Copy { .. } => {}
@@ -147,20 +133,13 @@ fn run(session: &Session, state: &State, operation: &Operation) -> Result<Names,
         ),
         Operation::Trash(path) => ("delete", path, trash(state, history, path).map(no_names)),
         Operation::Copy { from, to } => ("copy", from, copy(state, umasks, from, to).map(no_names)),
-        Operation::EditLines(path, edits) => {
-            let result = edit_lines(session, state, path, edits);
-            ("edit", path, result.map(no_names))
-        }
     };
     result.map_err(|error| {
         let code = match &error {
             OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
                 ErrorCode::NotFound
             }
-            OperationError::System(_) | OperationError::Trash(_) | OperationError::Disk(_) => {
-                ErrorCode::System
-            }
-            OperationError::Lines(_) => ErrorCode::ChangedOnDisk,
+            OperationError::System(_) | OperationError::Trash(_) => ErrorCode::System,
             _ => ErrorCode::Denied,
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
@@ -204,30 +183,6 @@ fn copy(state: &State, umasks: &Umasks, from: &Path, to: &Path) -> Result<(), Op
 
     let umask = prepare_target(state, umasks, to)?;
     Ok(copying::copy_new(from, to, umask)?)
-}
-
-fn edit_lines(
-    session: &Session,
-    state: &State,
-    path: &Path,
-    edits: &[LineEdit],
-) -> Result<(), OperationError> {
-    check_unprotected(state, path)?;
-    if buffers_under(state, path).next().is_some() {
-        return Err(OperationError::Loaded);
-    }
-
-    let _turn = wait_for_turn(path);
-    let old = apex_sys::file::read_bounded(path, EDITED_LEN_MAX)?;
-    let new = std::iter::once(lines::edit(&old, edits)?.into_bytes());
-    save(
-        path,
-        None,
-        new,
-        Some(&session.backups),
-        session.umasks.for_entry(path),
-    )?;
-    Ok(())
 }
 
 fn delete(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {

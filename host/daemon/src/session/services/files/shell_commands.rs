@@ -16,16 +16,17 @@ use std::time::Duration;
 use apex_config::history::{COMMANDS, SWITCH};
 use apex_config::settings::truth;
 use apex_history::error::{HistoryError, Result};
-use apex_history::timeline::{self, Scope, Served};
+use apex_history::timeline::{self, BRIEF_COMMAND_MS, Scope, Served};
 use apex_replica::ids::{ProcessId, TermId};
+use apex_replica::model::records::UNRECORDED;
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::timeline::TimelineRequest;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+pub(in crate::session) use self::projects::Runner;
 use self::projects::WatchedProjects;
-use super::baselines::Runner;
 use super::history_host::with_root;
 use super::worker::{Session, Worker};
 use crate::channels::reply::Reply;
@@ -34,6 +35,7 @@ use crate::mailbox::Mailbox;
 use crate::project;
 use crate::session::context::Context;
 use crate::session::services::history_errors::to_wire;
+use crate::session::services::versions::revise_lists;
 use crate::storage::files::path_of;
 use crate::tasks;
 use crate::terminal::ShellEvent;
@@ -50,6 +52,8 @@ const BURST_COUNT: u32 = 8;
 
 #[derive(Debug)]
 pub(super) enum Event {
+    /// A command that is still running is now listed.
+    Lasting(Runner),
     /// Something has changed in a project since its last snapshot.
     Changed(PathBuf),
     /// The pause after that is over.
@@ -67,8 +71,10 @@ pub(super) struct ShellCommands {
     idle: BTreeMap<TermId, PathBuf>,
     /// The terminals that have started a recorded command, and have not been idle since.
     busy: BTreeSet<TermId>,
-    /// The lines of the commands that the daemon has started.
-    lines: BTreeMap<ProcessId, String>,
+    /// The terminals in which a command of the previous daemon's time may still be running.
+    adopted: BTreeSet<TermId>,
+    /// The recorded commands that the daemon has started.
+    processes: BTreeSet<ProcessId>,
     paces: BTreeMap<PathBuf, Pace>,
     /// Only the worker locks this.
     projects: Arc<Mutex<WatchedProjects>>,
@@ -94,7 +100,8 @@ impl ShellCommands {
             trust,
             idle: BTreeMap::new(),
             busy: BTreeSet::new(),
-            lines: BTreeMap::new(),
+            adopted: BTreeSet::new(),
+            processes: BTreeSet::new(),
             paces: BTreeMap::new(),
             projects: Arc::new(Mutex::new(WatchedProjects::new(wake))),
             is_on: true,
@@ -102,16 +109,34 @@ impl ShellCommands {
         }
     }
 
-    /// Returns the root of the project in which a directory's commands are recorded, if they are.
-    pub(super) fn root_of(&self, state: &State, directory: &Path) -> Option<PathBuf> {
+    /// Returns the root of the project in which a directory's commands are recorded, or else why
+    /// they are not.
+    pub(super) fn root_of(
+        &self,
+        state: &State,
+        directory: &Path,
+    ) -> std::result::Result<PathBuf, &'static str> {
         if !is_switched_on(state) {
-            return None;
+            return Err("switched off");
         }
 
         let directory = project::resolve(directory);
-        let root = project::root(&directory)?;
-        let is_trusted = matches!(self.trust.as_ref()?.status(root), Ok(TrustStatus::Trusted));
-        (is_trusted && !apex_sys::project::is_shared(root)).then(|| root.into())
+        let root = project::root(&directory).filter(|root| !apex_sys::project::is_shared(root));
+        let root = root.ok_or("no project")?;
+        match self.trust.as_ref().map(|trust| trust.status(root)) {
+            Some(Ok(TrustStatus::Trusted)) => Ok(root.into()),
+            _ => Err("untrusted project"),
+        }
+    }
+
+    pub(super) fn recover(&mut self, state: &State, worker: &mut Worker) {
+        let alive = state.terms().filter(|(_, term)| term.is_running());
+        self.adopted = alive.map(|(id, _)| id).collect();
+
+        let alive = Vec::from_iter(self.adopted.iter().copied());
+        self.enqueue(worker, move |projects, session| {
+            projects.recover(session, &alive)
+        });
     }
 
     /// Makes a project's snapshot ready.
@@ -156,8 +181,14 @@ impl ShellCommands {
             .processes
             .get(&process)
             .map(|known| known.command.clone());
-        self.lines.insert(process, line.unwrap_or_default());
-        self.start(worker, Runner::Process(process), root, at);
+        self.processes.insert(process);
+        self.start(
+            worker,
+            Runner::Process(process),
+            root,
+            at,
+            line.unwrap_or_default(),
+        );
     }
 
     /// Returns whether the program's last command is being recorded.
@@ -166,27 +197,35 @@ impl ShellCommands {
             // It has already reported the end of its command.
             Runner::Terminal(term) => self.busy.remove(&term),
             Runner::Process(process) => {
-                let Some(line) = self.lines.remove(&process) else {
-                    return false;
-                };
-                self.end(worker, runner, &[line]);
-                true
+                let is_recorded = self.processes.remove(&process);
+                if is_recorded {
+                    self.end(worker, runner);
+                }
+                is_recorded
             }
         }
     }
 
     pub(super) fn shell_event(
         &mut self,
-        state: &State,
+        ctx: &mut Context,
         worker: &mut Worker,
         term: TermId,
         event: ShellEvent,
     ) {
+        let runner = Runner::Terminal(term);
+        // Its command has ended while no daemon was watching, if it has had one.
+        if self.adopted.remove(&term) && !matches!(event, ShellEvent::Ended(_)) {
+            self.end(worker, runner);
+        }
+
         self.idle.remove(&term);
         match event {
             ShellEvent::Idle(directory) => {
                 let directory = path_of(&directory);
-                if let Some(root) = self.root_of(state, &directory) {
+                let root = self.root_of(ctx.state(), &directory);
+                show_gap(ctx, term, root.as_ref().err().copied());
+                if let Ok(root) = root {
                     self.paces.remove(&root);
                     self.prepare(worker, root);
                 }
@@ -194,20 +233,33 @@ impl ShellCommands {
                 self.idle.insert(term, directory);
                 self.watch_trust();
             }
-            ShellEvent::Started { directory, at } => {
-                if let Some(root) = self.root_of(state, &path_of(&directory)) {
+            ShellEvent::Started {
+                directory,
+                at,
+                line,
+            } => {
+                let root = self.root_of(ctx.state(), &path_of(&directory));
+                show_gap(ctx, term, root.as_ref().err().copied());
+                if let Ok(root) = root {
                     self.busy.insert(term);
-                    self.start(worker, Runner::Terminal(term), root, at);
+                    self.start(worker, runner, root, at, line);
                 }
             }
-            ShellEvent::Ended(lines) => self.end(worker, Runner::Terminal(term), &lines),
-            ShellEvent::Closed => self.busy.retain(|term| state.term(*term).is_some()),
+            ShellEvent::Read(lines) => self.name(worker, term, &lines),
+            ShellEvent::Ended(lines) => {
+                self.name(worker, term, &lines);
+                self.end(worker, runner);
+            }
+            ShellEvent::Closed => {
+                show_gap(ctx, term, None);
+                self.busy.retain(|term| ctx.state().term(*term).is_some());
+            }
         }
     }
 
     /// Follows a change of the settings.
-    pub(super) fn advance(&mut self, state: &State, worker: &mut Worker) {
-        let is_on = is_switched_on(state);
+    pub(super) fn advance(&mut self, ctx: &mut Context, worker: &mut Worker) {
+        let is_on = is_switched_on(ctx.state());
         if std::mem::replace(&mut self.is_on, is_on) == is_on {
             return;
         }
@@ -216,11 +268,14 @@ impl ShellCommands {
             projects.clear();
             Ok(())
         });
-        self.prepare_idle(state, worker, None);
+        self.prepare_idle(ctx, worker, None);
     }
 
     pub(super) fn event(&mut self, ctx: &mut Context, worker: &mut Worker, event: Event) {
         match event {
+            Event::Lasting(Runner::Terminal(term)) if !self.busy.contains(&term) => {}
+            Event::Lasting(Runner::Process(process)) if !self.processes.contains(&process) => {}
+            Event::Lasting(_) => revise_lists(ctx),
             Event::Changed(root) => {
                 let due_at = self.schedule(&root);
                 let mailbox = self.mailbox.clone();
@@ -229,8 +284,8 @@ impl ShellCommands {
                     mailbox.post(Event::Due(root));
                 });
             }
-            Event::Due(root) => self.prepare_idle(ctx.state(), worker, Some(&root)),
-            Event::Trust => self.prepare_idle(ctx.state(), worker, None),
+            Event::Due(root) => self.prepare_idle(ctx, worker, Some(&root)),
+            Event::Trust => self.prepare_idle(ctx, worker, None),
             Event::Failed(why) => {
                 ctx.warn(vec![format!(
                     "commands are not recorded in the timeline: {why}"
@@ -240,12 +295,15 @@ impl ShellCommands {
     }
 
     /// Makes the snapshots ready for the idle shells, or for those in one project.
-    fn prepare_idle(&self, state: &State, worker: &mut Worker, only: Option<&Path>) {
-        let roots = self
-            .idle
-            .values()
-            .filter_map(|directory| self.root_of(state, directory));
-        for root in BTreeSet::from_iter(roots) {
+    fn prepare_idle(&self, ctx: &mut Context, worker: &mut Worker, only: Option<&Path>) {
+        let mut roots = BTreeSet::new();
+        for (term, directory) in &self.idle {
+            let root = self.root_of(ctx.state(), directory);
+            show_gap(ctx, *term, root.as_ref().err().copied());
+            roots.extend(root.ok());
+        }
+
+        for root in roots {
             if only.is_none_or(|only| only == root) {
                 self.prepare(worker, root);
             }
@@ -282,20 +340,33 @@ impl ShellCommands {
         due_at
     }
 
-    fn start(&self, worker: &mut Worker, runner: Runner, root: PathBuf, at: Instant) {
+    fn start(&self, worker: &mut Worker, runner: Runner, root: PathBuf, at: Instant, line: String) {
+        let programs = programs::describe(&[line]);
         self.enqueue(worker, move |projects, session| {
-            projects.start(session, runner, root, at)
+            projects.start(session, runner, root, at, programs)
+        });
+
+        let mailbox = self.mailbox.clone();
+        tasks::spawn(async move {
+            tokio::time::sleep(Duration::from_millis(BRIEF_COMMAND_MS) + PAUSE_MIN).await;
+            mailbox.post(Event::Lasting(runner));
         });
     }
 
-    fn end(&self, worker: &mut Worker, runner: Runner, lines: &[String]) {
-        let programs = programs::describe(lines);
+    /// A command that has started before this daemon keeps the names that it has.
+    fn name(&self, worker: &mut Worker, term: TermId, lines: &[String]) {
+        if self.busy.contains(&term) {
+            let programs = programs::describe(lines);
+            self.enqueue(worker, move |projects, session| {
+                projects.name(session, Runner::Terminal(term), programs)
+            });
+        }
+    }
+
+    fn end(&self, worker: &mut Worker, runner: Runner) {
         let is_on = self.is_on;
         self.enqueue(worker, move |projects, session| {
-            match session.baselines.remove(runner) {
-                Some(baseline) if is_on => projects.end(session, &baseline, programs),
-                _ => Ok(()),
-            }
+            projects.end(session, runner, is_on)
         });
     }
 
@@ -314,6 +385,15 @@ impl ShellCommands {
             }
             Ok(Served::Answer(Answer::Done))
         });
+    }
+}
+
+/// Tells the UIs why a terminal's commands are not recorded, or that they are.
+fn show_gap(ctx: &mut Context, term: TermId, why: Option<&str>) {
+    let record = UNRECORDED.at(term.text());
+    if let Some(setting) = record.update(ctx.state().meta(), why) {
+        ctx.append_meta(setting.into());
+        ctx.settle();
     }
 }
 

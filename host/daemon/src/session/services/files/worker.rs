@@ -10,11 +10,11 @@ use apex_history::service::History;
 use apex_history::timeline::Served;
 use apex_replica::ids::{AttachmentId, BufferId, ProposalId};
 use apex_replica::model::proposal::{Change, Landed, Outcome};
+use apex_replica::model::records::FILE_PROGRESS;
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_replica::text::Text;
 
-use super::baselines::Baselines;
 use super::tracker::Tracker;
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::Reply;
@@ -38,6 +38,7 @@ pub(super) enum Event {
     State(Sender<State>),
     Propose(Vec<Change>, Sender<Outcome>),
     Moved(Move),
+    Progress(String),
     /// A buffer is now based on a file that the job has written, with this digest and text.
     Rebased(BufferId, [u8; 32], Text),
     Finished(Reply, Result<Served>),
@@ -51,7 +52,6 @@ pub(in crate::session) struct Session {
     pub(super) backups: PathBuf,
     pub(super) known: KnownFiles,
     pub(super) trust: Option<TrustStore>,
-    pub(super) baselines: Baselines,
     pub(super) requester: AttachmentId,
     pub(super) umasks: Umasks,
 }
@@ -73,6 +73,10 @@ impl Session {
     /// Tells the other sessions that a file has moved.
     pub(super) fn announce(&self, moved: Move) {
         self.mailbox.post(Event::Moved(moved));
+    }
+
+    pub(super) fn show_progress(&self, text: String) {
+        self.mailbox.post(Event::Progress(text));
     }
 
     pub(super) fn rebased(&self, buffer: BufferId, digest: [u8; 32], text: Text) {
@@ -118,7 +122,6 @@ impl Worker {
                 backups,
                 known,
                 trust: daemon.trust.clone(),
-                baselines: Baselines::default(),
                 requester: AttachmentId::default(),
                 umasks: Umasks {
                     environments,
@@ -162,6 +165,7 @@ impl Worker {
             Event::State(answer) => drop(answer.send(ctx.state().clone())),
             Event::Propose(changes, answer) => self.proposal = Some((ctx.propose(changes), answer)),
             Event::Moved(moved) => self.daemon.announce_move(ctx.authority.session(), moved),
+            Event::Progress(text) => show_progress(ctx, Some(&text)),
             Event::Rebased(id, digest, text) => {
                 if let Some(buffer) = ctx.state().buffer(id) {
                     tracker.set_file(
@@ -177,6 +181,7 @@ impl Worker {
             }
             Event::Finished(reply, result) => {
                 self.is_busy = false;
+                show_progress(ctx, None);
                 match result {
                     Ok(Served::Answer(answer)) => ctx.answer(&reply, Ok(answer)),
                     Ok(Served::Show(show)) => comparisons::show(ctx, reply, *show),
@@ -190,5 +195,12 @@ impl Worker {
         if let Some((_, answer)) = self.proposal.take_if(|it| it.0 == id) {
             answer.send(outcome.clone()).ok();
         }
+    }
+}
+
+pub(super) fn show_progress(ctx: &mut Context, text: Option<&str>) {
+    if let Some(setting) = FILE_PROGRESS.update(ctx.state().meta(), text) {
+        ctx.append_meta(setting.into());
+        ctx.settle();
     }
 }

@@ -2,6 +2,8 @@
 
 use std::mem;
 
+use apex_history::timeline::commands::Programs;
+
 const NAME_COUNT_MAX: usize = 3;
 const NAME_LEN_MAX: usize = 40;
 /// The words after which a program's name still follows.
@@ -12,10 +14,14 @@ const SKIPPED: &str = "} [ [[ case cd done end esac exit export fi for function 
 /// The programs whose first argument is a subcommand.
 const SUITES: &str = "apex cargo git go hg jj npm pnpm svn uv yarn";
 
-/// Returns a text such as "git reset, rm".
-pub(super) fn describe(lines: &[String]) -> String {
+/// The programs that may give a new file an old time, and never remove its original.
+const COPYING: &str = "7z bsdtar bun cargo cp curl git go gunzip install mkdir npm pip pnpm rm scp \
+    tar touch unzip uv wget yarn";
+
+/// The names are a text such as "git reset, rm".
+pub(super) fn describe(lines: &[String]) -> Programs {
     let mut names = Vec::new();
-    for words in lines.iter().flat_map(|line| simple_commands(line)) {
+    for words in lines.iter().flat_map(|text| simple_commands(text)) {
         if let Some(name) = name(&words)
             && !names.contains(&name)
         {
@@ -23,6 +29,18 @@ pub(super) fn describe(lines: &[String]) -> String {
         }
     }
 
+    let is_copying = |name: &String| is_in(COPYING, name.split(' ').next().unwrap_or_default());
+    Programs {
+        cannot_move: !names.is_empty() && names.iter().all(is_copying),
+        names: join(names),
+    }
+}
+
+fn is_in(list: &str, word: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
+}
+
+fn join(mut names: Vec<String>) -> String {
     if names.len() > NAME_COUNT_MAX {
         names.truncate(NAME_COUNT_MAX);
         names.push("…".into());
@@ -34,7 +52,6 @@ pub(super) fn describe(lines: &[String]) -> String {
 }
 
 fn name(words: &[String]) -> Option<String> {
-    let is_in = |list: &str, word: &str| list.split(' ').any(|listed| listed == word);
     let is_prefix = |word: &&String| is_in(PREFIXES, word) || word.contains('=');
     let mut words = words.iter().skip_while(is_prefix);
 
@@ -59,18 +76,21 @@ fn name(words: &[String]) -> Option<String> {
     }
 }
 
-/// Splits the first line of a command into the words of each of its parts. The other lines may be
-/// a program's input.
+/// Splits a command into the words of each of its parts. The lines after a `<<` are a program's
+/// input, and are left out.
 fn simple_commands(text: &str) -> Vec<Vec<String>> {
     let mut commands = vec![Vec::new()];
     let mut word = String::new();
     let mut quote = None;
     let mut previous = ' ';
 
-    let mut chars = text.lines().next().unwrap_or_default().chars().chain([' ']);
+    let input = text
+        .find("<<")
+        .and_then(|at| Some(at + text[at..].find('\n')?));
+    let mut chars = text[..input.unwrap_or(text.len())].chars().chain([' ']);
     while let Some(c) = chars.next() {
         let is_redirection = c == '&' && "<>".contains(previous);
-        let is_separator = ";|&(".contains(c) && !is_redirection;
+        let is_separator = ";|&(\n".contains(c) && !is_redirection;
         previous = c;
 
         if c == '\\' && quote != Some('\'') {
@@ -82,7 +102,8 @@ fn simple_commands(text: &str) -> Vec<Vec<String>> {
         } else if c == '\'' || c == '"' {
             quote = Some(c);
         } else if c == '#' && word.is_empty() {
-            break;
+            chars.find(|c| *c == '\n');
+            commands.push(Vec::new());
         } else if is_separator || c == ')' || c.is_whitespace() {
             let words = commands.last_mut().expect("there is always one");
             words.extend(Some(mem::take(&mut word)).filter(|word| !word.is_empty()));
@@ -118,10 +139,11 @@ mod tests {
             ("a; b; c; d", "a, b, c, …"),
             ("echo \\; secret # ; more", "echo"),
             ("cat >f <<E\nsecret\nE", "cat"),
+            ("rm a # ; secret\nmv b c\necho 'x\nsecret'", "rm, mv, echo"),
             ("> f", "a command"),
             ("'unfinished; secret", "a command"),
         ] {
-            assert_eq!(describe(&[line.into()]), expected, "{line}");
+            assert_eq!(describe(&[line.into()]).names, expected, "{line}");
         }
     }
 }

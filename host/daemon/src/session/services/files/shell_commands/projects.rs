@@ -2,15 +2,18 @@
 //!
 //! Only the worker's jobs use this, one at a time, and everything here blocks.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_history::error::Result;
-use apex_history::timeline::Project;
-use apex_history::timeline::commands::{self, CLOCK_TICK, Refreshed, ShellCommand};
+use apex_history::timeline::commands::{
+    self, CLOCK_TICK, NewCommand, Programs, Refreshed, RunningCommand,
+};
+use apex_history::timeline::{self, Project};
+use apex_replica::ids::{ProcessId, TermId};
 use tokio::time::Instant;
 
-use super::super::baselines::{Baseline, Runner};
 use super::super::history_host::{KnownChanges, with_root};
 use super::super::worker::Session;
 use super::failures::Failures;
@@ -22,11 +25,26 @@ const PROJECT_COUNT_MAX: usize = 8;
 /// Tells the session that a project has changed. It must not block.
 pub(super) type Wake = Arc<dyn Fn(PathBuf) + Send + Sync>;
 
+/// Where a command runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::session) enum Runner {
+    Terminal(TermId),
+    Process(ProcessId),
+}
+
 pub(super) struct WatchedProjects {
     wake: Wake,
     /// The one that was used last comes last.
     watched: Vec<Watched>,
     failures: Failures,
+    running: BTreeMap<Runner, Running>,
+}
+
+struct Running {
+    root: PathBuf,
+    /// None if it has started before this daemon.
+    started_at: Option<Instant>,
+    command: RunningCommand,
 }
 
 struct Watched {
@@ -57,6 +75,7 @@ impl WatchedProjects {
             wake,
             watched: Vec::new(),
             failures: Failures::default(),
+            running: BTreeMap::new(),
         }
     }
 
@@ -88,13 +107,39 @@ impl WatchedProjects {
         self.take_snapshot(session, index, commands::prepare)
     }
 
-    /// Chooses the snapshot with which a command that has started will be compared.
+    /// Takes over the commands of the terminals that are alive, and ends the other operations that
+    /// the previous daemon has left running.
+    pub(super) fn recover(&mut self, session: &Session, alive: &[TermId]) -> Result<()> {
+        let mut result = Ok(());
+        for root in session.history.roots_with_operations() {
+            let is_alive = |terminal| alive.contains(&TermId::new(terminal));
+            let found = with_root(session, root.clone(), KnownChanges::None, |project| {
+                timeline::recover(project, is_alive)
+            });
+
+            result = result.and(found.map(|commands| {
+                for (terminal, command) in commands {
+                    let running = Running {
+                        root: root.clone(),
+                        started_at: None,
+                        command,
+                    };
+                    let runner = Runner::Terminal(TermId::new(terminal));
+                    self.running.insert(runner, running);
+                }
+            }));
+        }
+        result
+    }
+
+    /// Stores a command that has started, with the snapshot that it will be compared with.
     pub(super) fn start(
         &mut self,
         session: &Session,
         runner: Runner,
         root: PathBuf,
         started_at: Instant,
+        programs: Programs,
     ) -> Result<()> {
         let Some(index) = self.find_or_watch(&root) else {
             return Ok(());
@@ -119,54 +164,89 @@ impl WatchedProjects {
             )?,
         };
 
-        let baseline = Baseline {
-            root,
-            started_at,
-            snapshot,
+        let new = NewCommand {
+            programs,
+            terminal: match runner {
+                Runner::Terminal(term) => Some(term.raw()),
+                Runner::Process(_) => None,
+            },
+            started_ms: commands::time_before(started_at.elapsed()),
+            baseline: snapshot,
             is_ready: is_ready && snapshot.is_some(),
         };
-        session.baselines.insert(runner, baseline);
+        let command = with_root(session, root.clone(), KnownChanges::None, |project| {
+            commands::start(project, new)
+        })?;
+
+        let running = Running {
+            root,
+            started_at: Some(started_at),
+            command,
+        };
+        self.running.insert(runner, running);
         Ok(())
     }
 
-    /// Gives a command its row, if it has changed the project.
+    /// Stores the programs of a running command, if there is one and they are news.
+    pub(super) fn name(
+        &mut self,
+        session: &Session,
+        runner: Runner,
+        programs: Programs,
+    ) -> Result<()> {
+        let Some(Running { root, command, .. }) = self.running.get_mut(&runner) else {
+            return Ok(());
+        };
+        with_root(session, root.clone(), KnownChanges::None, |project| {
+            commands::name(project, command, programs)
+        })
+    }
+
+    /// Ends a command's row, if it has changed the project and `is_recorded`.
     pub(super) fn end(
         &mut self,
         session: &Session,
-        baseline: &Baseline,
-        programs: String,
+        runner: Runner,
+        is_recorded: bool,
     ) -> Result<()> {
-        let Baseline {
-            root, started_at, ..
-        } = baseline;
-        let Some(index) = self.find_or_watch(root) else {
+        let Some(running) = self.running.remove(&runner) else {
             return Ok(());
+        };
+        let Running {
+            root,
+            started_at,
+            command,
+        } = &running;
+        let withdraw = || {
+            with_root(session, root.clone(), KnownChanges::None, |project| {
+                commands::withdraw(project, command)
+            })
+        };
+
+        let Some(index) = is_recorded.then(|| self.find_or_watch(root)).flatten() else {
+            return withdraw();
         };
         let Watched {
             changes, armed_at, ..
         } = &self.watched[index];
 
         changes.catch_up();
-        let was_watched = armed_at.is_some_and(|armed_at| armed_at <= *started_at);
-        if was_watched && !changes.has_changed_since(*started_at) {
-            return Ok(());
+        let mut has_touched_files = false;
+        if let Some(started_at) = *started_at {
+            let was_watched = armed_at.is_some_and(|armed_at| armed_at <= started_at);
+            if was_watched && !changes.has_changed_since(started_at) {
+                return withdraw();
+            }
+
+            // No snapshot has the time of the root itself, which the removal of an entry changes.
+            let modified = root.metadata().and_then(|root| root.modified());
+            let root_age = modified.ok().and_then(|time| time.elapsed().ok());
+            has_touched_files = changes.have_files_changed_since(started_at)
+                || root_age.is_some_and(|root_age| root_age <= started_at.elapsed() + CLOCK_TICK);
         }
 
-        // No snapshot has the time of the root itself, which the removal of an entry changes.
-        let age = started_at.elapsed();
-        let modified = root.metadata().and_then(|root| root.modified());
-        let root_age = modified.ok().and_then(|time| time.elapsed().ok());
-        let command = ShellCommand {
-            programs,
-            started_ms: commands::time_before(age),
-            duration: age,
-            baseline: baseline.snapshot,
-            is_ready: baseline.is_ready,
-            has_touched_files: changes.have_files_changed_since(*started_at)
-                || root_age.is_some_and(|root_age| root_age <= age + CLOCK_TICK),
-        };
         self.take_snapshot(session, index, |project| {
-            commands::record(project, &command)
+            commands::end(project, command, has_touched_files)
         })
     }
 

@@ -3,17 +3,10 @@
 use apex_replica::protocol::request::LineEdit;
 use apex_replica::text::lines::BOM;
 
-#[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Mismatch {
-    /// The new text could not be encoded like the rest.
-    #[error("it is not UTF-8; open it and edit it there")]
-    Encoding,
-    #[error("line {} has changed or moved", .0 + 1)]
-    Line(u64),
-}
+use crate::error::Mismatch;
 
 /// The edits must ascend by line.
-pub(super) fn edit(contents: &[u8], edits: &[LineEdit]) -> Result<String, Mismatch> {
+pub(crate) fn edit(contents: &[u8], edits: &[LineEdit]) -> Result<String, Mismatch> {
     let whole = str::from_utf8(contents).map_err(|_| Mismatch::Encoding)?;
     let text = whole.strip_prefix(BOM).unwrap_or(whole);
     let mut new = String::from(&whole[..whole.len() - text.len()]);
