@@ -105,7 +105,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 42] = [
+pub const NAMES: [&str; 43] = [
     "edit",
     "scale",
     "snapshot",
@@ -128,6 +128,7 @@ pub const NAMES: [&str; 42] = [
     "journal",
     "history",
     "timeline",
+    "take-back",
     "followers",
     "attach",
     "open",
@@ -209,6 +210,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "journal" => journal::run(1000)?,
         "history" => history::run(7, 200, 1000)?,
         "timeline" => timeline::run(11, 100_000)?,
+        "take-back" => timeline::take_back(5)?,
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,

@@ -1,5 +1,5 @@
-//! The time of a later snapshot beside `git status`, that of staging a hunk, and the CPU time that
-//! a command in a terminal costs the daemon.
+//! The time of a later snapshot beside `git status`, that of staging a hunk, the CPU time that a
+//! command in a terminal costs the daemon, and that of taking back a large change.
 
 use std::time::Duration;
 
@@ -134,6 +134,85 @@ fn commands(
         home.git(&["--no-optional-locks", "status"]);
     }
     Ok([idle, changing, (children_cpu_ms() - start) / count])
+}
+
+/// Takes back a change of 400 and of 4,000 files, beside `git checkout` of the same change.
+///
+/// # Errors
+/// The files cannot be written, or one has not come back.
+pub fn take_back(rounds: usize) -> Result<Table, BenchError> {
+    let mut table = Table::new(
+        "taking back a change of many files: milliseconds",
+        &["what", "apex", "peer", "ratio"],
+    );
+    let few = take_back_costs(rounds, 400)?;
+    let many = take_back_costs(rounds, 4000)?;
+
+    for (title, own, peer) in [
+        ("CPU: 4,000 files, and 400", many.cpu[0], few.cpu[0]),
+        (
+            "CPU: 4,000 files, and git checkout",
+            many.cpu[0],
+            many.cpu[1],
+        ),
+        (
+            "time: 4,000 files, and git checkout",
+            many.wall[0],
+            many.wall[1],
+        ),
+    ] {
+        table.row([title.into(), figure(own), figure(peer), ratio(own, peer)]);
+    }
+    table.remark("goals: 12x, 3x and 3x");
+    Ok(table)
+}
+
+/// Medians for apex and for git.
+struct Costs {
+    cpu: [f64; 2],
+    wall: [f64; 2],
+}
+
+/// apex's CPU time is that of the command, the daemon and its git, until the daemon is idle.
+fn take_back_costs(rounds: usize, file_count: usize) -> Result<Costs, BenchError> {
+    let home = Home::new();
+    write_project(&home, file_count, "old\n")?;
+    home.commit_files();
+    let daemon = home.daemon();
+    home.ok(&["new", "main"]);
+    home.ok(&["history", "mark", "first"]);
+
+    let change = |round: usize| {
+        let names = home.git_output(&["ls-files"]);
+        for name in names.lines() {
+            home.file(name, format!("{round} {name}\n").as_bytes());
+        }
+    };
+    let (mut cpu, mut wall) = <([Samples; 2], [Samples; 2])>::default();
+    for round in 0..rounds {
+        change(round);
+        let id = home.json(&["history", "timeline", "--json"])[0]["id"].to_string();
+        wait_idle(&[daemon.pid()], QUIET)?;
+
+        let used_ms = || Ok::<_, BenchError>(family_cpu_ms(daemon.pid())? + children_cpu_ms());
+        let start = used_ms()?;
+        time(&mut wall[0], || home.ok(&["history", "undo", &id]));
+        wait_idle(&[daemon.pid()], QUIET)?;
+        cpu[0].push(used_ms()? - start);
+        if !home.git_output(&["status", "--short"]).is_empty() {
+            return Err(BenchError::Wrong("a file has not come back".into()));
+        }
+
+        change(round);
+        let start = children_cpu_ms();
+        time(&mut wall[1], || home.git(&["checkout", "--", "."]));
+        cpu[1].push(children_cpu_ms() - start);
+    }
+
+    Ok(Costs {
+        cpu: cpu.map(|samples| samples.median()),
+        wall: wall.map(|samples| samples.median()),
+    })
 }
 
 fn stage(home: Home, name: &str, rounds: usize) -> Result<[Samples; 2], BenchError> {
