@@ -131,14 +131,14 @@ impl Walk<'_> {
         }
     }
 
-    /// Takes an operation back. A command that a busy machine has slowed down asks first.
+    /// Takes an operation back. A command that was slow or ran during a turn asks first.
     fn undo(&mut self, id: u64) {
         let id = id.to_string();
         let before = state(self.home);
         let mut ended = self.home.run(&["history", "undo", &id]);
-        if ended.stderr.contains("something else may have changed") {
+        if ended.stderr.contains("confirm with --yes") {
             assert_eq!(state(self.home), before);
-            ended = self.home.run(&["history", "undo", &id, "--force"]);
+            ended = self.home.run(&["history", "undo", &id, "--yes"]);
         }
         self.log.push(format!("undo {id}: {}", ended.stderr));
         assert_eq!(ended.code, Some(0), "{}", self.log.join("\n"));
