@@ -1,6 +1,7 @@
 //! Reads a git repository's own files. The project may not be trusted and its configuration can
 //! name programs, so git itself is run only as `plumbing` describes.
 
+mod conditions;
 mod config;
 mod index;
 pub(crate) mod objects;
@@ -10,10 +11,14 @@ use std::ffi::OsStr;
 use std::io;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
+use self::conditions::Facts;
 pub(super) use self::config::Config;
 pub(super) use self::index::{INDEX_LEN_MAX, Index};
-use super::{CONFIG_LEN_MAX, read_bounded};
+use super::{CONFIG_LEN_MAX, read_bounded, read_config};
+use crate::lock::lock;
+use crate::storage::disk::{self, Stamp};
 
 /// The name of git's own program.
 pub const PROGRAM: &str = "git";
@@ -41,6 +46,18 @@ impl Repository {
             .unwrap_or_else(|| git_directory.clone());
         let mut config = user_config.clone();
         config.read(&common_directory.join("config"));
+        if config.has_conditions {
+            let head = read_config(&git_directory.join("HEAD")).ok().flatten();
+            let branch = head
+                .as_deref()
+                .and_then(|it| it.strip_prefix("ref: refs/heads/"));
+            config = Config::of_user_given(Some(Facts {
+                git_directory: git_directory.clone(),
+                branch: branch.map(|branch| branch.trim_end().into()),
+                remote_urls: config.remote_urls,
+            }));
+            config.read(&common_directory.join("config"));
+        }
         Some(Self {
             git_directory,
             common_directory,
@@ -64,6 +81,29 @@ pub(super) fn work_tree(file: &Path) -> Option<&Path> {
         .skip(1)
         .take_while(|directory| !directory.ends_with(".git"))
         .find(|directory| directory.join(".git").exists())
+}
+
+/// Returns whether the index of its work tree has a file. Only its last part may be a link.
+pub fn is_tracked(file: &Path) -> bool {
+    // A repository can have thousands of keys for its tests, which are asked about in a row.
+    static LAST: Mutex<Option<(PathBuf, Stamp, Index)>> = Mutex::new(None);
+
+    let look_up = || {
+        let root = work_tree(file)?;
+        let repository = Repository::open(root, &Config::of_user())?;
+        let path = repository.git_directory.join("index");
+        let stamp = disk::stamp(&path).ok()??;
+
+        let last = lock(&LAST).take();
+        let index = match last.filter(|last| last.0 == path && last.1 == stamp) {
+            Some((_, _, index)) => index,
+            None => repository.read_index(&mut { INDEX_LEN_MAX }).ok()?,
+        };
+        let is_tracked = index.contains(file.strip_prefix(root).ok()?.as_os_str().as_bytes());
+        *lock(&LAST) = Some((path, stamp, index));
+        Some(is_tracked)
+    };
+    look_up().unwrap_or(false)
 }
 
 /// Returns the paths that determine the committed and staged versions, attributes and settings of
