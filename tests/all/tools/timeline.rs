@@ -14,6 +14,8 @@ use apex_tests::harness::{Home, Peer};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
+
+use super::hostile::probe::{Probe, open};
 use serde_json::Value;
 
 use crate::e2e::timeline::sh;
@@ -387,4 +389,44 @@ fn going_back_to_an_operation_gives_its_copy() {
         }
         assert!(checked_count > 2, "{}", walk.log.join("\n"));
     }
+}
+
+#[test]
+fn finishing_a_tools_edits_names_the_file_whose_lines_were_not_stored() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    let paths = Vec::from_iter((1000..3500).map(|number| home.file(&number.to_string(), b"old\n")));
+    open(&home);
+    home.commit_files();
+    home.ok(&["trust"]);
+    home.ok(&["set", "history.exclude", "3499"]);
+
+    let wants = "{ cap = 'dir.write', scope = 'trusted-project' }";
+    Probe::start(&home, "Probe", wants).eval(&format!(
+        "const files = await import('apex:tool/files@1.5.0');
+        const edits = [{{ line: 0n, before: 'old', after: 'new' }}];
+        setTimeout(() => {{
+          for (let n = 1000; n < 3500; n++) files.editLines({:?} + '/' + n, edits);
+        }}, 100);",
+        home.files()
+    ));
+    let patience = Patience::new();
+    while fs::read(&paths[0]).unwrap() == b"old\n" {
+        patience.check_without_pause(|| home.ok(&["tool", "log", "probe"]));
+    }
+    drop(daemon);
+    let _daemon = home.daemon();
+
+    let id = home.json(&["history", "timeline", "--json"])[0]["id"].to_string();
+    let ended = home.run(&["history", "finish", &id]);
+    let report = ended.text() + &ended.stderr;
+    let lines = report.lines().filter(|line| !line.starts_with("edit "));
+    let report = String::from_iter(lines);
+    assert!(
+        report.contains("(in part)") && report.contains("3499"),
+        "{report}"
+    );
+    assert_eq!(ended.code, Some(1));
+    let is_edited = |path: &&PathBuf| fs::read(path).unwrap() == b"new\n";
+    assert_eq!(paths.iter().filter(is_edited).count(), paths.len() - 1);
 }

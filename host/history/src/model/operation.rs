@@ -107,6 +107,7 @@ pub(crate) enum Job {
         paths: Vec<String>,
         spared: Vec<String>,
     },
+    /// A file without edits is one whose lines the history may not keep.
     EditLines(Vec<(String, Vec<LineEdit>)>),
 }
 

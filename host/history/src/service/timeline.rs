@@ -236,8 +236,8 @@ impl Timeline {
         self.read(move |db, _| operations::job(db, id))
     }
 
-    pub(crate) fn drop_job(&self, id: OperationId) -> Result<()> {
-        self.write(move |db, _| operations::set_job(db, id, None))
+    pub(crate) fn set_job(&self, id: OperationId, job: Option<Job>) -> Result<()> {
+        self.write(move |db, _| operations::set_job(db, id, job.as_ref()))
     }
 
     pub(crate) fn set_mark(&self, name: String, marked: Marked) -> Result<()> {

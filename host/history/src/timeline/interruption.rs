@@ -2,10 +2,11 @@
 
 use apex_replica::protocol::request::LineEdit;
 use apex_replica::protocol::v2::extension::timeline::{
-    Action, Approval, OperationKind, Plan, PlannedStep, Reversal, TakenBack,
+    Action, Approval, OperationKind, Plan, PlannedStep, Remark, Reversal, TakenBack,
 };
 
 use super::commands::RunningCommand;
+use super::planning::LEFT_OUT;
 use super::project::Project;
 use super::take_back::{self, Resumption};
 use super::{describe, line_edits, preview};
@@ -17,6 +18,8 @@ use crate::model::snapshot::Snapshot;
 use crate::model::tree::Entry;
 use crate::plan::archive::Archive as _;
 use crate::plan::lines;
+
+const UNKNOWN_EDITS: &str = "the history may not keep its lines; replace in it again";
 
 /// Returns the commands whose terminals are alive, by terminal, and ends the other operations. One
 /// that a tool has begun for the whole project is left to the next snapshot, because the tool may
@@ -57,7 +60,7 @@ pub(super) fn finish(
     let record = project.timeline.record(id)?;
     let job = project.timeline.job(id)?;
 
-    let answer = match job.filter(|_| record.details.is_interrupted) {
+    match job.filter(|_| record.details.is_interrupted) {
         Some(Job::TakeBack {
             period,
             paths,
@@ -68,21 +71,21 @@ pub(super) fn finish(
                 paths,
                 ..reversal.clone()
             };
-            take_back::run(project, &original, Some(&Resumption { spared }))?
+            let answer = take_back::run(project, &original, Some(&Resumption { spared }))?;
+
+            let is_complete = matches!(&answer, TakenBack::Done(done, _)
+                if done.problems.is_empty() && reversal.spared.is_empty());
+            if is_complete {
+                project.timeline.set_job(id, None)?;
+            }
+            Ok(answer)
         }
-        Some(Job::EditLines(edits)) => finish_edits(project, &record, edits, reversal)?,
+        Some(Job::EditLines(edits)) => finish_edits(project, &record, edits, reversal),
         None => {
             let message = format!("operation {id} has left nothing to finish");
-            return Err(HistoryError::NotFound(message));
+            Err(HistoryError::NotFound(message))
         }
-    };
-
-    let is_complete = matches!(&answer, TakenBack::Done(done, _)
-        if done.problems.is_empty() && reversal.spared.is_empty());
-    if is_complete {
-        project.timeline.drop_job(id)?;
     }
-    Ok(answer)
 }
 
 fn finish_edits(
@@ -99,8 +102,10 @@ fn finish_edits(
     edits.retain(|(name, edits)| !is_edited(project, ends.each_ref(), name, edits));
 
     let title = format!("\"{}\"", interrupted.about.summary);
-    let steps = edits.iter();
-    let steps = steps.map(|(name, _)| PlannedStep::new(Action::Edit, name, ""));
+    let steps = edits.iter().map(|(name, edits)| match edits.is_empty() {
+        true => PlannedStep::new(Action::Keep, name, UNKNOWN_EDITS),
+        false => PlannedStep::new(Action::Edit, name, ""),
+    });
     let plan = preview::of(format!("Finish {title}"), steps.collect(), None);
     if reversal.is_trial {
         return Ok(TakenBack::Planned(plan));
@@ -108,10 +113,16 @@ fn finish_edits(
     if matches!(reversal.approval, Approval::Of(digest) if digest != plan.digest) {
         return Ok(TakenBack::Unapproved(plan));
     }
-    edits.retain(|(name, _)| !reversal.spared.contains(name));
+    let unknown = Vec::from_iter(edits.extract_if(.., |(_, edits)| edits.is_empty()));
+    let mut rest = Vec::from_iter(edits.extract_if(.., |(name, _)| reversal.spared.contains(name)));
 
+    let extent = if rest.is_empty() && unknown.is_empty() {
+        ""
+    } else {
+        " (in part)"
+    };
     let new = Plan {
-        summary: format!("finished {title}"),
+        summary: format!("finished {title}{extent}"),
         paths: edits.iter().map(|(name, _)| name.clone()).collect(),
         is_confined: true,
         ..Plan::default()
@@ -123,9 +134,24 @@ fn finish_edits(
     let files = edits.iter();
     let files = Vec::from_iter(files.map(|(name, edits)| (timeline.path(name), edits.clone())));
     let results = line_edits::write(project, &files, Some(&begun.snapshot));
-    let failures = edits.iter().zip(results);
-    let failures = failures.filter_map(|((name, _), result)| Some(result.err()?.to_remark(name)));
-    record.about.problems = failures.collect();
+
+    let about = &mut record.about;
+    about.kept = Vec::from_iter(rest.iter().map(|(name, _)| Remark::new(name, LEFT_OUT)));
+    about.problems = Vec::from_iter(
+        unknown
+            .iter()
+            .map(|(name, _)| Remark::new(name, UNKNOWN_EDITS)),
+    );
+    for (file, result) in edits.into_iter().zip(results) {
+        if let Err(error) = result {
+            about.problems.push(error.to_remark(&file.0));
+            rest.push(file);
+        }
+    }
+    timeline.set_job(
+        interrupted.id,
+        (!rest.is_empty()).then_some(Job::EditLines(rest)),
+    )?;
 
     Ok(match project.end(record)? {
         Some(record) => TakenBack::Done(Box::new(describe::operation(record)), plan),
@@ -136,6 +162,11 @@ fn finish_edits(
 /// Returns whether a file has got its edits between two snapshots.
 fn is_edited(project: Project<'_>, ends: [&Snapshot; 2], name: &str, edits: &[LineEdit]) -> bool {
     let [old, new] = ends.map(|end| end.entry(name));
+    if edits.is_empty() {
+        // An edited file is a new one under the old name.
+        return old.map(|it| it.stamp.inode) != new.map(|it| it.stamp.inode);
+    }
+
     let [old_hash, new_hash] = [old, new].map(|entry| entry.and_then(Entry::hash));
     if old_hash == new_hash {
         return false;

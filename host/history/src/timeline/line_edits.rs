@@ -37,7 +37,7 @@ pub fn edit_lines(project: Project<'_>, files: &[FileEdits]) -> Vec<Result<()>> 
 
         let results = write(project, files, before.as_ref());
         if let Some(id) = operation {
-            project.timeline.drop_job(id).ok();
+            project.timeline.set_job(id, None).ok();
         }
         results
     })
@@ -50,13 +50,12 @@ fn store_job(project: Project<'_>, id: OperationId, files: &[FileEdits]) -> Resu
     let before = timeline.snapshot(record.stage.before().expect("it is running"))?;
 
     // The job must have no line of a file that the history may not keep.
-    let mut edits = Vec::new();
-    for (path, lines) in files {
+    let edits = files.iter().map(|(path, lines)| {
         let name = relative(&timeline.root, path);
-        if before.entry(&name).and_then(Entry::hash).is_some() {
-            edits.push((name, lines.clone()));
-        }
-    }
+        let is_kept = before.entry(&name).and_then(Entry::hash).is_some();
+        (name, if is_kept { lines.clone() } else { Vec::new() })
+    });
+    let edits = edits.collect();
 
     timeline.update(record, Some(Job::EditLines(edits)))?;
     Ok(before)

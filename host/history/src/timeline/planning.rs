@@ -17,7 +17,7 @@ use crate::plan::remarks::condense;
 use crate::plan::span::Span;
 use crate::plan::steps::Steps;
 
-const LEFT_OUT: &str = "it was left out";
+pub(super) const LEFT_OUT: &str = "it was left out";
 const SWITCHED: &str =
     "it has moved to another commit; for a submodule, run `git submodule update`";
 const SHARED: &str = "another operation has changed some of the same in that time";

@@ -152,8 +152,10 @@ impl Request<'_> {
         });
 
         // The tool for git may get further, with all steps of a rebase or after asking about a
-        // pushed commit. It then shows its own plan.
-        let is_clear = |plan: &Preview| plan.has_changes() && !plan.has(Action::Conflict);
+        // pushed commit. It then shows its own plan. By force it would go ahead without one.
+        let is_forced = reversal.on_conflict == OnConflict::Overwrite;
+        let is_clear =
+            |plan: &Preview| plan.has_changes() && (is_forced || !plan.has(Action::Conflict));
         if let Some(delegate) = self.delegate.as_ref().filter(|it| it.is_git)
             && !made.as_ref().is_ok_and(|(plan, _)| is_clear(plan))
         {

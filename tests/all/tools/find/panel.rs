@@ -115,6 +115,22 @@ fn an_interrupted_replacement_is_reported_and_can_be_finished() {
     editor.ui.wait_for("replace (interrupted)");
     assert!(count("old\n") > 0);
     let id = editor.home.json(&["history", "timeline", "--json"])[0]["id"].to_string();
+
+    // A file that is left out can be finished later.
+    editor.command(&format!("History finish {id}"));
+    editor.ui.wait_for("End: choices");
+    editor.ui.keys("\x1b[F");
+    editor.ui.wait_for("Leave files out");
+    editor.ui.choose(2);
+    editor.ui.wait_for("[x] ");
+    editor.ui.keys(" ");
+    editor.ui.wait_for("[ ] ");
+    editor.ui.keys("u");
+    editor.ui.wait_for("(in part)");
+    assert_eq!(count("old\n"), 1);
+    let row = editor.home.json(&["history", "timeline", "--json"])[0].to_string();
+    assert!(row.contains("left out"), "{row}");
+
     editor.home.ok(&["history", "finish", &id]);
     assert_eq!(count("older\n"), paths.len());
 }

@@ -394,3 +394,16 @@ fn the_changes_of_a_hook_are_undone_in_a_project_that_is_watched_for_shells() {
 
     assert_eq!(state(&editor), before);
 }
+
+#[test]
+fn a_forced_take_back_shows_its_plan_although_a_conflict_remains() {
+    let mut editor = start(&["ln -s a b; git add b; echo mine >a"]);
+    run(&editor, "0", "Git stash");
+    let id = last(&editor.home);
+    sh(&editor.home, "echo later | tee a >b");
+
+    editor.command(&format!("History undo! {id}"));
+    editor.ui.wait_for("restore a");
+    editor.ui.wait_for("in the way b");
+    assert_eq!(sh(&editor.home, "cat a"), "later");
+}
