@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::Read as _;
-use std::net::TcpListener;
+use std::net::{TcpListener, TcpStream};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
@@ -11,6 +11,7 @@ use apex_core::protocol::v2::{Answer, ClientMessage, Query, ServerMessage};
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Ended, Home};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use super::client::{Link, User, own_headers, request};
@@ -258,4 +259,37 @@ fn has_file_with(home: &Home, secret: &str) -> bool {
     let [state, run] = ["state", "run"].map(|name| home.path().join(name));
     let words = ["-rqF", "-D", "skip", secret, text(&state), text(&run)];
     Ended::new(home.program(Path::new("grep"), &words).output().unwrap()).code == Some(0)
+}
+
+#[test]
+fn the_port_stays_reserved_after_a_stop_or_a_kill_until_it_is_released() {
+    let user = User::new();
+    let host = user.start(&[]).host;
+    let (_, port) = host.split_once(':').unwrap();
+
+    user.0.ok(&["web", "stop"]);
+    assert!(TcpListener::bind(&host).is_err() && TcpStream::connect(&host).is_err());
+    assert_eq!(user.start(&[]).host, host);
+
+    let pid = user.status()[0]["pid"].as_i64().unwrap();
+    kill_process(
+        Pid::from_raw(pid.try_into().unwrap()).unwrap(),
+        Signal::KILL,
+    )
+    .unwrap();
+    let patience = Patience::new();
+    while TcpStream::connect(&host).is_ok() {
+        patience.check(|| "the port still accepts connections".into());
+    }
+    assert!(TcpListener::bind(&host).is_err());
+
+    // Another session of the same user can have it, but only while it is not served.
+    let other = ["--session", "other", "--port", port];
+    assert_eq!(user.start(&other).host, host);
+    assert_eq!(user.run(&["start", "--port", port], &[]).code, Some(1));
+    user.0.ok(&["web", "stop", "--all"]);
+    assert!(TcpListener::bind(&host).is_err());
+
+    user.0.ok(&["web", "stop", "--release"]);
+    TcpListener::bind(&host).unwrap();
 }

@@ -42,6 +42,10 @@ enum Action {
         /// Stops the gateways of all sessions.
         #[arg(long)]
         all: bool,
+        /// Also frees the port. Otherwise it stays reserved, so that no other user of this machine
+        /// can serve a page at the gateway's address.
+        #[arg(long)]
+        release: bool,
         /// Prints JSON.
         #[arg(long)]
         json: bool,
@@ -96,7 +100,7 @@ pub(super) async fn run(
             .await
             .map_err(CliError::Output),
         Action::Status { json } => status(context, json, output).await,
-        Action::Stop { all, json } => stop(&select(all)?, json, output).await,
+        Action::Stop { all, release, json } => stop(&select(all)?, release, json, output).await,
         Action::Revoke { id, all, json } => {
             revoke(&select(all || id.is_some())?, id, json, output).await
         }
@@ -129,12 +133,20 @@ async fn status(context: &Context, json: bool, output: &mut Output) -> Result<()
     output.text(&texts.join("\n"))
 }
 
-async fn stop(directories: &[Directory], json: bool, output: &mut Output) -> Result<(), CliError> {
+async fn stop(
+    directories: &[Directory],
+    releases: bool,
+    json: bool,
+    output: &mut Output,
+) -> Result<(), CliError> {
     let mut stopped = Vec::new();
     for directory in directories {
         if let Some(status) = control::status(directory).await? {
             control::ask(directory, &Request::Stop).await?;
             stopped.push(status.target);
+        }
+        if let Some(port) = directory.previous_port().filter(|_| releases) {
+            directory.release(port);
         }
     }
     if json {

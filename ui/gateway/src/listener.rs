@@ -1,7 +1,8 @@
 //! The TCP port and its certificate.
 
 use std::fmt::Display;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::io;
+use std::net::{self, IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -14,6 +15,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::{ServerConfig, crypto};
 
 use crate::error::GatewayError;
+use crate::reservation::Reservation;
 use crate::site::Site;
 
 const PEM_LEN_MAX: u64 = 1 << 20;
@@ -23,15 +25,14 @@ pub(crate) struct Listener {
     pub(crate) tcp: TcpListener,
     pub(crate) tls: Option<TlsAcceptor>,
     pub(crate) site: Site,
+    /// Absent with a certificate, which tells the browser whose page it has.
+    _reservation: Option<Reservation>,
 }
 
 impl Listener {
     /// Binds the configured port, or else the previous one. Browsers keep unconfirmed edits and
     /// installed apps by port.
-    pub(crate) async fn bind(
-        config: &Config,
-        warnings: &mut Vec<String>,
-    ) -> Result<Self, GatewayError> {
+    pub(crate) fn bind(config: &Config, warnings: &mut Vec<String>) -> Result<Self, GatewayError> {
         let (listen, file) = (&config.listen, config.directory.port());
         let address = listen.address.unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST));
         if !address.is_loopback() && listen.tls.is_none() {
@@ -40,21 +41,22 @@ impl Listener {
         let tls = listen.tls.as_ref().map(acceptor).transpose()?;
         // Reject a bad --url before anything listens.
         Site::new(listen, SocketAddr::new(address, 0))?;
-        let previous = std::fs::read_to_string(&file).unwrap_or_default();
-        let port = listen.port.or(previous.trim().parse().ok()).unwrap_or(0);
-        let bind = async |port: u16| {
+        let port = listen
+            .port
+            .or(config.directory.previous_port())
+            .unwrap_or(0);
+        let bind = |port: u16| {
+            config.directory.release(port);
             let wanted = SocketAddr::new(address, port);
-            TcpListener::bind(wanted)
-                .await
-                .map_err(|error| GatewayError::Bind(wanted, error))
+            bind_by_number(wanted).map_err(|error| GatewayError::Bind(wanted, error))
         };
-        let tcp = match bind(port).await {
+        let tcp = match bind(port) {
             Err(_) if listen.port.is_none() && port != 0 => {
                 warnings.push(format!(
                     "the previous port, {port}, is not available; pages at the old address, and \
                      their unconfirmed edits, need `apex web start --port {port}`"
                 ));
-                bind(0).await?
+                bind(0)?
             }
             result => result?,
         };
@@ -62,8 +64,28 @@ impl Listener {
         private::replace(&file, &[format!("{}\n", bound.port()).as_bytes()])
             .map_err(GatewayError::file("write", &file))?;
         let site = Site::new(listen, bound)?;
-        Ok(Self { tcp, tls, site })
+
+        let socket = config.directory.reservation(bound.port());
+        let reservation = tls.is_none().then(|| Reservation::make(&tcp, &socket));
+        let reservation = reservation.transpose();
+        let tcp = tcp
+            .set_nonblocking(true)
+            .and_then(|()| TcpListener::from_std(tcp));
+        Ok(Self {
+            _reservation: reservation.map_err(GatewayError::file("create", &socket))?,
+            tcp: tcp.map_err(GatewayError::System)?,
+            tls,
+            site,
+        })
     }
+}
+
+/// A socket that stops listening keeps its port only if it has asked for that very number.
+fn bind_by_number(mut address: SocketAddr) -> io::Result<net::TcpListener> {
+    if address.port() == 0 {
+        address = net::TcpListener::bind(address)?.local_addr()?;
+    }
+    net::TcpListener::bind(address)
 }
 
 #[expect(

@@ -26,6 +26,8 @@ mod credentials;
 
 mod site;
 
+mod reservation;
+
 mod listener;
 
 mod assets;
@@ -47,6 +49,13 @@ use gateway::Gateway;
 use listener::Listener;
 
 fn main() -> ExitCode {
+    if let [_, flag, socket] = &Vec::from_iter(std::env::args_os())[..]
+        && flag == reservation::ARGUMENT
+    {
+        return reservation::keep(socket.as_ref())
+            .map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+    }
+
     let Some(config) = read_config() else {
         writeln!(io::stderr(), "apex-gateway: run `apex web start` instead").ok();
         return ExitCode::from(2);
@@ -78,7 +87,7 @@ async fn run(config: Config) -> Result<(), GatewayError> {
     let assets = Assets::find()?;
     let lock = lock(&config.directory)?;
     let mut warnings = Vec::new();
-    let listener = Listener::bind(&config, &mut warnings).await?;
+    let listener = Listener::bind(&config, &mut warnings)?;
     let credentials = Credentials::open(&config, &mut warnings)?;
     let control = control::Socket::bind(&config.directory, lock)?;
     let gateway = Rc::new(Gateway::new(

@@ -8,13 +8,19 @@
 //! upgrade of `apex`, so later releases must keep reading and writing these messages.
 
 use std::ffi::OsString;
+use std::io::Read as _;
 use std::net::IpAddr;
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use apex_sys::socket::with_short_path;
 use serde::{Deserialize, Serialize};
 
 /// The name of the gateway's program.
 pub const PROGRAM: &str = "apex-gateway";
+/// The time that a reservation has to end.
+const RELEASE_TIME: Duration = Duration::from_secs(5);
 
 /// The private directory of one session's gateway.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -45,6 +51,30 @@ impl Directory {
     #[must_use]
     pub fn port(&self) -> PathBuf {
         self.0.join("port")
+    }
+
+    /// Returns the socket of the process that reserves a port, which all gateways share.
+    #[must_use]
+    pub fn reservation(&self, port: u16) -> PathBuf {
+        self.0.with_file_name(format!("port-{port}"))
+    }
+
+    /// Returns the port that was used last.
+    #[must_use]
+    pub fn previous_port(&self) -> Option<u16> {
+        std::fs::read_to_string(self.port())
+            .ok()?
+            .trim()
+            .parse()
+            .ok()
+    }
+
+    /// Frees a port that is reserved for a stopped gateway, and waits until that is done.
+    pub fn release(&self, port: u16) {
+        if let Ok(mut stream) = with_short_path(&self.reservation(port), UnixStream::connect) {
+            stream.set_read_timeout(Some(RELEASE_TIME)).ok();
+            stream.read_to_end(&mut Vec::new()).ok();
+        }
     }
 
     /// Returns the file with the hashes of the logins that survive a restart.
