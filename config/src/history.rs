@@ -7,6 +7,22 @@ pub const DAYS: &str = "history.days";
 pub const SIZE: &str = "history.size";
 pub const FILE_SIZE: &str = "history.file-size";
 pub const EXCLUDE: &str = "history.exclude";
+pub const SECRET_PATTERNS: &str = "secret.patterns";
+
+/// The usual files of passwords, tokens and keys. A pattern with a slash matches the whole path.
+pub const SECRET_NAMES: &str = "\
+    .env .env.* .env-* .env_* *.env .envrc .dev.vars .netrc _netrc .authinfo \
+    .pgpass .my.cnf .npmrc .pypirc .s3cfg .htpasswd .vault?pass* .vault-token .git-credentials \
+    credentials credentials.csv credentials.ini credentials.json credentials.toml credentials.yaml \
+    credentials.yml *_credentials.json client_secret*.json secrets.json secrets.toml secrets.yaml \
+    secrets.yml secret.yaml secret.yml *.decrypted* kubeconfig *.kubeconfig */.kube/config \
+    */.docker/config.json */gh/hosts.yml *.tfvars *.tfvars.json *.tfstate *.tfstate.backup *.pem \
+    *.key *.p12 *.pfx *.ppk *.jks *.keystore id_rsa id_dsa id_ecdsa id_ed25519 id_*_sk \
+    */.ssh/id_* */.gnupg/private-keys*";
+/// The files among those that are meant to be shared.
+pub const SECRET_EXAMPLES: &str = "\
+    *.example *.sample *.template *.tmpl *.dist *.defaults *.pub *.d.ts \
+    .env*example* .env*sample* .env*template* example.env sample.env template.env";
 pub const COMMANDS: &str = "history.commands";
 
 /// Parses a positive number of days.

@@ -5,7 +5,7 @@ use apex_replica::model::bundled_tools;
 use apex_replica::model::records::{self, Owner, Scope};
 pub use apex_replica::model::switch::truth;
 use apex_replica::model::tool::ToolRole;
-use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_replica::replica::private::PATTERNS_SETTING;
 use apex_replica::settings::indent::{self, Indent};
 use apex_replica::settings::language::{self, Languages, Property};
 
@@ -161,7 +161,6 @@ impl Setting {
     #[must_use]
     pub fn example(&self) -> &'static str {
         match self.default {
-            _ if self.key == PATTERNS_SETTING => PATTERNS_DEFAULT,
             _ if self.key == indent::SETTING => "4",
             UNSET => self.next_choice("").unwrap_or_default(),
             default => default,
@@ -307,8 +306,10 @@ pub const SETTINGS: &[Setting] = &[
         .switch(),
     Setting::new("regexp.syntax", UNSET)
         .help("`sam` limits regular expressions to the sam editor's syntax."),
-    Setting::new(PATTERNS_SETTING, "password managers' temporary files")
-        .help("Colon-separated patterns of files to open as private buffers."),
+    Setting::new(PATTERNS_SETTING, UNSET)
+        .help("Colon-separated patterns of more files to open as private buffers."),
+    Setting::new(history::SECRET_PATTERNS, UNSET)
+        .help("Colon-separated patterns of more secret files. `!` makes an exception."),
     Setting::new(history::SWITCH, "on")
         .help("`off` stores no more versions of files.")
         .switch(),

@@ -6,6 +6,7 @@ use apex_replica::replica::private::PATTERNS_SETTING;
 use apex_replica::settings::language::{self, Property};
 use toml::Value;
 
+use crate::history::SECRET_PATTERNS;
 use crate::servers;
 use crate::settings::{self, SETTINGS};
 use crate::statements::{self, Statement};
@@ -159,7 +160,7 @@ fn text_of(key: &str, value: Value) -> Option<String> {
         Value::Integer(number) => Some(number.to_string()),
         Value::Float(number) => Some(number.to_string()),
         Value::Boolean(truth) => Some(truth.to_string()),
-        Value::Array(items) if key == PATTERNS_SETTING => {
+        Value::Array(items) if [PATTERNS_SETTING, SECRET_PATTERNS].contains(&key) => {
             let patterns: Option<Vec<&str>> = items.iter().map(Value::as_str).collect();
             Some(patterns?.join(":"))
         }

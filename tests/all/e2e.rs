@@ -25,7 +25,7 @@ mod kills;
 mod layout;
 mod menu;
 mod offline;
-mod private;
+pub(super) mod private;
 mod programs;
 mod project_settings;
 mod put;

@@ -48,6 +48,7 @@ mod resources;
 mod runnable;
 mod scripted;
 mod scripts;
+mod secrets;
 mod sharing;
 mod spell;
 pub(crate) mod stored_components;

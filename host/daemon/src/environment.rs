@@ -122,7 +122,7 @@ impl Environment {
             .map(OsString::as_os_str)
     }
 
-    pub(crate) fn set(&mut self, name: &str, value: impl AsRef<OsStr>) {
+    pub fn set(&mut self, name: &str, value: impl AsRef<OsStr>) {
         self.variables.insert(name.into(), value.as_ref().into());
     }
 

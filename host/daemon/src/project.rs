@@ -9,6 +9,7 @@ pub(crate) mod file_watch;
 mod filter;
 pub mod git;
 pub mod path_filter;
+pub mod protection;
 pub mod search;
 pub(crate) mod survey;
 pub mod walk;

@@ -274,12 +274,12 @@ impl Session {
         match origin {
             Origin::New => self.journal.open_early(),
             Origin::Restored(file, journal) => {
+                self.journal.continue_at(ctx, file, &journal);
                 self.versions.history.recover(*journal);
                 self.files.restore(ctx);
                 self.files.recover_saves(ctx.state()).await;
                 self.files.clean_up(ctx);
                 self.files.recover_operations(ctx);
-                self.journal.continue_at(file);
             }
             Origin::Imported(_) => self.files.restore(ctx),
         }

@@ -14,6 +14,10 @@ pub mod model;
 
 pub mod names;
 
+mod patterns;
+
+pub mod secrets;
+
 mod plan;
 
 mod clock;

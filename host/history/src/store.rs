@@ -7,7 +7,6 @@ mod columns;
 pub(crate) mod database;
 pub(crate) mod delta;
 pub(crate) mod error;
-mod exclusions;
 mod manifest;
 pub(crate) mod marks;
 pub(crate) mod operations;
@@ -33,13 +32,13 @@ use rusqlite::Connection;
 
 use self::database::Database;
 use self::error::{Result, StoreError};
-use self::policy::{Policy, looks_secret};
+use self::policy::Policy;
 use self::retention::Growth;
-use self::version::{NewVersion, Update};
+use self::version::Update;
 use crate::clock::now_ms;
 use crate::error::{HistoryError, Result as Reply};
 use crate::model::author::Author;
-use crate::model::ids::{OperationId, SnapshotId, VersionId};
+use crate::model::ids::{OperationId, SnapshotId};
 use crate::model::operation::{Record, Stage};
 
 pub(crate) const NAME: &str = "history.sqlite";
@@ -59,7 +58,7 @@ pub enum Report {
     Problems(Vec<String>),
     /// Versions were erased whose text may still be in the journal.
     Erased,
-    /// These files seem to hold secrets, and have got their first version.
+    /// These secret files have versions.
     Secrets(Vec<PathBuf>),
     /// There are other versions, marks or operations than before.
     Changed,
@@ -260,12 +259,9 @@ impl Store {
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
             let mut erased = 0;
-            let mut secrets = Vec::new();
             for update in &this.pending {
                 match update {
-                    Update::Add(new) => {
-                        add(db, new, &mut secrets)?;
-                    }
+                    Update::Add(new) => _ = db.add(new)?,
                     Update::Discard(path) => db.supersede_draft(path)?,
                     Update::Move(from, to) => db.rename(from, to)?,
                     Update::Hide(path) => db.hide(path)?,
@@ -284,7 +280,6 @@ impl Store {
             }
             db.set_place(this.place)?;
             db.sql.execute_batch("COMMIT")?;
-            this.announce(secrets);
             if erased > 0 {
                 // `secure_delete` misses copies of rows that were moved between pages earlier.
                 if let Err(error) = db.sql.execute_batch("VACUUM") {
@@ -308,13 +303,6 @@ impl Store {
 
     pub(crate) fn tell(&self, report: Report) {
         (self.reporter)(report);
-    }
-
-    /// Tells the user of files that seem to hold secrets, and have got their first version.
-    pub(crate) fn announce(&self, secrets: Vec<PathBuf>) {
-        if !secrets.is_empty() {
-            (self.reporter)(Report::Secrets(secrets));
-        }
     }
 
     /// Runs a query on what has been written. It never creates the store.
@@ -408,18 +396,6 @@ impl Drop for Store {
             (self.reporter)(Report::Problems(vec![problem.into()]));
         }
     }
-}
-
-/// Like [`Database::add`], and notes the first version of a file that seems to hold secrets.
-pub(crate) fn add(
-    db: &Database,
-    new: &NewVersion,
-    secrets: &mut Vec<PathBuf>,
-) -> Result<Option<VersionId>> {
-    let is_new_secret = looks_secret(&new.path, &new.bytes) && !db.has_versions(&new.path)?;
-    let id = db.add(new)?;
-    secrets.extend(id.filter(|_| is_new_secret).map(|_| new.path.clone()));
-    Ok(id)
 }
 
 const fn weight(update: &Update) -> usize {

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use rustix::fs::{CWD, Mode, OFlags, RenameFlags, renameat_with};
 use rustix::io::Errno;
@@ -54,7 +54,15 @@ pub(crate) fn read_opened(file: File, len_max: u64) -> io::Result<Vec<u8>> {
     Err(io::Error::other(format!("the file is larger than {limit}")))
 }
 
-/// Returns whether an open file is the memory of a process or of the kernel.
+/// Returns the path that an open file or directory has now.
+///
+/// # Errors
+/// The system does not say.
+pub fn path(file: &File) -> io::Result<PathBuf> {
+    kernel::path_of_file(file)
+}
+
+/// Returns whether an open file is the memory or the environment of a process, or of the kernel.
 #[must_use]
 pub fn is_process_memory(file: &File) -> bool {
     kernel::is_process_memory(file)

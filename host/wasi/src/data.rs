@@ -96,7 +96,7 @@ impl WasiHttpView for Data {
 pub fn linker(engine: &Engine) -> wasmtime::Result<Linker<Data>> {
     let mut linker = Linker::new(engine);
     wasmtime_wasi::p2::add_to_linker_async(&mut linker)?;
-    filesystem::add_to_linker(&mut linker)?;
+    filesystem::check_version(&mut linker)?;
     network::add_to_linker(&mut linker)?;
     wasmtime_wasi_http::p2::add_only_http_to_linker_async(&mut linker)?;
     Ok(linker)

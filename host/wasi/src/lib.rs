@@ -6,7 +6,11 @@
 
 pub mod network;
 
+pub mod guard;
+
 pub mod filesystem;
+
+mod module_files;
 
 mod route;
 

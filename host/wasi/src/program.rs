@@ -2,11 +2,13 @@
 
 use wasmtime::component::{Component, Linker};
 use wasmtime::{Engine, Module, ResourceLimiter, Store, StoreLimits};
-use wasmtime_wasi::p1::{self, WasiP1Ctx};
 use wasmtime_wasi::p2::bindings::sync::Command;
-use wasmtime_wasi::{WasiCtxBuilder, p0};
+use wasmtime_wasi::{WasiCtxBuilder, p0, p1};
 
 use crate::data::Data;
+use crate::filesystem;
+use crate::guard::IsProtected;
+use crate::module_files::{self, ModuleFiles};
 use crate::network::{self, Endpoints};
 
 /// Epochs stand still here: a program takes the time that it takes.
@@ -19,10 +21,12 @@ const NO_DEADLINE: u64 = u64::MAX / 2;
 pub fn run_component(
     engine: &Engine,
     component: &Component,
+    is_protected: &IsProtected,
     (mut wasi, endpoints, limits): (WasiCtxBuilder, Endpoints, StoreLimits),
 ) -> wasmtime::Result<i32> {
     let mut linker = Linker::new(engine);
     wasmtime_wasi::p2::add_to_linker_sync(&mut linker)?;
+    filesystem::add_to_blocking_linker(&mut linker, is_protected)?;
     network::add_to_linker(&mut linker)?;
     wasmtime_wasi_http::p2::add_only_http_to_linker_sync(&mut linker)?;
     let mut store = Store::new(
@@ -43,12 +47,16 @@ pub fn run_component(
 pub fn run_module(
     engine: &Engine,
     module: &Module,
+    is_protected: IsProtected,
     (mut wasi, limits): (WasiCtxBuilder, StoreLimits),
 ) -> wasmtime::Result<i32> {
-    let mut linker = wasmtime::Linker::<(WasiP1Ctx, TotalLimits)>::new(engine);
-    p0::add_to_linker_sync(&mut linker, |(wasi, _)| wasi)?;
-    p1::add_to_linker_sync(&mut linker, |(wasi, _)| wasi)?;
-    let mut store = Store::new(engine, (wasi.build_p1(), TotalLimits::new(limits)));
+    let mut linker = wasmtime::Linker::<(ModuleFiles, TotalLimits)>::new(engine);
+    p0::add_to_linker_sync(&mut linker, |(files, _)| &mut files.wasi)?;
+    p1::add_to_linker_sync(&mut linker, |(files, _)| &mut files.wasi)?;
+    module_files::add_to_linker(&mut linker)?;
+
+    let files = ModuleFiles::new(wasi.build_p1(), is_protected)?;
+    let mut store = Store::new(engine, (files, TotalLimits::new(limits)));
     store.limiter(|data| &mut data.1);
     store.set_epoch_deadline(NO_DEADLINE);
     let instance = linker.instantiate(&mut store, module)?;

@@ -50,6 +50,7 @@ pub(crate) enum Route {
     /// To the addresses that were checked.
     Direct(Vec<SocketAddr>),
     Proxy(Box<Intercept>),
+    Socks(Box<Intercept>),
 }
 
 /// The addresses of a server whose name is permitted.
@@ -76,7 +77,12 @@ impl Route {
             // The proxy resolves the name again, and in many networks only it can.
             Some(proxy) if !is_this_machine => {
                 let is_safe = refused.is_empty() && (!permitted.is_empty() || looks_public(host));
-                is_safe.then(|| Self::Proxy(Box::new(proxy)))
+                let is_socks = proxy
+                    .uri()
+                    .scheme_str()
+                    .is_some_and(|it| it.starts_with("socks"));
+                let route = if is_socks { Self::Socks } else { Self::Proxy };
+                is_safe.then(|| route(Box::new(proxy)))
             }
             _ => (!permitted.is_empty()).then_some(Self::Direct(permitted)),
         }
@@ -113,18 +119,15 @@ impl Addresses {
     }
 }
 
-/// Reads the usual variables, in either case. A SOCKS proxy counts as none.
+/// Reads the usual variables, in either case.
 fn proxies(variable: impl Fn(&str) -> Option<String>) -> Matcher {
     let read = |name: &str| {
         let values = [variable(name), variable(&name.to_uppercase())];
         let mut values = values.into_iter().flatten();
         values.find(|value| !value.is_empty()).unwrap_or_default()
     };
-    let proxy = |name: &str| {
-        let url = read(name);
-        let is_socks = url.starts_with("socks") && url.contains("://");
-        if is_socks { String::new() } else { url }
-    };
+    // Desktops write the scheme without a version.
+    let proxy = |name: &str| read(name).replacen("socks://", "socks5h://", 1);
 
     let exceptions = read("no_proxy");
     if exceptions.trim() == "*" {
@@ -152,7 +155,8 @@ mod tests {
             ("HTTPS_PROXY= https_proxy=p.test:1", "a.test", true),
             ("https_proxy= HTTPS_PROXY=http://p.test", "a.test", true),
             ("http_proxy=p.test:1", "a.test", false),
-            ("all_proxy=socks5://p.test:1", "a.test", false),
+            ("all_proxy=socks5://p.test:1", "a.test", true),
+            ("ALL_PROXY=socks://p.test:1/", "a.test", true),
             (
                 "all_proxy=p.test:1 no_proxy=b.test,*.corp.test",
                 "a.corp.test",
@@ -189,7 +193,7 @@ mod tests {
             };
             let proxy = proxies.intercept(&Uri::from_static("http://a.test"));
             let route = match Route::choose(host, addresses, proxy) {
-                Some(Route::Proxy(_)) => "proxy",
+                Some(Route::Proxy(_) | Route::Socks(_)) => "proxy",
                 Some(Route::Direct(_)) => "direct",
                 None => "refused",
             };

@@ -724,7 +724,8 @@ declare module "apex:tool/config@1.5.0" {
  *
  * Paths are absolute, have at most 4,096 bytes and no `..`, and must be inside a root after
  * symbolic links are resolved. The contents of private files and of version control metadata are
- * not accessible.
+ * not accessible. Neither are those of a secret file, such as `.env`, unless the user has allowed
+ * it with `apex trust --secret`.
  *
  * A function that returns a `request-id` starts after the current call into the tool returns, and
  * reports to `responses`. A call can make 1,024 requests, and a tool can have that many unfinished.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use apex_sdk::proposals::{self, Change};
 use apex_sdk::questions::{self, Question};
 use apex_sdk::{
-    BufferInfo, Call, Error, Event, OverlayEvent, Progress, RequestEvent, Result, desk,
+    BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Progress, RequestEvent, Result, desk,
     directories, files, overlays, session,
 };
 
@@ -14,6 +14,7 @@ use crate::paths;
 
 const DIRECTORY: u32 = 2;
 const WAY_BACK: &str = "To get it back, choose History and then Timeline in the menu.";
+const ONLY_IN_TRASH: &str = "so only the trash will have";
 /// The most names that a question lists.
 const NAMED_COUNT_MAX: usize = 200;
 
@@ -106,11 +107,16 @@ impl Operations {
 
         let title = format!("Move {} to the trash?", subject(&targets));
         let overlay = if is_acme() {
-            overlays::prompt(call.call, &format!("{title} y/n"), "")?
+            let warning = if targets.iter().any(|it| is_protected(it)) {
+                " No copy is kept in the history."
+            } else {
+                ""
+            };
+            overlays::prompt(call.call, &format!("{title}{warning} y/n"), "")?
         } else {
             let question = Question {
                 title,
-                detail: format!("{}{WAY_BACK}", names(&targets)),
+                detail: format!("{}{}", names(&targets), way_back(&targets)),
                 choices: vec!["Move to the trash".into()],
             };
             questions::offer(call.call, &question)?
@@ -373,4 +379,22 @@ fn names(all: &[String]) -> String {
         text += &format!("and {} more\n", all.len() - NAMED_COUNT_MAX);
     }
     text
+}
+
+/// Says how a deletion can be taken back, and for which files it cannot.
+fn way_back(targets: &[String]) -> String {
+    let secrets = Vec::from_iter(targets.iter().filter(|it| is_protected(it)).cloned());
+    if !secrets.is_empty() {
+        let secrets = subject(&secrets);
+        format!("No copy of a secret file is kept, {ONLY_IN_TRASH} {secrets}.")
+    } else if targets.iter().any(|it| is_directory(it)) {
+        format!("{WAY_BACK}\nNo copy of secret or ignored files is kept, {ONLY_IN_TRASH} those.")
+    } else {
+        WAY_BACK.into()
+    }
+}
+
+/// The host keeps the text of such a file from tools, as it does from the history.
+fn is_protected(path: &str) -> bool {
+    files::read(path).is_err_and(|error| error.kind() == ErrorKind::Refused)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use apex_config::history::{SECRET_EXAMPLES, SECRET_NAMES};
 use apex_config::settings::SETTINGS;
 use apex_core::model::bundled_tools;
 use apex_core::model::records::TOOLS_UNLISTED;
@@ -211,7 +212,14 @@ fn permissions_and_private_patterns_are_current() {
     let (_, names) = error.split_once("one of ").unwrap();
     let head = ["Permission", "Example scope", "Allows the tool to"];
     let patterns = format!("```text\n{PATTERNS_DEFAULT}\n```\n");
+    let list = |all: &str| Vec::from_iter(all.split(' ').map(|it| format!("`{it}`"))).join(", ");
+    let secrets = format!(
+        "| Kind | Patterns |\n|---|---|\n| Secret | {} |\n| Except | {} |\n",
+        list(SECRET_NAMES),
+        list(SECRET_EXAMPLES)
+    );
     let sections = [
+        ("secret files", secrets),
         (
             "permissions",
             table(head, names.split(", ").map(permission)),

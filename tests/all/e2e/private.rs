@@ -17,16 +17,16 @@ use super::{EXIT, PUT, TIDY, TO_END, screen, text, wait_end, wait_fixed, wait_sa
 pub(super) const SECRET: &str = "dummy-4711";
 
 /// Runs a command from the command line (F8).
-pub(super) fn run(pty: &mut Pty, command: &str) {
+pub(crate) fn run(pty: &mut Pty, command: &str) {
     pty.keys(&format!("\x1b[19~{command}\r"));
 }
 
 /// Pastes text, which unlike typing makes one entry that a search can find.
-pub(super) fn paste(pty: &mut Pty, text: &str) {
+pub(crate) fn paste(pty: &mut Pty, text: &str) {
     pty.keys(&format!("\x1b[200~{text}\x1b[201~"));
 }
 
-pub(super) fn contains(path: &Path, needle: &str) -> bool {
+pub(crate) fn contains(path: &Path, needle: &str) -> bool {
     if let Ok(entries) = fs::read_dir(path) {
         return entries
             .flatten()

@@ -115,35 +115,35 @@ fn later_changes_stay_even_after_a_move_and_one_in_the_way_stops_everything() {
 #[test]
 fn whatever_is_not_stored_is_named_and_never_deleted() {
     let home = start(
-        "echo 1 | tee a x.log key.pem; truncate -s 9M large; echo old >../outside; sleep 0.1",
+        "echo 1 | tee a x.log key.raw; truncate -s 9M large; echo old >../outside; sleep 0.1",
     );
-    home.ok(&["set", "history.exclude", "*.pem"]);
+    home.ok(&["set", "history.exclude", "*.raw"]);
     assert_eq!(
         home.ok(&["history", "mark", "m"]),
-        "key.pem was not stored: it matches history.exclude\n\
+        "key.raw was not stored: it matches history.exclude\n\
          large was not stored: it is larger than history.file-size\n"
     );
     let id = change(
         &home,
-        "rm x.log; echo 2 | tee -a a large key.pem new.log new.pem; mv ../outside .",
+        "rm x.log; echo 2 | tee -a a large key.raw new.log new.raw; mv ../outside .",
     );
     let named = [
         "x.log was not",
         "large was not",
-        "key.pem was not",
+        "key.raw was not",
         "outside was kept",
-        "new.pem was kept",
+        "new.raw was kept",
     ];
     fails(&home, &format!("history undo {id}"), &named);
     assert_eq!(
         sh(&home, "cat a; ls"),
-        "1\na\nkey.pem\nlarge\nnew.log\nnew.pem\noutside\n"
+        "1\na\nkey.raw\nlarge\nnew.log\nnew.raw\noutside\n"
     );
     for save in ["", " --save"] {
         fails(
             &home,
             &format!("history restore --since m{save}"),
-            &["x.log", "large", "key.pem"],
+            &["x.log", "large", "key.raw"],
         );
     }
 }
@@ -337,12 +337,6 @@ fn a_second_ui_takes_back_what_the_first_has_typed_into() {
     first.keys(super::PUT);
     Peer::follow(&home).wait_buffer(&home.files().join("a"), |it| !it.is_modified());
     assert_eq!(sh(&home, "sed -n '1p;9p' a"), "typed1\n9\n");
-}
-
-#[test]
-fn a_snapshot_announces_the_secrets_that_it_stores() {
-    let home = start("echo A=1 >.env");
-    Pty::apex(&home, &[]).wait_for("keeps .env");
 }
 
 #[test]

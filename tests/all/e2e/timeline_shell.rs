@@ -339,5 +339,5 @@ fn a_secret_that_another_branch_does_not_ignore_is_not_stored() {
     exec(&home, "git checkout -q old");
     exec(&home, "echo >new");
 
-    assert!(History::connect(&home).list(".env").is_empty());
+    assert_eq!(History::connect(&home).forget(".env"), 0);
 }

@@ -291,35 +291,6 @@ fn a_temporary_file_that_a_program_waits_for_gets_no_versions() {
 }
 
 #[test]
-fn the_first_version_of_a_file_with_secrets_is_announced() {
-    let (home, _daemon, mut history) = start(b"");
-    let mut peer = Peer::follow(&home);
-    let key = "-----BEGIN OPENSSH PRIVATE KEY-----";
-    for (name, contents) in [(".env.example", ""), (".env", "A=1"), ("deploy", key)] {
-        home.file(name, contents.as_bytes());
-        open(&home, name);
-        for _ in 0..2 {
-            exec(&home, name, &["Edit $a/x/", "Put"]);
-            assert!(!history.list(name).is_empty());
-        }
-    }
-    let notices = peer.wait(|peer| {
-        let all = peer
-            .state()
-            .meta()
-            .notices
-            .values()
-            .map(|it| it.text.clone());
-        let told = Vec::from_iter(all.filter(|it| it.contains("history.exclude")));
-        told.iter().any(|it| it.contains("deploy")).then_some(told)
-    });
-    assert!(
-        notices.len() == 2 && notices[0].contains("keeps .env,"),
-        "{notices:?}"
-    );
-}
-
-#[test]
 fn nothing_from_the_time_when_history_was_off_appears_after_a_kill() {
     let (home, daemon, mut history) = start(b"one");
     home.ok(&["set", "history", "off"]);

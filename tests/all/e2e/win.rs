@@ -3,9 +3,10 @@
 use std::fs;
 
 use apex_tests::harness::deadlines::{Deadline, with_real};
+use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 
-use super::private::{SECRET, assert_not_stored, paste, run};
+use super::private::{SECRET, assert_not_stored, contains, paste, run};
 use super::text;
 
 fn start(home: &Home, script: &str) -> Pty {
@@ -213,4 +214,33 @@ fn ctrl_a_and_ctrl_h_edit_the_line_as_in_a_shell() {
     pty.wait_for("ready");
     pty.keys("bcx\x1b[104;5u\x01a\x05\r");
     pty.wait_for("got abc.");
+}
+
+#[test]
+fn a_password_that_is_typed_before_its_prompt_leaves_the_disk() {
+    for enter in ["", "\r"] {
+        let home = Home::new();
+        let _daemon = home.daemon();
+        let script = "echo Connecting; until [ -e go ]; do sleep 0.05; done
+            stty -echo; printf 'Key? '; until [ -e on ]; do sleep 0.05; done
+            read p; stty echo; echo got ${#p}; cat";
+        let mut pty = start(&home, script);
+        pty.wait_for("Connecting");
+        paste(&mut pty, SECRET);
+        pty.keys(enter);
+        pty.wait_for(SECRET);
+        pty.catch_up(&home);
+
+        home.file("go", b"");
+        pty.wait_for("[private]");
+        let patience = Patience::new();
+        while contains(&home.path().join("state"), SECRET) {
+            patience.check(|| "the password stays in the journal".into());
+        }
+        assert_not_stored(&home);
+
+        home.file("on", b"");
+        pty.keys(if enter.is_empty() { "\r" } else { "" });
+        pty.wait_for(&format!("got {}", SECRET.len()));
+    }
 }

@@ -89,8 +89,11 @@ enum Action {
     /// Erases all versions of a file, or of the files under a directory.
     Forget {
         /// The file or directory.
-        #[arg(value_parser = name_parser())]
-        path: String,
+        #[arg(value_parser = name_parser(), required_unless_present = "secrets")]
+        path: Option<String>,
+        /// Erases those of all secret files instead.
+        #[arg(long, conflicts_with = "path")]
+        secrets: bool,
         /// Does not ask first. Required without a terminal.
         #[arg(long, short)]
         yes: bool,
@@ -182,7 +185,7 @@ pub(super) async fn run(
         Action::Timeline { project } => timeline::list(&mut history, &project).await,
         Action::Undo(undo) => timeline::undo(&mut history, undo).await,
         Action::Finish(finish) => timeline::finish(&mut history, finish).await,
-        Action::Forget { path, yes } => history.forget(&path, yes).await,
+        Action::Forget { path, yes, .. } => history.forget(path.as_deref(), yes).await,
     };
     result.and(history.following.leave().await)
 }
@@ -372,22 +375,25 @@ impl History<'_> {
         )
     }
 
-    async fn forget(&mut self, name: &str, is_confirmed: bool) -> Result<(), CliError> {
+    /// No name stands for all secret files.
+    async fn forget(&mut self, name: Option<&str>, is_confirmed: bool) -> Result<(), CliError> {
         // An unset shell variable must not stand for the working directory.
-        if name.is_empty() {
+        if name == Some("") {
             return Err(CliError::Usage(
                 "the path is empty; nothing was forgotten".into(),
             ));
         }
-        let path = self.context.absolute(name)?;
+        let path = name.map(|name| self.context.absolute(name)).transpose()?;
+        let subject = path.as_deref().unwrap_or("secret files");
         let is_confirmed =
-            is_confirmed || confirm(&format!("erase all versions of {path}?"))? == Some(true);
+            is_confirmed || confirm(&format!("erase all versions of {subject}?"))? == Some(true);
         if !is_confirmed {
             return Err(CliError::Usage(
                 "nothing was forgotten; confirm with --yes".into(),
             ));
         }
-        let count = self.ask(VersionRequest::forget(path)).await?;
+        let request = path.map_or_else(VersionRequest::forget_secrets, VersionRequest::forget);
+        let count = self.ask(request).await?;
         self.print(
             &json!({"forgotten": count}),
             [[format!("versions forgotten: {count}")]],

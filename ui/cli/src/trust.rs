@@ -31,6 +31,10 @@ pub(super) struct Arguments {
     /// Like --read, but also for changing and deleting.
     #[arg(long, value_name = "TOOL", group = "tool", requires = "directory")]
     change: Option<String>,
+    /// Decides whether this tool may use the secret file that is given in place of DIR. The name
+    /// `mcp` stands for `apex mcp`.
+    #[arg(long, value_name = "TOOL", group = "tool", requires = "directory")]
+    secret: Option<String>,
     /// Lists the trusted and denied projects.
     #[arg(long, group = "action")]
     list: bool,
@@ -43,12 +47,13 @@ pub(super) struct Arguments {
 }
 
 impl Arguments {
-    /// Returns the tool that a decision about a host or folder is for.
+    /// Returns the tool that a decision about a host, a folder or a file is for.
     fn requester(&self) -> Option<(String, AccessKind)> {
         let flags = [
             (&self.connect, AccessKind::Connect),
             (&self.read, AccessKind::Read),
             (&self.change, AccessKind::Change),
+            (&self.secret, AccessKind::Secret),
         ];
         flags
             .into_iter()
@@ -75,8 +80,8 @@ pub(super) async fn run(
         Request::list_trust()
     } else if let Some((tool, kind)) = arguments.requester() {
         let target = match (kind, named) {
-            (AccessKind::Read | AccessKind::Change, Some(folder)) => context.absolute(folder)?,
-            _ => named.unwrap_or_default().into(),
+            (AccessKind::Connect, _) | (_, None) => named.unwrap_or_default().into(),
+            (_, Some(path)) => context.absolute(path)?,
         };
         Request::set_access(tool, Access { kind, target }, action)
     } else {

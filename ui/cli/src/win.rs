@@ -3,7 +3,8 @@
 //! 1. Output comes in at a place that moves with every edit. What stands behind it is the user's,
 //!    who edits it freely: a newline there sends it to the program.
 //! 2. The program runs on a dumb terminal. While it has echo turned off, the UI sends keys here
-//!    directly, so that a password never enters the buffer.
+//!    directly, so that a password never enters the buffer. If one may have been typed too early,
+//!    the buffer becomes private, which erases it from the journal.
 //! 3. Commands that are executed in the window are typed into the program, but those of apex.
 
 mod echo;
@@ -24,13 +25,14 @@ use apex_replica::model::records::{self, WinInput};
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
-use apex_replica::replica::private::{COMMAND_PLACEHOLDER, is_private_winid};
+use apex_replica::protocol::v2::extension::exec::{Mode as CommandMode, Submission};
+use apex_replica::replica::private::{COMMAND_PLACEHOLDER, is_confidential_winid};
 use apex_replica::text::edit::{self, Bias, Splice};
 use apex_replica::text::{Decoder, Span};
 use portable_pty::CommandBuilder;
 use tokio::time::{Instant, sleep};
 
-use self::echo::EchoFilter;
+use self::echo::{EchoFilter, asks_for_secret};
 use self::pty::Pty;
 use self::redraw::RedrawFilter;
 use crate::ask::Context;
@@ -82,6 +84,8 @@ struct Win {
     mode: Option<Mode>,
     /// The user's entries since input was last sent, with the number of characters each inserted.
     typed: Vec<(Seq, u64)>,
+    /// Whether a line was sent ahead of its prompt, or at one that had yet to turn echo off.
+    has_sent_early: bool,
     /// The time of the last input or output.
     active_at: Instant,
 }
@@ -98,7 +102,7 @@ pub(super) async fn run(
     let (mut command, mut name) = command_of(&arguments.command);
     let mut following = Following::join_existing(context, "win").await?;
     let winid = std::env::var("winid").unwrap_or_default();
-    if !arguments.command.is_empty() && is_private_winid(following.node().state(), &winid) {
+    if !arguments.command.is_empty() && is_confidential_winid(following.node().state(), &winid) {
         name = COMMAND_PLACEHOLDER.into();
     }
     let directory = apex_client::path::name_of(&context.directory);
@@ -123,6 +127,7 @@ pub(super) async fn run(
         redraws: RedrawFilter::default(),
         mode: None,
         typed: Vec::new(),
+        has_sent_early: false,
         active_at: Instant::now(),
     };
     // The mode tells UIs that this process answers every offer, so it comes first.
@@ -219,11 +224,30 @@ impl Win {
 
     /// Returns the input mode that applies once `output` is printed.
     fn mode_after(&self, output: &str) -> Mode {
+        self.pty.echoing().mode(&self.prompt_after(output))
+    }
+
+    fn prompt_after(&self, output: &str) -> String {
         let start = self.output_at.saturating_sub(PROMPT_COUNT_MAX);
         let end = self.slice(Span::new(start, self.output_at)) + output;
-        self.pty
-            .echoing()
-            .mode(end.rsplit('\n').next().unwrap_or_default())
+        end.rsplit('\n').next().unwrap_or_default().into()
+    }
+
+    /// Makes the buffer private if it has input that the password prompt is going to read.
+    async fn protect_early_input(&mut self) -> Result<(), CliError> {
+        let has_input =
+            self.has_sent_early || !self.slice(Span::new(self.output_at, u64::MAX)).is_empty();
+        let is_private = self.following.node().state().is_private(self.buffer);
+        if self.mode != Some(Mode::Hidden) || !has_input || is_private {
+            return Ok(());
+        }
+
+        let request = Request::run_command(Submission {
+            window: self.window,
+            text: "Private".into(),
+            mode: CommandMode::Execute,
+        });
+        self.following.ask_typed("Private", request).await.map(drop)
     }
 
     async fn attend(&mut self) -> Result<(), CliError> {
@@ -260,6 +284,7 @@ impl Win {
                 return Ok(());
             }
             self.catch_up();
+            self.protect_early_input().await?;
             self.send_input();
         }
     }
@@ -448,6 +473,9 @@ impl Win {
         self.typed.clear();
         let unsent = self.slice(Span::new(self.output_at, u64::MAX));
         if let Some(end) = unsent.rfind('\n') {
+            let prompt = self.prompt_after("");
+            let has_several = unsent[..end].contains('\n');
+            self.has_sent_early = prompt.is_empty() || asks_for_secret(&prompt) || has_several;
             self.output_at += unsent[..=end].chars().count() as u64;
             self.send(&unsent[..=end]);
         }

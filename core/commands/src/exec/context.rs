@@ -329,7 +329,7 @@ impl<'a> Context<'a> {
         task.buffer = body.and_then(|body| self.env.state().buffer_of(body));
         task.is_private = task
             .buffer
-            .is_some_and(|it| self.env.state().is_private(it));
+            .is_some_and(|it| self.env.state().is_confidential(it));
         self.step(id, run);
     }
 

@@ -364,7 +364,7 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
         )));
     }
     cx.in_turn(move |cx| {
-        let is_private = cx.has_private_body();
+        let is_private = cx.task().is_private;
         cx.expect_output(is_private);
         let chord = line.chord.as_deref();
         if is_for_tool {

@@ -204,8 +204,8 @@ pub enum Effect {
     SudoEnded(BufferId, Option<ErrorMessage>),
     /// The output of the command that `Engine::capture` has run.
     Captured(String),
-    /// Ask whether to erase the history of a path.
-    OfferForget(String),
+    /// Ask whether to erase the history of a path, or else of all secret files.
+    OfferForget(Option<String>),
     /// Offers a choice that typing cannot make.
     Choose {
         title: String,

@@ -137,5 +137,5 @@ pub enum Invocation {
     /// Start the shell of a project's panel.
     ProjectShell { view: ViewId, root: String },
     /// Erase the history of a path. Only the answer to a question leads here.
-    Forget(String),
+    Forget(Option<String>),
 }

@@ -23,6 +23,17 @@ pub enum Item {
     Reserved(Reserved),
 }
 
+impl Item {
+    /// Returns the log entries in it.
+    #[must_use]
+    pub fn records(&self) -> &[SharedRecord] {
+        match self {
+            Self::Entries(records) => records,
+            Self::Party(_) | Self::Reserved(_) => &[],
+        }
+    }
+}
+
 /// The part of an attachment's record that is not in the metalog, which every client can read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeptParty {

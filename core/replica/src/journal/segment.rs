@@ -157,6 +157,11 @@ impl<F: Folder> Writer<F> {
         Ok(writer)
     }
 
+    /// Returns the folder, with the segment as far as it is written.
+    pub fn into_folder(self) -> F {
+        self.folder
+    }
+
     /// Gives up after an error, and returns the final marks. A segment that never became valid is
     /// removed, because a full disk is retried again and again.
     pub fn fail(mut self) -> Marks {

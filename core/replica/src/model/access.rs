@@ -15,6 +15,8 @@ pub enum AccessKind {
     Read,
     /// Includes reading.
     Change,
+    /// One secret file, where the tool's permissions cover it. Only the user can bring that up.
+    Secret,
 }
 
 impl AccessKind {
@@ -25,12 +27,13 @@ impl AccessKind {
             Self::Connect => "connect",
             Self::Read => "read",
             Self::Change => "change",
+            Self::Secret => "secret",
         }
     }
 
     #[must_use]
     pub fn named(word: &str) -> Option<Self> {
-        let mut all = [Self::Connect, Self::Read, Self::Change].into_iter();
+        let mut all = [Self::Connect, Self::Read, Self::Change, Self::Secret].into_iter();
         all.find(|kind| kind.name() == word)
     }
 }
@@ -38,7 +41,7 @@ impl AccessKind {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Access {
     pub kind: AccessKind,
-    /// `HOST:PORT`, or the absolute path of a folder.
+    /// `HOST:PORT`, or the absolute path of a folder or a secret file.
     pub target: String,
 }
 
@@ -60,6 +63,7 @@ impl Access {
             AccessKind::Connect => "connect to",
             AccessKind::Read => "read everything under",
             AccessKind::Change => "read, change and delete everything under",
+            AccessKind::Secret => "use the secret file",
         };
         format!("{verb} {}", self.target)
     }

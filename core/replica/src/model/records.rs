@@ -54,6 +54,10 @@ registry! {
         Session, Tool, Permanent;
     /// The name of a temporary file that `apex --wait` has opened, by its real path.
     TEMPORARY_FILE: Family<PathDigest, str> = "temporary-file.*", Session, Tool, Permanent;
+    /// Exists for each buffer with the text of a secret file, until it is closed.
+    SECRET_BUFFER: Family<BufferId, str> = "secret-buffer.*", Session, Daemon, Permanent;
+    /// Exists for each secret file whose stored versions the user has been told of.
+    TOLD_SECRET: Family<PathDigest, str> = "history.told.*", Session, Daemon, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.

@@ -22,6 +22,7 @@ mod names;
 mod panels;
 mod placeholders;
 mod private;
+pub mod secret;
 pub mod snapshot;
 mod transcripts;
 

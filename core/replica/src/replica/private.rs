@@ -68,14 +68,27 @@ pub fn is_private_name(state: &State, name: &str) -> bool {
     if file.is_empty() || file.ends_with('/') {
         return false;
     }
-    let patterns = state.meta().settings.get(PATTERNS_SETTING);
-    let mut patterns = patterns.map_or(PATTERNS_DEFAULT, String::as_str).split(':');
+    let setting = state.meta().settings.get(PATTERNS_SETTING);
     name.ends_with(ERRORS)
         || name.ends_with(RECOVERED)
         || state
             .buffer_named(file)
             .is_some_and(|id| state.is_private(id))
-        || patterns.any(|glob| wildcard::matches_file(glob.trim(), file))
+        || is_covered(setting.map_or("", String::as_str), |pattern| {
+            wildcard::matches_file(pattern, file)
+        })
+}
+
+/// Returns whether the default patterns and then those of a setting cover the file that `is_match`
+/// tests. The last one that matches decides, and one that starts with `!` is an exception.
+pub fn is_covered(setting: &str, is_match: impl Fn(&str) -> bool) -> bool {
+    let patterns = PATTERNS_DEFAULT.split(':').chain(setting.split(':'));
+    let verdict = patterns.rev().map(str::trim).find_map(|pattern| {
+        let exception = pattern.strip_prefix('!');
+        let pattern = exception.unwrap_or(pattern);
+        (!pattern.is_empty() && is_match(pattern)).then_some(exception.is_none())
+    });
+    verdict.unwrap_or(false)
 }
 
 /// Returns whether output names a private buffer, and so must be private too.
@@ -85,11 +98,11 @@ pub fn names_private_buffer(state: &State, output: &str) -> bool {
     names.any(|name| !name.is_empty() && output.contains(name))
 }
 
-/// Returns whether a command's `winid` variable names the window of a private buffer.
+/// Returns whether a command's `winid` variable names the window of a private or secret buffer.
 #[must_use]
-pub fn is_private_winid(state: &State, winid: &str) -> bool {
+pub fn is_confidential_winid(state: &State, winid: &str) -> bool {
     let window = winid.parse().map(WindowId::new);
-    window.is_ok_and(|window| state.is_private_view(ViewId::Body(window)))
+    window.is_ok_and(|window| state.is_confidential_view(ViewId::Body(window)))
 }
 
 /// Tracks which shards of a stream of records are private.

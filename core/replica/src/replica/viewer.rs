@@ -22,7 +22,7 @@ use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, Epoch, Incarnation, SERVER, Secret, Shard, ViewId};
 use crate::log::{Record, SharedRecord};
 use crate::model::entry::{BufferOp, ChainHash, Entry, MetaOp, Op, TermOp, WindowOp};
-use crate::model::records::{Scope, Setting};
+use crate::model::records::{SECRET_BUFFER, Scope, Setting};
 use crate::model::reserved::is_reserved;
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
@@ -103,7 +103,11 @@ impl Redactor {
         let buffer = match record.shard {
             Shard::Buffer(id) => Some(id),
             Shard::Window(id) => state.buffer_of(ViewId::Tag(id)),
-            Shard::Meta | Shard::Layout | Shard::Term(_) => None,
+            Shard::Meta => match &record.entry.op {
+                Op::Meta(MetaOp::Setting { key, .. }) => SECRET_BUFFER.parameter(key),
+                _ => None,
+            },
+            Shard::Layout | Shard::Term(_) => None,
         };
         buffer.is_some_and(|id| !self.withheld.contains(&id) && is_withheld(state, id))
     }
@@ -112,12 +116,13 @@ impl Redactor {
 /// Returns whether a buffer is private or is the tag of a private one. It need not be marked yet,
 /// because the mark is an entry of its own, which only the buffer's leader can append.
 ///
-/// Reserved windows count as private, since they list what [`is_public_meta`] withholds.
+/// Secret buffers count as private. So do reserved windows, since they list what
+/// [`is_public_meta`] withholds.
 pub(super) fn is_withheld(state: &State, id: BufferId) -> bool {
     let is_private = |id| {
         let buffer = state.buffer(id);
         buffer.is_some_and(|it| {
-            it.is_private() || is_private_name(state, it.name()) || is_reserved(it.name())
+            state.is_confidential(id) || is_private_name(state, it.name()) || is_reserved(it.name())
         })
     };
     let bodies = state.windows_with(id).map(ViewId::Body);

@@ -110,7 +110,7 @@ impl Search {
         matches.collect()
     }
 
-    /// Searches the files at or under a canonical path, except private ones. Blocks.
+    /// Searches the files at or under a canonical path, except private and secret ones. Blocks.
     pub fn run(
         &self,
         directory: &Path,
@@ -209,7 +209,8 @@ impl Sink for FileSink<'_> {
     type Error = io::Error;
 
     fn matched(&mut self, _: &Searcher, found: &SinkMatch<'_>) -> io::Result<bool> {
-        if !self.has_matched && self.buffers.is_private(self.path) || !self.walk.admit() {
+        let is_protected = || self.buffers.protections.of_canonical(self.path).is_some();
+        if !self.has_matched && is_protected() || !self.walk.admit() {
             return Ok(false);
         }
         self.has_matched = true;

@@ -4,7 +4,6 @@ pub mod directory;
 pub(crate) mod quarantine;
 pub(crate) mod restore;
 mod stranded;
-pub(crate) mod usage;
 pub mod writer;
 
 use std::fs::{self, File};
@@ -12,8 +11,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use apex_replica::journal::{Item, JournalError};
-use apex_replica::log::SharedRecord;
+use apex_replica::journal::JournalError;
 use apex_sys::private;
 use tokio::sync::oneshot;
 
@@ -79,13 +77,5 @@ pub async fn lock(dir: &Path) -> io::Result<File> {
             "another apexd has the sessions in {}; stop it, or set XDG_STATE_HOME",
             dir.display()
         ))),
-    }
-}
-
-/// Returns the log entries in an item.
-fn records(item: &Item) -> &[SharedRecord] {
-    match item {
-        Item::Entries(records) => records,
-        Item::Party(_) | Item::Reserved(_) => &[],
     }
 }

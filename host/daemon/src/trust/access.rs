@@ -125,10 +125,10 @@ fn canonical(Access { kind, target }: &Access) -> Result<Access, TrustError> {
     let target = match kind {
         AccessKind::Connect if is_host(target) => target.to_lowercase(),
         AccessKind::Connect => return Err(TrustError::NotHost(target.clone())),
-        AccessKind::Read | AccessKind::Change if target.starts_with('/') => {
+        AccessKind::Read | AccessKind::Change | AccessKind::Secret if target.starts_with('/') => {
             normalize(&name_of(&paths::canonical(target)))
         }
-        AccessKind::Read | AccessKind::Change => {
+        AccessKind::Read | AccessKind::Change | AccessKind::Secret => {
             return Err(TrustError::NotAbsolute(target.clone()));
         }
     };

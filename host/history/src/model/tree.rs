@@ -11,6 +11,7 @@ use super::stamp::Stamp;
 
 /// The deepest directory that is read.
 pub const DEPTH_MAX: usize = 100;
+pub(crate) const SECRET: &str = "it is a secret file, of which no copy is kept";
 pub(crate) const TOO_LARGE: &str = "it is larger than history.file-size";
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -65,7 +66,6 @@ pub enum Gap {
     Other(String),
     /// The operation cannot destroy it.
     Untracked,
-    /// It was ignored, and is likely to be so again.
     Secret,
 }
 
@@ -78,7 +78,7 @@ impl fmt::Display for Gap {
             Self::NoRoom => "it does not fit in history.size",
             Self::Other(why) => why,
             Self::Untracked => "it is untracked, and that operation had no need to copy it",
-            Self::Secret => "it was ignored, and seems to hold secrets",
+            Self::Secret => SECRET,
         })
     }
 }

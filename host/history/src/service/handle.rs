@@ -18,6 +18,7 @@ use super::{recorder, requests};
 use crate::clock::now_ms;
 use crate::error::Result;
 use crate::model::author::Author;
+use crate::secrets::IsTracked;
 use crate::store::database::FileRow;
 use crate::store::version::Update;
 use crate::store::{Report, Reporter, operations};
@@ -37,9 +38,13 @@ pub struct History(Option<(Sender<Job>, Thread)>);
 
 impl History {
     /// Starts the thread for a session's directory. The first version creates the store.
-    pub fn start(dir: &Path, report: impl Fn(Report) + Send + Sync + 'static) -> Self {
+    pub fn start(
+        dir: &Path,
+        is_tracked: IsTracked,
+        report: impl Fn(Report) + Send + Sync + 'static,
+    ) -> Self {
         let reporter: Reporter = Arc::new(report);
-        let keeper = Keeper::new(dir, reporter.clone());
+        let keeper = Keeper::new(dir, reporter.clone(), is_tracked);
         let (sender, jobs) = mpsc::channel();
         let thread = thread::Builder::new().name("history".into());
         match thread.spawn(move || run(keeper, &jobs)) {

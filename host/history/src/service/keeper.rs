@@ -21,12 +21,14 @@ use crate::error::Result;
 use crate::model::author::Author;
 use crate::model::hash::hash;
 use crate::model::stamp::Stamp;
+use crate::model::tree::SECRET;
 use crate::names::canonical;
+use crate::secrets::IsTracked;
 use crate::store::database::{Database, FileRow, VersionRow};
 use crate::store::origins::{self, Origins};
 use crate::store::policy::{PRIVATE, Policy};
 use crate::store::version::{Kind, NewVersion, Source, Update};
-use crate::store::{Reporter, Store};
+use crate::store::{Report, Reporter, Store};
 
 /// How often old versions are removed.
 const MAINTENANCE_MS: u64 = 3_600_000;
@@ -38,17 +40,19 @@ pub(super) struct Keeper {
     pub(super) recorder: Recorder,
     pub(super) store: Store,
     origins: Origins,
+    is_tracked: IsTracked,
     maintained_ms: u64,
     committed_ms: u64,
     pub(super) is_stopped: bool,
 }
 
 impl Keeper {
-    pub(super) fn new(dir: &Path, reporter: Reporter) -> Self {
+    pub(super) fn new(dir: &Path, reporter: Reporter, is_tracked: IsTracked) -> Self {
         Self {
             recorder: Recorder::new(),
             store: Store::new(dir, reporter),
             origins: Origins::new(),
+            is_tracked,
             maintained_ms: now_ms(),
             committed_ms: 0,
             is_stopped: false,
@@ -63,7 +67,7 @@ impl Keeper {
         }
         let state = &journal.checkpoint.state;
         self.origins = self.store.read(origins::load).unwrap_or_default();
-        self.store.policy = Policy::of(state);
+        self.store.policy = Policy::of(state, self.is_tracked);
         self.recorder.is_recovering = true;
         self.recorder.adopt(state, &self.store.policy);
         let now = now_ms();
@@ -81,7 +85,7 @@ impl Keeper {
         if self.store.exists() {
             self.origins = self.store.read(origins::load).unwrap_or_default();
         }
-        self.store.policy = Policy::of(state);
+        self.store.policy = Policy::of(state, self.is_tracked);
         self.recorder.adopt(state, &self.store.policy);
         // A save may have reached the file but not the journal.
         let modified = self
@@ -96,6 +100,24 @@ impl Keeper {
         // This can go back, if the store was ahead of the journal at a crash.
         self.store.place = place;
         self.store.maintain(now_ms(), false);
+        self.report_secrets();
+    }
+
+    /// Names the secret files that have versions from a time when they did not count as secret.
+    fn report_secrets(&mut self) {
+        let mut paths = self.stored_files().unwrap_or_default();
+        paths.retain(|file| self.is_secret(&file.path));
+        if !paths.is_empty() {
+            let paths = paths.into_iter().map(|file| file.path).collect();
+            self.store.tell(Report::Secrets(paths));
+        }
+    }
+
+    pub(super) fn stored_files(&mut self) -> Result<Vec<FileRow>> {
+        match self.store.exists() {
+            true => self.store.read(Database::files_with_versions),
+            false => Ok(Vec::new()),
+        }
     }
 
     pub(super) fn follow(
@@ -120,6 +142,7 @@ impl Keeper {
         }
         if before.is_some_and(|it| it != self.store.policy) {
             self.store.maintain(now, true);
+            self.report_secrets();
         }
     }
 
@@ -237,8 +260,34 @@ impl Keeper {
         Ok(NewVersion::new(path, bytes, source, reason))
     }
 
-    /// Returns why a file of this size gets no versions.
+    /// Returns why a file of this size gets no new versions.
     pub(super) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
+        let secret = || self.is_secret(path).then_some(SECRET);
+        self.hiding(path, len).or_else(secret)
+    }
+
+    /// The same, with a look at the contents.
+    pub(super) fn refusal_of(&self, path: &Path, contents: &[u8]) -> Option<&'static str> {
+        let secret = || self.has_secret(path, contents).then_some(SECRET);
+        self.hiding(path, contents.len() as u64).or_else(secret)
+    }
+
+    /// Returns whether a file is secret by its name, an earlier name, or its buffer.
+    pub(super) fn is_secret(&self, path: &Path) -> bool {
+        self.has_secret(path, b"")
+    }
+
+    pub(super) fn has_secret(&self, path: &Path, contents: &[u8]) -> bool {
+        let secrets = &self.store.policy.secrets;
+        let was_secret = |origin: &PathBuf| secrets.covers_name(origin) && !(self.is_tracked)(path);
+        secrets.covers_contents(path, contents)
+            || self.origins.get(path).is_some_and(was_secret)
+            || self.recorder.is_open_as_secret(path)
+    }
+
+    /// Like [`Self::refusal`], for the reasons that also hide the versions that a file has. The
+    /// user can still read those of a secret file.
+    pub(super) fn hiding(&self, path: &Path, len: u64) -> Option<&'static str> {
         let private = self.recorder.is_open_privately(path).then_some(PRIVATE);
         let policy = &self.store.policy;
         private
@@ -246,7 +295,7 @@ impl Keeper {
             .or_else(|| policy.exclusion(self.origins.get(path)?))
     }
 
-    /// Keeps a file that another program has renamed private or excluded, if it was.
+    /// Keeps a file that another program has renamed private, secret or excluded, if it was.
     pub(super) fn follow_rename(&mut self, from: &Path, to: &Path) -> Result<()> {
         self.inherit_exclusion(from, to);
 
@@ -258,7 +307,9 @@ impl Keeper {
     }
 
     fn inherit_exclusion(&mut self, from: &Path, to: &Path) {
-        let is_excluded = |path: &&Path| self.store.policy.exclusion(path).is_some();
+        let policy = &self.store.policy;
+        let is_excluded =
+            |path: &&Path| policy.exclusion(path).is_some() || policy.secrets.covers_name(path);
         let earlier = self.origins.get(from).map(PathBuf::as_path);
         let origin = [from].into_iter().chain(earlier).find(is_excluded);
         if let Some(origin) = origin.map(Path::to_owned) {
@@ -281,6 +332,7 @@ impl Keeper {
 
         match &update {
             Update::Add(new) if !self.accepts(&new.path, new.bytes.len() as u64) => {}
+            Update::Add(new) if self.has_secret(&new.path, &new.bytes) => {}
             Update::Discard(path) if !self.accepts(path, 0) => {}
             _ => self.store.push(update),
         }

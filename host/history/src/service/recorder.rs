@@ -1,6 +1,6 @@
 //! Follows a session's entries: its files, their authors and the settings.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use apex_config::settings::{KEYS, VIM_KEYS};
@@ -9,7 +9,7 @@ use apex_replica::journal::Item;
 use apex_replica::log::{Record, SharedRecord};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, MetaOp, Op};
-use apex_replica::model::records::{PRIVATE, VIM_MEMORY};
+use apex_replica::model::records::{PRIVATE, SECRET_BUFFER, VIM_MEMORY};
 use apex_replica::model::state::{Bookmark, State};
 
 use super::follower::{Arrival, Follower};
@@ -23,6 +23,8 @@ const AUTHOR_COUNT_MAX: usize = 8192;
 #[derive(Debug)]
 pub(super) struct Recorder {
     files: BTreeMap<BufferId, OpenFile>,
+    /// The buffers of secret files. They may have been opened by the name of a link.
+    secrets: BTreeSet<BufferId>,
     authors: BTreeMap<AttachmentId, Author>,
     /// The last state that was adopted under the current policy.
     adopted: Bookmark,
@@ -47,7 +49,9 @@ pub(super) fn relevant(items: &[(Place, Item)]) -> Vec<(Place, SharedRecord)> {
             false
         }
         Op::Buffer(_) | Op::Meta(MetaOp::Attach { .. } | MetaOp::ShardDel(_)) => true,
-        Op::Meta(MetaOp::Setting { key, .. }) => key == KEYS || Policy::reads(key),
+        Op::Meta(MetaOp::Setting { key, .. }) => {
+            key == KEYS || Policy::reads(key) || SECRET_BUFFER.parameter(key).is_some()
+        }
         _ => false,
     };
     let mut found = Vec::new();
@@ -76,6 +80,7 @@ impl Recorder {
     pub(super) fn new() -> Self {
         Self {
             files: BTreeMap::new(),
+            secrets: BTreeSet::new(),
             authors: BTreeMap::new(),
             adopted: Bookmark::default(),
             limits: State::new().meta().limits,
@@ -93,6 +98,9 @@ impl Recorder {
         // A UI can have vim keys without the setting.
         let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
         self.has_vim_keys |= top.is_some_and(|it| VIM_MEMORY.members(it).next().is_some());
+        let secrets = SECRET_BUFFER.members(meta).map(|(id, _)| id);
+        self.secrets
+            .extend(secrets.filter(|id| state.buffer(*id).is_some()));
         for (id, it) in &meta.attachments {
             self.authors
                 .insert(*id, Author::of_attachment(it.kind, &it.name));
@@ -138,8 +146,13 @@ impl Recorder {
                 self.adopted = Bookmark::default();
                 self.followers().for_each(Follower::mark_stale);
             }
+            (Op::Meta(MetaOp::Setting { key, value }), _) if value.is_some() => {
+                self.secrets.extend(SECRET_BUFFER.parameter(key));
+            }
             (Op::Meta(MetaOp::ShardDel(Shard::Buffer(id))), _) => {
-                if let Some(mut follower) = self.files.remove(id).and_then(|it| it.follower) {
+                let is_secret = self.secrets.remove(id);
+                let follower = self.files.remove(id).and_then(|it| it.follower);
+                if let Some(mut follower) = follower.filter(|_| !is_secret) {
                     follower.flush("before closing", out);
                     if follower.buffer.is_modified() {
                         out.push(Update::Discard(follower.path()));
@@ -208,6 +221,11 @@ impl Recorder {
         self.files
             .values()
             .any(|it| it.is_private && canonical(&it.name) == path)
+    }
+
+    pub(super) fn is_open_as_secret(&self, path: &Path) -> bool {
+        let mut files = self.secrets.iter().filter_map(|id| self.files.get(id));
+        files.any(|it| canonical(&it.name) == path)
     }
 
     pub(super) fn is_open(&self, path: &Path) -> bool {

@@ -19,8 +19,9 @@ use crate::error::{HistoryError, Result};
 use crate::model::author::Author;
 use crate::model::hash::hash;
 use crate::model::ids::{FileId, VersionId};
-use crate::model::tree::TOO_LARGE;
+use crate::model::tree::{SECRET, TOO_LARGE};
 use crate::names::{self, name_of};
+use crate::secrets;
 use crate::store::changes::{self, Since};
 use crate::store::database::FileRow;
 use crate::store::error::StoreError;
@@ -54,17 +55,26 @@ pub(super) fn serve(
     from: AttachmentId,
     request: VersionRequest,
 ) -> Result<Answer> {
-    if !matches!(request, VersionRequest::Forget { .. }) {
+    if !request.is_erasure() {
         check_on(keeper)?;
     }
     let author = keeper.recorder.author(from);
     let answer = match request.into_typed() {
         TypedVersionRequest::Forget(path, codec) => {
-            codec.encode(&forget(keeper, &resolve(&path)?)?)
+            codec.encode(&forget(keeper, &[resolve(&path)?])?)
+        }
+        TypedVersionRequest::ForgetSecrets(codec) => {
+            let paths = stored_secrets(keeper)?;
+            codec.encode(&forget(keeper, &paths)?)
         }
         TypedVersionRequest::List(path, codec) => codec.encode(&list(keeper, &resolve(&path)?)?),
         TypedVersionRequest::Read(path, id, codec) => {
-            codec.encode(&read(keeper, &resolve(&path)?, VersionId::new(id))?)
+            let path = resolve(&path)?;
+            let contents = read(keeper, &path, VersionId::new(id))?;
+            if matches!(author, Author::Tool(_)) && keeper.has_secret(&path, &contents.bytes) {
+                return refuse(&path, SECRET);
+            }
+            codec.encode(&contents)
         }
         TypedVersionRequest::Compare(..) => {
             let message = "only a session can show a comparison";
@@ -110,7 +120,7 @@ pub(super) fn serve(
 
 fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
     keeper.catch_up(path, &Author::Disk)?;
-    let Some(file) = admit(keeper, path, 0)? else {
+    let Some(file) = find(keeper, path)? else {
         admit(keeper, path, len_on_disk(path))?;
         // The store's failure may be the reason why it has nothing.
         return keeper.store.commit().map(|()| Vec::new());
@@ -118,6 +128,9 @@ fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
     let rows = keeper
         .store
         .read(|db| db.recent_versions(file, LISTED_COUNT_MAX))?;
+    if rows.is_empty() && keeper.is_secret(path) {
+        return refuse(path, SECRET);
+    }
     let open = keeper.recorder.followers().find(|it| it.path() == path);
     let current = open.map(|it| hash(&it.unsaved("").bytes));
     let zone = TimeZone::system();
@@ -139,7 +152,7 @@ fn list(keeper: &mut Keeper, path: &Path) -> Result<Vec<FileVersion>> {
 }
 
 fn read(keeper: &mut Keeper, path: &Path, id: VersionId) -> Result<Contents> {
-    let row = match admit(keeper, path, 0)? {
+    let row = match find(keeper, path)? {
         Some(file) => keeper.store.read(|db| db.version_of(file, id))?,
         None => None,
     };
@@ -214,6 +227,9 @@ fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<()> {
     for version in &versions {
         check_label(&version.reason)?;
         admit(keeper, &version.path, version.bytes.len() as u64)?;
+        if keeper.has_secret(&version.path, &version.bytes) {
+            return refuse(&version.path, SECRET);
+        }
     }
     versions
         .into_iter()
@@ -221,17 +237,38 @@ fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<()> {
     keeper.store.commit()
 }
 
-fn forget(keeper: &mut Keeper, path: &Path) -> Result<u64> {
+/// Returns the files with versions that are secret by their names, or whose newest has a key.
+fn stored_secrets(keeper: &mut Keeper) -> Result<Vec<PathBuf>> {
     keeper.store.commit().ok();
-    let count = keeper.store.read(|db| db.version_count_under(path))?;
-    for open in keeper
-        .recorder
-        .followers()
-        .filter(|it| it.path().starts_with(path))
-    {
-        open.mark_stored();
+
+    let mut paths = Vec::new();
+    for file in keeper.stored_files()? {
+        let newest = keeper.store.read(|db| {
+            let row = db.recent_versions(file.id, 1)?.pop();
+            row.map_or(Ok(None), |row| db.contents(&row))
+        })?;
+        if keeper.has_secret(&file.path, &newest.unwrap_or_default()) {
+            paths.push(file.path);
+        }
     }
-    keeper.update(Update::Erase(path.to_owned()));
+    Ok(paths)
+}
+
+fn forget(keeper: &mut Keeper, paths: &[PathBuf]) -> Result<u64> {
+    keeper.store.commit().ok();
+
+    let mut count = 0;
+    for path in paths {
+        count += keeper.store.read(|db| db.version_count_under(path))?;
+        for open in keeper
+            .recorder
+            .followers()
+            .filter(|it| it.path().starts_with(path))
+        {
+            open.mark_stored();
+        }
+        keeper.update(Update::Erase(path.clone()));
+    }
     keeper.store.commit()?;
     if let Some(damaged) = keeper.store.damaged().first() {
         let message = format!(
@@ -243,9 +280,22 @@ fn forget(keeper: &mut Keeper, path: &Path) -> Result<u64> {
     Ok(count)
 }
 
-/// Checks that a file may have a version of this size. Returns its id if the store knows it.
-fn admit(keeper: &mut Keeper, path: &Path, len: u64) -> Result<Option<FileId>> {
-    if let Some(why) = keeper.refusal(path, len) {
+/// Checks that a file may get a version of this size.
+fn admit(keeper: &mut Keeper, path: &Path, len: u64) -> Result<()> {
+    let key = || {
+        keeper
+            .has_secret(path, &secrets::head(path))
+            .then_some(SECRET)
+    };
+    match keeper.refusal(path, len).or_else(key) {
+        Some(why) => refuse(path, why),
+        None => find(keeper, path).map(drop),
+    }
+}
+
+/// Checks that a file's versions may be read. Returns its id if the store knows it.
+fn find(keeper: &mut Keeper, path: &Path) -> Result<Option<FileId>> {
+    if let Some(why) = keeper.hiding(path, 0) {
         return refuse(path, why);
     }
     keeper.store.commit().ok();

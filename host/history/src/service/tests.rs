@@ -44,7 +44,7 @@ fn typing_becomes_a_version_at_a_pause_or_after_a_minute() {
 
 fn timeline_of(dir: &TempDir, fixture: &[u8]) -> Timeline {
     dir.write(NAME, fixture);
-    let history = History::start(dir.path(), drop);
+    let history = History::start(dir.path(), |_| false, drop);
     Timeline::open(&history, "/project".into(), SERVER)
 }
 

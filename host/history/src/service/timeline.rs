@@ -27,6 +27,7 @@ use crate::model::stamp::Stamp;
 use crate::model::tree::{self, Entry, Gap, Source};
 use crate::names::{name_of, path_of};
 use crate::plan::archive::Revision;
+use crate::secrets;
 use crate::store::changes::{self, Since};
 use crate::store::database::{Database, FileRow, VersionRow};
 use crate::store::error::{Result as StoreResult, StoreError};
@@ -34,7 +35,7 @@ use crate::store::marks::{self, Mark, Marked};
 use crate::store::policy::{PRIVATE, Policy};
 use crate::store::retention::{self, Capacity};
 use crate::store::version::{self, Kind, NewVersion};
-use crate::store::{self, Report, operations, snapshots};
+use crate::store::{Report, operations, snapshots};
 
 #[derive(Debug)]
 pub struct Timeline {
@@ -103,7 +104,9 @@ impl Timeline {
             let followers = keeper.recorder.followers();
             let modified = followers.filter(|it| it.buffer.is_modified());
             let mut texts = Vec::from_iter(modified.map(|it| it.unsaved(EDITED)));
-            texts.retain(|it| it.path.starts_with(root) && keeper.refusal(&it.path, 0).is_none());
+            texts.retain(|it| {
+                it.path.starts_with(root) && keeper.refusal_of(&it.path, &it.bytes).is_none()
+            });
             let mut unsaved = BTreeMap::new();
             keeper.store.commit()?;
             if !texts.is_empty() {
@@ -155,24 +158,19 @@ impl Timeline {
             for new in all.iter_mut().filter(|it| modified.contains(&it.path)) {
                 new.kind = Kind::Elsewhere;
             }
-            let refusals = Vec::from_iter(
-                all.iter()
-                    .map(|it| keeper.refusal(&it.path, it.bytes.len() as u64)),
-            );
+            let refusals =
+                Vec::from_iter(all.iter().map(|it| keeper.refusal_of(&it.path, &it.bytes)));
             let refused = |why: &str| Source::Nowhere(Gap::Other(why.into()));
-            let mut secrets = Vec::new();
-            let sources = keeper.store.write(|db| {
+            keeper.store.write(|db| {
                 let add = |(new, refusal): (&NewVersion, &Option<&str>)| match refusal {
                     Some(why) => Ok(refused(why)),
-                    None => Ok(match store::add(db, new, &mut secrets)? {
+                    None => Ok(match db.add(new)? {
                         Some(id) => Source::Version(id, hash(&new.bytes)),
                         None => refused(PRIVATE),
                     }),
                 };
                 all.iter().zip(&refusals).map(add).collect()
-            })?;
-            keeper.store.announce(secrets);
-            Ok(sources)
+            })
         })
     }
 
@@ -369,7 +367,7 @@ impl Timeline {
                 let expired = "its version has expired or was forgotten";
                 let (file, contents) = found.ok_or(HistoryError::NotFound(expired.into()))?;
                 let private = file.is_private.then_some(PRIVATE);
-                if let Some(why) = keeper.refusal(&file.path, 0).or(private) {
+                if let Some(why) = keeper.hiding(&file.path, 0).or(private) {
                     return Err(HistoryError::Denied(why.into()));
                 }
                 contents.ok_or_else(|| keeper.store.describe(&StoreError::Version(*id)))
@@ -411,11 +409,11 @@ impl Timeline {
         Ok(saves.into_iter().map(entry).collect())
     }
 
-    /// Fails if the policy hides a file's contents.
+    /// Fails if the policy hides a file's contents, or if the file is secret.
     pub(crate) fn check_readable(&self, name: &str) -> Result<()> {
         let path = self.path(name);
         self.call(move |keeper, _| {
-            if let Some(why) = keeper.refusal(&path, 0) {
+            if let Some(why) = keeper.refusal_of(&path, &secrets::head(&path)) {
                 return Err(HistoryError::Denied(why.into()));
             }
 
@@ -492,7 +490,7 @@ impl Timeline {
             )
         };
         self.call(move |keeper, _| {
-            if let Some(why) = keeper.refusal(&new.path, new.bytes.len() as u64) {
+            if let Some(why) = keeper.refusal_of(&new.path, &new.bytes) {
                 return Err(HistoryError::Denied(why.into()));
             }
             let id = keeper.store.write(|db| {

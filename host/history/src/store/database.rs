@@ -150,9 +150,8 @@ impl Database {
         Ok(self.files("path = ?", [name_of(path)])?.pop())
     }
 
-    pub(crate) fn has_versions(&self, path: &Path) -> Result<bool> {
-        let filter = "path = ? AND EXISTS (SELECT 1 FROM versions WHERE file = files.id)";
-        Ok(!self.files(filter, [name_of(path)])?.is_empty())
+    pub(crate) fn files_with_versions(&self) -> Result<Vec<FileRow>> {
+        self.files("EXISTS (SELECT 1 FROM versions WHERE file = files.id)", [])
     }
 
     /// Returns the files at or under a path, sorted.

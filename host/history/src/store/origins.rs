@@ -1,4 +1,4 @@
-//! The former names of files that were private or excluded, which keep them so after a rename.
+//! The former names of private, secret or excluded files, which keep them so after a rename.
 //!
 //! The name is kept rather than the verdict, so that a change of the settings applies to it.
 

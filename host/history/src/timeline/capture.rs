@@ -132,6 +132,7 @@ impl Capture<'_> {
             host: self.host,
             paths: self.paths,
             previous,
+            secrets: &start.policy.secrets,
         };
         sorter.sort_out(&mut pending)?;
 

@@ -1,4 +1,4 @@
-//! Decides which files a snapshot leaves unread, although their present names would allow a copy.
+//! Decides which files a snapshot leaves unread, although they are not ignored.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -9,10 +9,9 @@ use crate::error::Result;
 use crate::model::paths::{PathSet, Paths};
 use crate::model::snapshot::Snapshot;
 use crate::model::tree::{Entry, Gap, Kind, Source};
-use crate::names::path_of;
 use crate::plan::differences::{is_identical, is_same};
+use crate::secrets::Secrets;
 use crate::service::Timeline;
-use crate::store::policy::looks_secret;
 
 /// A file that has to be read.
 pub(super) struct Candidate<'a> {
@@ -35,11 +34,12 @@ pub(super) struct Withholding<'a> {
     pub(super) host: &'a dyn Host,
     pub(super) paths: &'a Paths,
     pub(super) previous: &'a Snapshot,
+    pub(super) secrets: &'a Secrets,
 }
 
 impl Withholding<'_> {
     /// Gives each such file its reason and removes it from the list. The store refuses a renamed
-    /// file that was private or excluded, once it has been told of the rename here.
+    /// file that was private, secret or excluded, once it has been told of the rename here.
     pub(super) fn sort_out(&self, files: &mut Vec<Candidate<'_>>) -> Result<()> {
         if files.is_empty() {
             return Ok(());
@@ -81,18 +81,15 @@ impl Withholding<'_> {
 
     fn reason(&self, file: &Candidate<'_>, tracked: &OnceCell<Option<PathSet>>) -> Option<Gap> {
         let Candidate { name, entry } = file;
+        if self.secrets.covers_name(&self.timeline.path(name)) {
+            return Some(Gap::Secret);
+        }
         if self.paths.at_risk.covers(name) {
             return None;
         }
 
         let old = self.previous.entry(name);
         let is_untracked = || self.host.staged_object(name).is_none();
-
-        // Another branch may lack the line in `.gitignore`.
-        let was_ignored = matches!(old.and_then(Entry::gap), Some(Gap::Ignored | Gap::Secret));
-        if was_ignored && looks_secret(&path_of(name), b"") && is_untracked() {
-            return Some(Gap::Secret);
-        }
 
         let has_copy = old.is_some_and(|old| old.hash().is_some() && is_same(old, entry));
         let is_unneeded = match self.untracked {

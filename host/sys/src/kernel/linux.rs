@@ -164,10 +164,18 @@ pub(crate) fn sync_file_system(file: &File) -> io::Result<()> {
     Ok(rustix::fs::syncfs(file)?)
 }
 
+pub(crate) fn path_of_file(file: &File) -> io::Result<PathBuf> {
+    fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd()))
+}
+
 pub(crate) fn is_process_memory(file: &File) -> bool {
-    let path = || fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok();
+    let is_memory = |path: PathBuf| {
+        ["mem", "environ", "kcore"]
+            .iter()
+            .any(|it| path.ends_with(it))
+    };
     rustix::fs::fstatfs(file).is_ok_and(|it| it.f_type == rustix::fs::PROC_SUPER_MAGIC)
-        && path().is_none_or(|path| path.ends_with("mem") || path.ends_with("kcore"))
+        && path_of_file(file).ok().is_none_or(is_memory)
 }
 
 pub(crate) fn is_listening(socket: BorrowedFd<'_>) -> bool {

@@ -158,7 +158,17 @@ impl Permissions {
             AccessKind::Connect => has(Cap::Connect),
             AccessKind::Read => has(Cap::ReadDir) || has(Cap::WriteDir),
             AccessKind::Change => has(Cap::WriteDir),
+            AccessKind::Secret => false,
         }
+    }
+
+    /// Returns whether this tool or its caller has, or may still be given, access to the network.
+    pub(crate) fn may_connect(&self) -> bool {
+        let is_own = lock(&self.answers).as_ref().is_some_and(|answers| {
+            let mut wants = answers.granted.iter().chain(&answers.pending);
+            wants.any(|want| want.cap == Cap::Connect)
+        });
+        is_own || self.caller.as_deref().is_some_and(Self::may_connect)
     }
 
     /// Makes every later check fail.

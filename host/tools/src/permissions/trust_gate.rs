@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use apex_daemon::project;
+use apex_daemon::storage::files::name_of;
 use apex_daemon::trust::{TrustStatus, TrustStore};
-use apex_replica::model::access::Access;
+use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::text::name::quote;
 use tokio::sync::watch;
 
@@ -115,6 +116,31 @@ pub(crate) fn check(
         root: root.into(),
         cause,
     })
+}
+
+/// Checks that the user has allowed a tool a secret file. The error calls it `given`.
+pub(crate) fn check_secret(
+    store: Option<&TrustStore>,
+    tool: &str,
+    canonical: &Path,
+    given: &Path,
+) -> Result<(), String> {
+    let access = |path: &Path| Access {
+        kind: AccessKind::Secret,
+        target: name_of(path),
+    };
+    if matches!(
+        lack(store, tool, &Topic::Access(access(canonical))),
+        Ok(None)
+    ) {
+        return Ok(());
+    }
+
+    let arguments = access(given).arguments(tool);
+    let given = given.display();
+    Err(format!(
+        "{given} is a secret file; run `apex trust {arguments}` to allow it"
+    ))
 }
 
 /// Returns `None` if the tool has consent. A decision about the tool precedes the project's trust.

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 
-use apex_daemon::project::buffers::Buffers;
+use apex_daemon::project::protection::Protections;
 use rustix::io::Errno;
 
 use super::scratch::{Allowance, Scratch};
@@ -65,7 +65,7 @@ impl Pass {
 pub(super) struct Findings {
     /// Canonical directories that the tool may read.
     pub(super) readable: BTreeSet<PathBuf>,
-    pub(super) buffers: Option<Buffers>,
+    pub(super) protections: Option<Protections>,
 }
 
 #[derive(Debug, Default)]

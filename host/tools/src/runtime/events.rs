@@ -37,6 +37,8 @@ pub struct ToolEvent {
     seq: Seq,
     author: AttachmentId,
     bytes_len: usize,
+    /// The name of the secret buffer that the entry is about. It may be closed by now.
+    secret_name: Option<Box<str>>,
     body: Body,
 }
 
@@ -55,6 +57,14 @@ struct Converted {
     /// An Undo has one for each step.
     items: Vec<BatchItem>,
     name: Option<String>,
+}
+
+/// Returns the name of a shard that is a secret buffer.
+pub(super) fn secret_name(state: &State, shard: Shard) -> Option<&str> {
+    match shard {
+        Shard::Buffer(id) if state.is_secret(id) => Some(state.buffer(id)?.name()),
+        _ => None,
+    }
 }
 
 impl ToolEvent {
@@ -91,11 +101,17 @@ impl ToolEvent {
                 }))
             }
         };
+        // A command's arguments can quote the text of its window.
+        let subject = match &entry.op {
+            Op::Meta(MetaOp::Exec(exec)) => Shard::Buffer(exec.buffer),
+            _ => shard,
+        };
         Self {
             shard,
             seq: entry.seq,
             author,
             bytes_len: record.bytes.len(),
+            secret_name: secret_name(state, subject).map(Box::from),
             body,
         }
     }
@@ -104,6 +120,10 @@ impl ToolEvent {
     #[must_use]
     pub const fn shard(&self) -> Shard {
         self.shard
+    }
+
+    pub(super) fn secret_name(&self) -> Option<&str> {
+        self.secret_name.as_deref()
     }
 
     /// Returns the length of the encoded entry.

@@ -3,8 +3,13 @@
 
 use std::io::Write as _;
 use std::path::Path;
+use std::sync::Arc;
 
 use apex_daemon::config::Paths;
+use apex_daemon::project::protection::{Protection, Protections};
+use apex_daemon::storage::files::{self, name_of};
+use apex_daemon::trust::TrustStore;
+use apex_wasi::guard::IsProtected;
 use apex_wasi::program::{run_component, run_module};
 use wasmtime::component::Component;
 use wasmtime::{Engine, Module, StoreLimitsBuilder, ThrownException, Trap, WasmBacktrace};
@@ -20,7 +25,7 @@ use crate::packages::package::Package;
 use crate::packages::watch::{self, Contents};
 use crate::permissions::grants::Grants;
 use crate::permissions::live::Permissions;
-use crate::permissions::prompt;
+use crate::permissions::{prompt, trust_gate};
 
 /// The exit code after a trap, as in wasmtime: that of a native program which aborts.
 const ABORTED: i32 = 134;
@@ -69,14 +74,40 @@ pub fn run(paths: &Paths, file: &Path, arguments: &[&str]) -> Result<i32, String
     let limits = StoreLimitsBuilder::new()
         .memory_size(limits::FILTER_MEMORY_LEN_MAX.max(asked_len.unwrap_or(0)))
         .build();
+    let is_protected = guard(paths, name.to_string());
     let ended = match Compiled::of(&cache, file, &outline)? {
         Compiled::Component(component) => {
             let endpoints = permissions.live_endpoints();
-            run_component(component.engine(), &component, (wasi, endpoints, limits))
+            let context = (wasi, endpoints, limits);
+            run_component(component.engine(), &component, &is_protected, context)
         }
-        Compiled::Module(module) => run_module(module.engine(), &module, (wasi, limits)),
+        Compiled::Module(module) => {
+            run_module(module.engine(), &module, is_protected, (wasi, limits))
+        }
     };
     ended.or_else(|error| exit_code(&name, &error))
+}
+
+/// A program can only be told that it lacks access, so the reason goes to its standard error.
+fn guard(paths: &Paths, name: String) -> IsProtected {
+    let protections = Protections::of_environment();
+    let trust = TrustStore::beside(&paths.grants(), tokio::sync::watch::Sender::new(()));
+
+    Arc::new(move |path| {
+        let target = files::paths::canonical(&name_of(path));
+        let refusal = match protections.of_file(path) {
+            None => return false,
+            Some(Protection::Private) => format!("{} is private", target.display()),
+            Some(Protection::Secret) => {
+                match trust_gate::check_secret(Some(&trust), &name, &target, &target) {
+                    Ok(()) => return false,
+                    Err(refusal) => refusal,
+                }
+            }
+        };
+        drop(writeln!(std::io::stderr(), "{name}: {refusal}"));
+        true
+    })
 }
 
 /// Fills the cache, so that compiling does not count against the time for a run.

@@ -9,6 +9,7 @@ use apex_commands::exec::escapes::{Overwriter, Stripper};
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::channels::tool_port::ToolPort;
 use apex_daemon::storage::files::name_of;
+use apex_daemon::storage::files::{path_of, paths};
 use apex_daemon::trust::TrustStore;
 use apex_replica::ids::{AttachmentId, BufferId, ProposalId, ViewId, WindowId};
 use apex_replica::limits::MESSAGE_LEN_MAX;
@@ -16,6 +17,7 @@ use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::proposal::Change;
 use apex_replica::model::state::State;
+use apex_replica::model::state::secret::source_name;
 use apex_replica::model::tool::ToolRole;
 use apex_replica::protocol::request::Request;
 use apex_replica::protocol::v2::extension::call::Step;
@@ -102,6 +104,26 @@ impl Identity {
     pub(super) fn is_allowed(&self, access: Access) -> bool {
         self.permissions.may_ask(access.kind)
             && matches!(self.lack(&Topic::Access(access)), Ok(None))
+    }
+
+    /// Returns whether what the tool reads can leave the machine.
+    pub(super) fn is_outbound(&self) -> bool {
+        self.permissions.may_connect() || self.provides(ToolRole::Agent)
+    }
+
+    /// Checks that the user has allowed the tool a secret file.
+    pub(super) fn check_secret(&self, name: &str) -> Result {
+        let (store, canonical) = (self.trust.as_ref(), paths::canonical(name));
+        trust_gate::check_secret(store, &self.tool, &canonical, &path_of(name))
+            .map_err(|refusal| Code::Refused.error(refusal))
+    }
+
+    /// Checks that the tool may see the buffer of a secret file.
+    pub(super) fn check_secret_buffer(&self, name: &str) -> Result {
+        match self.is_outbound() {
+            true => self.check_secret(source_name(name)),
+            false => Ok(()),
+        }
     }
 
     fn lack(&self, topic: &Topic) -> std::result::Result<Option<Cause>, TrustError> {
@@ -260,7 +282,11 @@ impl Guest {
 
     /// Checks a permission for the buffer with this name.
     pub(super) fn check_buffer(&self, cap: Cap, name: &str) -> Result {
-        self.check(cap, &format!("buffer:{name}"))
+        self.check(cap, &format!("buffer:{name}"))?;
+        if self.state.is_secret_name(name) {
+            self.identity.check_secret_buffer(name)?;
+        }
+        Ok(())
     }
 
     /// Checks that the tool has a capability, with any scope.
@@ -299,7 +325,11 @@ impl Guest {
         let permissions = &self.identity.permissions;
         permissions.check_buffer(Cap::Follow, id, buffer.name())?;
         // A tag has no name of its own.
-        check_unreserved(self.state.shown_name(id))?;
+        let name = self.state.shown_name(id);
+        check_unreserved(name)?;
+        if self.state.is_secret(id) || self.state.is_secret_name(name) {
+            self.identity.check_secret_buffer(name)?;
+        }
         Ok(buffer)
     }
 

@@ -116,7 +116,7 @@ impl Listeners {
             SideEvent::AccessDecided { access, is_allowed } => {
                 let kind = match access.kind {
                     AccessKind::Connect => trust_events::AccessKind::Connect,
-                    AccessKind::Read => trust_events::AccessKind::Read,
+                    AccessKind::Read | AccessKind::Secret => trust_events::AccessKind::Read,
                     AccessKind::Change => trust_events::AccessKind::Change,
                 };
                 call!(trust.call_access_decided(kind, &access.target, *is_allowed))

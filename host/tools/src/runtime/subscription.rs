@@ -7,25 +7,34 @@ use apex_replica::ids::{AttachmentId, BufferId, Shard};
 use apex_replica::model::state::State;
 
 use super::bindings::{Entry, Event};
-use super::events::ToolEvent;
+use super::events::{ToolEvent, secret_name};
 use super::side_event::BatchItem;
 use crate::permissions::capability::Cap;
 use crate::permissions::follow::{Patterns, followed_name};
 use crate::permissions::live::Permissions;
 
-#[derive(Debug)]
+/// Returns whether the tool may see the secret buffer of this name.
+pub(super) type MaySee = Box<dyn Fn(&str) -> bool + Send + Sync>;
+
 pub(super) struct Subscription {
     patterns: Patterns,
     permissions: Permissions,
+    may_see: MaySee,
     /// With their names, which the tool's entries share.
     shards: BTreeMap<Shard, Arc<str>>,
 }
 
 impl Subscription {
-    pub(super) fn new(patterns: Patterns, permissions: Permissions, state: &State) -> Self {
+    pub(super) fn new(
+        patterns: Patterns,
+        permissions: Permissions,
+        may_see: MaySee,
+        state: &State,
+    ) -> Self {
         let mut subscription = Self {
             patterns,
             permissions,
+            may_see,
             shards: BTreeMap::new(),
         };
         subscription.rematch(state);
@@ -37,6 +46,7 @@ impl Subscription {
         let shards = self.patterns.shards_of(state).into_iter();
         let is_granted = |shard: &Shard| {
             followed_name(state, *shard).is_some_and(|name| self.is_granted(*shard, &name))
+                && secret_name(state, *shard).is_none_or(&self.may_see)
         };
         let named = |shard: Shard| (shard, shard.to_string().into());
         self.shards = shards.filter(is_granted).map(named).collect();
@@ -61,14 +71,28 @@ impl Subscription {
     }
 
     /// Tracks new, renamed and deleted shards, and adds what the tool may see to a batch.
-    /// Edits and selections in the `skipped` buffers are left out.
+    /// Edits and selections in the `skipped` buffers are left out. `state` ends the batch.
     pub(super) fn filter(
         &mut self,
         event: &ToolEvent,
+        state: &State,
         skipped: &BTreeSet<BufferId>,
         batch: &mut Vec<BatchItem>,
     ) {
         let shard = event.shard();
+        // A new buffer is marked only after its first entry.
+        let secret = event
+            .secret_name()
+            .or_else(|| event.name().and(secret_name(state, shard)));
+        if !secret.is_none_or(&self.may_see) {
+            if let Shard::Buffer(buffer) = shard
+                && let Some(name) = self.shards.remove(&shard)
+            {
+                batch.push(BatchItem::Entry(event.closed(buffer, name)));
+            }
+            return;
+        }
+
         let followed = self.shards.get(&shard).cloned();
         let mut is_granted = true;
         if let Some(name) = event.name() {
@@ -143,7 +167,7 @@ mod tests {
     fn subscribe(pattern: &str, scope: &str, state: &State) -> Subscription {
         let permissions = granted(&format!("{{ cap = 'shard.follow', scope = '{scope}' }}"));
         let patterns = Patterns::parse(&[pattern.to_owned()]).unwrap();
-        Subscription::new(patterns, permissions, state)
+        Subscription::new(patterns, permissions, Box::new(|_| true), state)
     }
 
     /// Returns the kinds of the entries that a subscriber receives, all for buffer 7, and whether
@@ -151,7 +175,7 @@ mod tests {
     fn receive(pattern: &str, scope: &str, script: &mut Script) -> (Vec<&'static str>, bool) {
         let (mut subscription, mut batch) = (subscribe(pattern, scope, &State::new()), Vec::new());
         for event in script.take_events() {
-            subscription.filter(&event, &BTreeSet::new(), &mut batch);
+            subscription.filter(&event, &State::new(), &BTreeSet::new(), &mut batch);
         }
         let batch = Vec::from_iter(batch.iter().map(|item| item.as_entry().unwrap()));
         assert!(batch.iter().all(|entry| &*entry.shard == "buffer/7"));

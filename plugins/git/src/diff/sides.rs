@@ -174,12 +174,12 @@ pub fn drawn<'a>(before: &'a str, after: &'a str) -> Result<Lines<'a>> {
     Ok(Lines::with_hunks(before, after, hunks.collect()))
 }
 
-/// Fails for a private file, because a tool's texts are journaled.
+/// Fails for a private or secret file, because a tool's texts are journaled.
 pub fn check_public(at: &Repository, change: &Change) -> Result {
     for path in std::iter::once(&change.path).chain(&change.origin) {
         let text = at.absolute(path).and_then(|path| files::read(&path));
         if text.is_err_and(|error| error.kind() == ErrorKind::Refused) {
-            return Err(Error::failed(format!("{path} is private")));
+            return Err(Error::failed(format!("{path} is private or secret")));
         }
     }
     Ok(())

@@ -124,3 +124,32 @@ fn requests_take_the_proxy_and_trust_the_certificates_of_the_system() {
         assert_has(&probe.eval(&body), expected);
     }
 }
+
+#[test]
+fn requests_take_a_socks_proxy() {
+    let proxy = serve(|mut stream| {
+        let mut exchange = |expected: &[u8], reply: &[u8]| {
+            let mut found = vec![0; expected.len()];
+            stream.read_exact(&mut found).unwrap();
+            assert_eq!(found, expected);
+            stream.write_all(reply).unwrap();
+        };
+        exchange(b"\x05\x01\x02", b"\x05\x02");
+        exchange(b"\x01\x02me\x02pw", b"\x01\0");
+        exchange(
+            b"\x05\x01\0\x03\x0dapi.corp.test\0\x50",
+            b"\x05\0\0\x01\0\0\0\0\0\0",
+        );
+        echo(stream);
+    });
+    let home = Home::new();
+    let _daemon = home.daemon_of(|daemon| {
+        daemon.env("ALL_PROXY", format!("socks5h://me:pw@{proxy}"));
+    });
+    open(&home);
+
+    let wants = "{ cap = 'net.connect', scope = 'api.corp.test:80' }";
+    let probe = Probe::start(&home, "Probe", wants);
+    let answer = probe.eval("return await (await fetch('http://api.corp.test/a')).text();");
+    assert_eq!(answer.trim(), "GET /a HTTP/1.1");
+}

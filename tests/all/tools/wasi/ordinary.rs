@@ -116,6 +116,35 @@ fn it_changes_nothing_in_a_project() {
 }
 
 #[test]
+fn a_secret_is_refused_also_in_a_directory_that_the_manifest_names() {
+    let project = Project::new("open-project");
+    let home = &project.home;
+    let secret = home.file(".env", b"secret");
+    project.check(&[("read @/.env", REFUSED)]);
+
+    let wants = format!("dir.write\", scope = {:?}", home.files());
+    add_changed(
+        home,
+        "ordinary",
+        "dir.read\", scope = \"open-project\"",
+        &wants,
+    );
+    let patience = Patience::new();
+    while project.attempt("write @/new") != "ok" {
+        patience.check(|| project.attempt("write @/new"));
+    }
+
+    for action in ["read", "write", "append", "remove", "take", "link"] {
+        project.check(&[(&format!("{action} @/.env"), REFUSED)]);
+    }
+    project.check(&[("write /tmp/.env", "ok"), ("read /tmp/.env", "written")]);
+    assert_eq!(fs::read(secret).unwrap(), b"secret");
+
+    home.ok(&["trust", "--secret", "ordinary", ".env"]);
+    project.check(&[("read @/.env", "secret")]);
+}
+
+#[test]
 fn a_private_file_is_refused_even_if_it_was_open_before() {
     let project = Project::new("open-project");
     let home = &project.home;

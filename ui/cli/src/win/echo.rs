@@ -32,7 +32,7 @@ impl Echoing {
     }
 }
 
-fn asks_for_secret(prompt: &str) -> bool {
+pub(super) fn asks_for_secret(prompt: &str) -> bool {
     let prompt = prompt.trim_end_matches([' ', '*', '•']).to_lowercase();
     let is_named = ["password", "passphrase"]
         .iter()

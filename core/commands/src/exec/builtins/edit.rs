@@ -75,7 +75,7 @@ pub(crate) fn read_lines(
     cx.task().reading = Reading::WholeLines;
     if source.starts_with(['|', '<']) {
         cx.task().has_user_shell = true;
-        cx.expect_output(cx.env.state().is_private_view(view));
+        cx.expect_output(cx.env.state().is_confidential_view(view));
         return cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &source, None));
     }
     cx.task().title = "read".into();
@@ -93,7 +93,7 @@ pub(crate) fn shell_in(
 ) -> Result {
     cx.task().directory = directory;
     cx.task().moves_focus = true;
-    cx.expect_output(cx.env.state().is_private_view(view));
+    cx.expect_output(cx.env.state().is_confidential_view(view));
     cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &text, None))
 }
 

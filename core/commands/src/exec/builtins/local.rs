@@ -23,7 +23,7 @@ pub(crate) fn local(cx: &mut Context<'_>, call: &Call) -> Result {
         let run = shell::describe(cx, &call.argument, variables);
         (message, ShellRequest::SetVariables { run, names })
     } else {
-        cx.expect_output(cx.env.state().is_private_view(call.view));
+        cx.expect_output(cx.env.state().is_confidential_view(call.view));
         return edit::shell_command(cx, call.view, &call.argument, None);
     };
     cx.ask_extension(Purpose::Open, Request::Shell(request), move |cx, reply| {

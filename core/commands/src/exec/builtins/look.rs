@@ -529,7 +529,7 @@ fn perform(cx: &mut Context<'_>, view: ViewId, plumbed: Plumbed) -> Result {
         }
         Action::Run => {
             cx.env.require_lead()?;
-            cx.expect_output(cx.env.state().is_private_view(view));
+            cx.expect_output(cx.env.state().is_confidential_view(view));
             shell::run(cx, &text, shell::variables(&cx.env, view, false))
         }
     }

@@ -240,13 +240,14 @@ fn set_access(cx: &mut Context<'_>, action: Action, kind: AccessKind, arguments:
     let named = unquote(named);
     if named.is_empty() {
         return Err(Error::alert(
-            "usage: Trust --connect TOOL HOST:PORT, or Trust --read|--change TOOL DIR",
+            "usage: Trust --connect TOOL HOST:PORT, Trust --read|--change TOOL DIR, or \
+             Trust --secret TOOL FILE",
         ));
     }
 
     let target = match kind {
         AccessKind::Connect => named.into(),
-        AccessKind::Read | AccessKind::Change => absolute(cx, &named),
+        AccessKind::Read | AccessKind::Change | AccessKind::Secret => absolute(cx, &named),
     };
     let request = Request::set_access(tool, Access { kind, target }, action);
     ask_trust(cx, Purpose::Other, request)

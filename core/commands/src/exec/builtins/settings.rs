@@ -161,9 +161,7 @@ pub(crate) fn private(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     cx.with_lease(body, move |cx| {
         cx.env.node_mut().make_private(id)?;
-        cx.warn(Error::alert(
-            "private from now on; earlier text remains in the journal",
-        ));
+        cx.status("this buffer is now private, and its text is erased from the journal");
         Ok(())
     })
 }

@@ -134,7 +134,9 @@ fn program_variables(env: &Env<'_>, call: &Call) -> Variables {
         let text = env.buffer(*view).map(selected);
         !call.argument.is_empty() && text.is_ok_and(|text| text.trim() == call.argument.trim())
     };
-    let source = env.selected.filter(|it| env.state().is_private_view(*it));
+    let source = env
+        .selected
+        .filter(|it| env.state().is_confidential_view(*it));
     variables(env, source.filter(is_argument).unwrap_or(call.view), false)
 }
 

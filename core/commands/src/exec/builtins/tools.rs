@@ -110,7 +110,7 @@ pub(crate) fn run_own(
     cx.in_turn(move |cx| {
         let mut exec = entry(&cx.env, view, cx.env.dot(view), &text, None)?;
         (exec.version, exec.at) = place.unwrap_or((exec.version, exec.at));
-        let is_private = cx.has_private_body();
+        let is_private = cx.task().is_private;
         cx.expect_output(is_private);
         run(cx, exec)
     })

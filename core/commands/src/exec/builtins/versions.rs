@@ -159,15 +159,19 @@ fn offer_to_forget(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result
             "this asks a question; use `apex history forget` in a script",
         ));
     }
-    let path = file(cx, view, argument)?;
+    let path = match argument {
+        "--secrets" => None,
+        _ => Some(file(cx, view, argument)?),
+    };
     cx.emit(Effect::OfferForget(path));
     Err(Error::hint("nothing has been forgotten"))
 }
 
-/// Erases the versions of a file or a directory, after the user has agreed.
-pub(crate) fn forget(cx: &mut Context<'_>, path: String) -> Result {
+/// Erases the versions of a file, of a directory, or else of all secret files. The user has agreed.
+pub(crate) fn forget(cx: &mut Context<'_>, path: Option<String>) -> Result {
     cx.task().moves_focus = true;
-    ask(cx, VersionRequest::forget(path), |cx, count| {
+    let request = path.map_or_else(VersionRequest::forget_secrets, VersionRequest::forget);
+    ask(cx, request, |cx, count| {
         let count = usize::try_from(count).unwrap_or(usize::MAX);
         cx.say(&format!("forgot {}", counted(count, "version")));
         // Their comparisons may show the forgotten text.

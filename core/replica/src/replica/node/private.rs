@@ -30,7 +30,7 @@ impl Node {
         Ok(())
     }
 
-    /// Makes a buffer and the tags of its windows private. Earlier entries stay in the journal.
+    /// Makes a buffer and the tags of its windows private. The daemon erases earlier entries.
     ///
     /// # Errors
     /// As [`Node::append`].

@@ -37,11 +37,14 @@ pub fn prepare(
         ..
     } = show;
     let state = node.state().clone();
-    let mut is_secret =
-        is_private_name(&state, &description.path) || description.name.contains(RECOVERED);
+    let mut is_secret = is_private_name(&state, &description.path)
+        || state.is_secret_name(&description.path)
+        || description.name.contains(RECOVERED);
     for side in &sides {
         match side {
-            Content::Buffer(id) => is_secret |= node.existing(*id)?.is_private(),
+            Content::Buffer(id) => {
+                is_secret |= node.existing(*id)?.is_private() || state.is_secret(*id);
+            }
             Content::Text(text) if text.len() <= TEXT_LEN_MAX => {}
             Content::Text(_) => return Err(NodeError::Limit("bytes in a text", TEXT_LEN_MAX)),
             Content::Disk(_) => return Err(NodeError::Missing("the file's text")),

@@ -28,7 +28,7 @@ pub(super) const COLUMN_TAG: &str = "New Cut Paste Snarf Sort Zerox Delcol ";
 pub(super) const TOP_TAG: &str = "Newcol Kill Putall Exit ";
 
 /// Returns the editor's part of a tag, including the tools' `segments` and the bar.
-fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
+fn left_part(name: &str, buffer: &Buffer, is_secret: bool, segments: &str) -> String {
     let mut left = String::from(name) + NAME_END;
     let words = [
         (buffer.undo_group().is_some(), " Undo"),
@@ -44,14 +44,15 @@ fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
             left.push_str(word);
         }
     }
-    left + &properties(buffer) + segments + " |"
+    left + &properties(buffer, is_secret) + segments + " |"
 }
 
-/// Returns ` [CRLF]` and the like for a buffer that is private or is not plain UTF-8 with LF.
-fn properties(buffer: &Buffer) -> String {
+/// Returns ` [CRLF]` and the like for a buffer that is private, secret or not UTF-8 with LF.
+fn properties(buffer: &Buffer, is_secret: bool) -> String {
     let has_bom = buffer.kind() == BufferKind::File && buffer.text().char_at(0) == Some('\u{FEFF}');
     let shown = [
         buffer.is_private().then_some("private"),
+        is_secret.then_some("secret"),
         records::ENCODING.get(buffer).or(has_bom.then_some("BOM")),
         records::EOL
             .get(buffer)
@@ -63,6 +64,13 @@ fn properties(buffer: &Buffer) -> String {
         .flatten()
         .filter(|word| !word.contains('|'));
     shown.flat_map(|word| [" [", word, "]"]).collect()
+}
+
+/// Returns whether a tag has more than the editor's part and the words that it had from the start.
+#[must_use]
+pub fn has_users_text(tag: &str) -> bool {
+    let rest = tag_text::split_tag(tag).map_or(tag, |(_, rest)| rest);
+    !["", USER_PART, PROGRAM_PART, COLUMN_TAG, TOP_TAG].contains(&rest)
 }
 
 /// Returns the text of a window's tag.
@@ -172,7 +180,8 @@ fn refresh_tag(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     let typed = tag_text::name_in(&text, &current);
     let name = if is_renaming { typed } else { &current };
     let said = end_of_program(node, window) + &segments(node, window);
-    let wanted = left_part(name, body, &said);
+    let is_secret = node.state().is_secret_name(body.name());
+    let wanted = left_part(name, body, is_secret, &said);
     let splice = match tag_text::split_after(&text, typed) {
         Some((left, _)) => {
             let old = String::from(left) + "|";

@@ -22,6 +22,7 @@ mod rebasing;
 mod recent;
 mod reloading;
 mod saving;
+mod secrecy;
 mod shell_commands;
 mod steps;
 #[cfg(test)]
@@ -60,6 +61,7 @@ use self::operations::Operation;
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
+use self::secrecy::Secrecy;
 pub(in crate::session) use self::shell_commands::Runner;
 use self::shell_commands::ShellCommands;
 use self::tracker::Tracker;
@@ -75,6 +77,7 @@ use crate::storage::files::known::KnownFiles;
 use crate::storage::files::{guard, path_of};
 use crate::storage::receipts::Receipts;
 use crate::terminal::ShellEvent;
+use crate::trust::TrustStore;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -92,6 +95,7 @@ enum Work {
     Load(loading::Event),
     Reload(reloading::Compared),
     Save(saving::Event),
+    Secrets(secrecy::Found),
     Shell(shell_commands::Event),
     Worker(worker::Event),
 }
@@ -110,11 +114,13 @@ pub(in crate::session) struct Files {
     opens: Opens,
     reloads: Reloads,
     saves: Saves,
+    secrecy: Secrecy,
     worker: Worker,
     commands: ShellCommands,
     authors: Authors,
     texts: Texts,
     history: History,
+    trust: Option<TrustStore>,
 }
 
 impl Files {
@@ -140,6 +146,8 @@ impl Files {
                 receipts,
                 history.clone(),
             ),
+            secrecy: Secrecy::new(mailbox.map(Work::Secrets), ctx.state()),
+            trust: daemon.trust.clone(),
             commands: ShellCommands::new(mailbox.map(Work::Shell), daemon.trust.clone()),
             worker: Worker::new(
                 mailbox.map(Work::Worker),
@@ -262,7 +270,8 @@ impl Files {
                 ctx.answer(&reply, Ok(Answer::Done));
             }
             FileRequest::Agent(root, request) => {
-                let job = agent::job(ctx.state(), tracker, ctx.umasks_of(&reply), root, request);
+                let (umasks, trust) = (ctx.umasks_of(&reply), self.trust.clone());
+                let job = agent::job(ctx.state(), tracker, umasks, trust, root, request);
                 self.answer_later(reply, job);
             }
             FileRequest::Locate(directory, mentions) => self.answer_later(reply, move || {
@@ -482,6 +491,7 @@ impl Files {
                 }
             }
             Work::Save(saving::Event::CleanedUp(warnings)) => ctx.warn(warnings),
+            Work::Secrets(found) => Secrecy::found(ctx, found),
             Work::Shell(event) => self.commands.event(ctx, &mut self.worker, event),
             Work::Worker(event) => self.worker.event(ctx, tracker, event),
         }
@@ -507,12 +517,14 @@ impl Files {
         self.authors.note(records, ctx.now());
         self.tracker.published(records, ctx.state());
         self.saves.published(records, ctx.state());
+        self.secrecy.published(records, ctx.state());
     }
 
     /// Starts whatever the latest step has made possible.
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         self.start_saves(ctx);
         self.opens.advance(ctx, &self.tracker.loader);
+        self.secrecy.advance(ctx);
         self.commands.advance(ctx, &mut self.worker);
         self.continue_operations();
     }

@@ -1,5 +1,6 @@
 //! The journal service: sends a session's entries to the journal's thread and tracks its progress.
 
+mod erasure;
 mod export;
 mod worth;
 
@@ -7,10 +8,11 @@ use std::path::PathBuf;
 
 use apex_history::service::History;
 use apex_replica::ids::{Millis, Place};
-use apex_replica::journal::Marks;
+use apex_replica::journal::{Checkpoint, Kept, Marks};
 use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
 
+use self::erasure::Erasure;
 use self::export::ExportSource;
 use self::worth::{Debt, Worth};
 use crate::channels::reply::Reply;
@@ -20,7 +22,6 @@ use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
 use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
-use crate::storage::journal::usage::Usage;
 use crate::storage::journal::writer::{Goal, JournalWriter};
 use crate::tasks;
 
@@ -76,7 +77,7 @@ pub(in crate::session) struct Journal {
     /// The last item that was sent to the writer.
     sent: Place,
     marks: Marks,
-    usage: Usage,
+    erasure: Erasure,
     schedule: Schedule,
     /// The error for waiting commands, while the journal cannot be written.
     pub(in crate::session) failure: Option<ErrorMessage>,
@@ -110,7 +111,7 @@ impl Journal {
             first: Place::default(),
             sent: Place::default(),
             marks: Marks::default(),
-            usage: Usage::default(),
+            erasure: Erasure::default(),
             schedule: Schedule::default(),
             failure: None,
             timing: Timing::default(),
@@ -122,14 +123,16 @@ impl Journal {
         self.phase = Phase::Early;
     }
 
-    pub(in crate::session) const fn continue_at(&mut self, file: u64) {
+    /// Continues after the files of an earlier run, which may not have erased what it had closed.
+    pub(in crate::session) fn continue_at(&mut self, ctx: &Context, file: u64, earlier: &Kept) {
         self.first_file = file;
+        self.erasure.note(&earlier.items, ctx.state(), ctx.now());
     }
 
     pub(in crate::session) fn start(&mut self, ctx: &mut Context) -> Option<Change> {
         let checkpoint = ctx.authority.begin_journal();
         (self.first, self.sent) = (checkpoint.upto, checkpoint.upto);
-        self.usage = Usage::new(&checkpoint.state);
+        self.erasure.begin(&checkpoint.state, ctx.now());
         let (dir, mailbox) = (self.dir(ctx), self.mailbox.clone());
         let history = self.history.clone();
         history.begin(checkpoint.state.clone(), checkpoint.upto);
@@ -199,7 +202,7 @@ impl Journal {
         };
         let worth = items.iter().map(|(_, item)| Worth::of(item)).max();
         let worth = worth.unwrap_or(Worth::Work);
-        let is_wasteful = self.usage.record(&items, ctx.state());
+        self.erasure.note(&items, ctx.state(), ctx.now());
         self.history.follow(&items, ctx.state());
 
         let goal = match worth {
@@ -211,9 +214,6 @@ impl Journal {
             }
         };
         writer.put_until(goal, items);
-        if is_wasteful {
-            writer.compact();
-        }
 
         self.sent = last;
         self.schedule.has_flushed = worth > Worth::Screen;
@@ -272,6 +272,7 @@ impl Journal {
     /// Starts a new file with the whole state.
     fn checkpoint(&mut self, ctx: &mut Context) {
         self.flush(ctx);
+        self.erasure.note_checkpoint(ctx.now());
         let checkpoint = ctx.authority.checkpoint();
         if let Some(writer) = &self.writer {
             writer.checkpoint(checkpoint);
@@ -297,7 +298,8 @@ impl Journal {
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
         let schedule = &self.schedule;
         let deadlines = [schedule.flush_at, schedule.retry_at, schedule.debt.due_at()];
-        deadlines.into_iter().flatten().min()
+        let erasure = self.erasure.due_at();
+        deadlines.into_iter().flatten().chain(erasure).min()
     }
 
     pub(in crate::session) fn tick(&mut self, ctx: &mut Context) {
@@ -317,6 +319,13 @@ impl Journal {
         {
             self.checkpoint(ctx);
         }
+        if self.erasure.take_due(ctx.state(), ctx.now()) {
+            self.erase();
+        }
+    }
+
+    fn erase(&self) {
+        self.writer.iter().for_each(JournalWriter::rewrite);
     }
 
     /// Starts replacing the journal with the present state. The future says whether that worked.
@@ -341,14 +350,27 @@ impl Journal {
         ctx.replace_warnings(Warning::Quarantine, warnings);
     }
 
-    /// Streams the session's export to a client, while the session continues.
+    /// Streams the session's export to a client, while the session continues. It has the text of
+    /// no closed buffer, and of no secret one.
     pub(in crate::session) fn export(&mut self, ctx: &mut Context, reply: Reply) {
         self.flush(ctx);
-        let source = self.writer.as_ref().map(|writer| ExportSource {
-            files: writer.open_files(),
-            last: self.sent,
-            rewriter: writer.rewriter(),
-        });
+        let source = if ctx.state().has_secrets() {
+            let checkpoint = ctx.authority.checkpoint();
+            let state = checkpoint.state.without_secrets();
+            Some(ExportSource::State(Box::new(Checkpoint {
+                state,
+                ..checkpoint
+            })))
+        } else {
+            if self.erasure.take() {
+                self.erase();
+            }
+            self.writer.as_ref().map(|writer| ExportSource::Journal {
+                files: writer.open_files(),
+                last: self.sent,
+                rewriter: writer.rewriter(),
+            })
+        };
         let (session, label) = (ctx.authority.session(), ctx.label().to_owned());
         tasks::spawn(async move {
             if let Err(message) = export::send(&reply, source, session, &label).await {
@@ -361,6 +383,9 @@ impl Journal {
     /// failed is first rewritten from the state, unless a panic may have damaged that.
     pub(in crate::session) async fn close(&mut self, ctx: &mut Context, is_intact: bool) -> bool {
         self.flush(ctx);
+        if is_intact && self.erasure.take_if_quick(ctx.state()) {
+            self.erase();
+        }
         let last = is_intact.then(|| ctx.authority.checkpoint());
         match self.writer.take() {
             Some(writer) => writer.close(last).await,

@@ -5,11 +5,12 @@ use std::sync::{Arc, Weak};
 
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_replica::replica::private::is_private_winid;
+use apex_replica::replica::private::is_confidential_winid;
 
 use crate::channels::reply::Reply;
 use crate::config::PROCESS_COUNT_MAX;
 use crate::environment::{Environment, Environments};
+use crate::project::protection::Protections;
 use crate::session::context::Context;
 use crate::storage::files::path_of;
 
@@ -54,6 +55,9 @@ impl Launcher {
         environment.set("APEX_SESSION", ctx.label());
         environment.set("APEX_RUNTIME_DIR", runtime_dir);
         environment.set("TERM_PROGRAM", "apex");
+        for (name, patterns) in Protections::variables(ctx.state()) {
+            environment.set(name, patterns);
+        }
         environment
     }
 
@@ -75,10 +79,10 @@ impl Launcher {
     }
 }
 
-/// Returns whether a command was started from the window of a private buffer.
-pub(super) fn is_from_private_window(state: &State, environment: &[(String, String)]) -> bool {
+/// Returns whether a command was started from the window of a private or secret buffer.
+pub(super) fn is_from_confidential_window(state: &State, environment: &[(String, String)]) -> bool {
     let id = environment.iter().find(|(name, _)| name == "winid");
-    id.is_some_and(|(_, id)| is_private_winid(state, id))
+    id.is_some_and(|(_, id)| is_confidential_winid(state, id))
 }
 
 #[cfg(test)]

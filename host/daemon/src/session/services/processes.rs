@@ -29,7 +29,7 @@ use apex_replica::text::{Span, Text};
 use tokio::sync::{Notify, oneshot};
 
 pub(in crate::session) use self::reader::Event;
-use super::launcher::{Launcher, Slot, is_from_private_window};
+use super::launcher::{Launcher, Slot, is_from_confidential_window};
 use crate::caller::{self, Parent};
 use crate::channels::reply::{Reply, Response};
 use crate::channels::tool_host::ToolHandle;
@@ -149,7 +149,7 @@ impl Processes {
     fn pipe(&mut self, ctx: &mut Context, reply: &Reply, pipe: Pipe) -> Response {
         let (node, input) = (ctx.authority.node(), pipe.input);
         let destination = match input {
-            Some(input) if node.state().is_private(input.buffer) => Destination::PrivateErrors,
+            Some(input) if node.state().is_confidential(input.buffer) => Destination::PrivateErrors,
             _ => Destination::Errors,
         };
         let input = input.map(|input| current_part(node, input));
@@ -198,7 +198,7 @@ impl Processes {
         mut destination: Destination,
     ) -> Response {
         self.launcher.check_limit()?;
-        let is_private = is_from_private_window(ctx.state(), &job.environment);
+        let is_private = is_from_confidential_window(ctx.state(), &job.environment);
         if is_private && destination == Destination::Errors {
             destination = Destination::PrivateErrors;
         }

@@ -35,7 +35,7 @@ use self::activity::Activities;
 use self::owned::OwnedTerminals;
 pub(in crate::session) use self::relay::subscribe;
 use self::seats::Seats;
-use super::launcher::{Launcher, Slot, is_from_private_window};
+use super::launcher::{Launcher, Slot, is_from_confidential_window};
 use crate::caller::{self, Parent};
 use crate::channels::reply::{Reply, Response};
 use crate::channels::send_queue::SendQueue;
@@ -283,7 +283,7 @@ impl Terminals {
         let environment = self.launcher.environment(ctx, reply, &run.directory);
         let mut launch = Launch::new(run, environment.variables, size.0, size.1).map_err(failed)?;
         launch.umask = environment.umask;
-        if !run.command.is_empty() && is_from_private_window(ctx.state(), &run.environment) {
+        if !run.command.is_empty() && is_from_confidential_window(ctx.state(), &run.environment) {
             launch.name = COMMAND_PLACEHOLDER.into();
         }
         let term = create(ctx, &mut launch, size, &run.directory)?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use apex_history::error::HistoryError;
 use apex_history::service::{History, Report};
-use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE};
+use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE, PathDigest, TOLD_SECRET};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 use apex_replica::protocol::v2::extension::typed::AnswerCodec;
@@ -19,8 +19,10 @@ use super::history_errors::to_wire;
 use super::journal::Journal;
 use crate::channels::reply::{Peer, Reply, Response};
 use crate::mailbox::Mailbox;
+use crate::project::git;
 use crate::session::comparisons;
-use crate::session::context::{Context, Level};
+use crate::session::context::Context;
+use crate::storage::files::name_of;
 use crate::tasks;
 
 /// The most requests that wait for the history's thread.
@@ -53,7 +55,7 @@ impl Versions {
     pub(in crate::session) fn new(mailbox: Mailbox<Event>, dir: &Path) -> Self {
         let reports = mailbox.map(Event::Report);
         Self {
-            history: History::start(dir, move |report| _ = reports.post(report)),
+            history: History::start(dir, git::is_tracked, move |report| _ = reports.post(report)),
             mailbox,
             request_count: 0,
             is_revising: false,
@@ -66,7 +68,7 @@ impl Versions {
         reply: &Reply,
         request: VersionRequest,
     ) {
-        let is_forget = matches!(request, VersionRequest::Forget { .. });
+        let is_forget = request.is_erasure();
         if !admit(ctx, reply, !is_forget) {
             return;
         }
@@ -134,9 +136,7 @@ impl Versions {
                 revise_lists(ctx);
             }
             Event::Report(Report::Interrupted(text)) => ctx.warn(vec![text]),
-            Event::Report(Report::Secrets(paths)) => {
-                ctx.notify(Level::Info, secrets_notice(&paths));
-            }
+            Event::Report(Report::Secrets(paths)) => tell_of_secrets(ctx, &paths),
             Event::Report(Report::Problems(problems)) => {
                 let warnings = Vec::from_iter(problems.iter().map(|it| Warning::History.text(it)));
                 for warning in &warnings {
@@ -215,13 +215,22 @@ fn compare(
     }
 }
 
-/// Says that files which seem to hold secrets are in the history, and how to undo that.
-fn secrets_notice(paths: &[PathBuf]) -> String {
-    let names = paths.iter().filter_map(|path| path.file_name());
-    let names: BTreeSet<_> = names.map(|name| name.to_string_lossy()).collect();
-    format!(
-        "the history keeps {}, unencrypted; to stop that, set history.exclude and run \
-         `apex history forget FILE`",
-        name::list(&Vec::from_iter(names))
-    )
+/// Says once for each secret file that the history has versions of it, and offers to erase them.
+fn tell_of_secrets(ctx: &mut Context, paths: &[PathBuf]) {
+    let mut names = BTreeSet::new();
+    for path in paths {
+        let told = TOLD_SECRET.at(PathDigest::of(&name_of(path)));
+        if !told.exists(ctx.state().meta()) {
+            ctx.append_meta(told.set("yes").into());
+            names.extend(path.file_name().map(|name| name.to_string_lossy()));
+        }
+    }
+
+    if !names.is_empty() {
+        let names = name::list(&Vec::from_iter(names));
+        ctx.warn(vec![format!(
+            "the history has unencrypted versions of secret files ({names}); to erase them, run \
+             `History forget --secrets`"
+        )]);
+    }
 }

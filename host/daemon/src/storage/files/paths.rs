@@ -6,9 +6,6 @@ use std::path::{Component, PathBuf};
 use apex_commands::exec;
 pub use apex_history::names::canonical;
 pub(crate) use apex_history::names::join;
-use apex_history::names::matches_any_spelling;
-use apex_replica::model::state::State;
-use apex_replica::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING, is_private_name};
 use apex_sys::case;
 use rustix::io::Errno;
 
@@ -51,12 +48,4 @@ pub(crate) fn normalize(name: &str) -> Result<String, DiskError> {
 /// Returns the canonical name for each name.
 pub(crate) fn canonical_names(names: &[String]) -> Vec<String> {
     names.iter().map(|name| name_of(&canonical(name))).collect()
-}
-
-/// Like [`is_private_name`], but matches patterns as [`matches_any_spelling`] does. Never blocks.
-pub(crate) fn is_private(state: &State, canonical: &str) -> bool {
-    let patterns = state.meta().settings.get(PATTERNS_SETTING);
-    let mut patterns = patterns.map_or(PATTERNS_DEFAULT, String::as_str).split(':');
-    is_private_name(state, canonical)
-        || (apex_sys::IS_PORTABLE && patterns.any(|it| matches_any_spelling(it.trim(), canonical)))
 }

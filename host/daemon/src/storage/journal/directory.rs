@@ -146,7 +146,8 @@ impl Folder for Directory {
 }
 
 /// A directory's files as they were when they were opened. Later appends and removals do not show.
-#[derive(Debug)]
+/// The files that are created in it exist only in memory.
+#[derive(Debug, Default)]
 pub(crate) struct OpenFiles {
     path: PathBuf,
     /// Each file, with its length at that time.
@@ -173,6 +174,43 @@ impl Source for OpenFiles {
 
     fn read(&self, name: &str, offset: u64, len: usize) -> Result<Vec<u8>, DirectoryError> {
         read_at(self.file(name)?, offset, len).map_err(in_file(&self.path, name))
+    }
+}
+
+impl Folder for OpenFiles {
+    fn create(&mut self, name: &str) -> Result<(), DirectoryError> {
+        let file = apex_sys::file::anonymous(name).map_err(in_file(&self.path, name))?;
+        self.files.insert(name.into(), (file, 0));
+        Ok(())
+    }
+
+    fn append(&mut self, name: &str, bytes: &[u8]) -> Result<(), DirectoryError> {
+        let (file, len) = self.file(name)?;
+        let written = file.write_all_at(bytes, *len);
+        written.map_err(in_file(&self.path, name))?;
+
+        let grow = |(_, len): &mut (File, u64)| *len += bytes.len() as u64;
+        self.files.entry(name.into()).and_modify(grow);
+        Ok(())
+    }
+
+    fn sync(&mut self, _: &str) -> Result<(), DirectoryError> {
+        Ok(())
+    }
+
+    fn rename(&mut self, from: &str, to: &str) -> Result<(), DirectoryError> {
+        let file = self.files.remove(from);
+        self.files.extend(file.map(|file| (to.into(), file)));
+        Ok(())
+    }
+
+    fn remove(&mut self, name: &str) -> Result<(), DirectoryError> {
+        self.files.remove(name);
+        Ok(())
+    }
+
+    fn sync_names(&mut self) -> Result<(), DirectoryError> {
+        Ok(())
     }
 }
 

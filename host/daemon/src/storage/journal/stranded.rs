@@ -14,8 +14,6 @@ use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, MetaOp, Op};
 use apex_replica::model::state::State;
 use apex_replica::text::Text;
 
-use super::records;
-
 /// Text that the restored session lacks.
 #[derive(Debug)]
 pub(super) struct StrandedText {
@@ -29,7 +27,7 @@ pub(super) struct StrandedText {
 /// Returns the unsaved text that `items` add to the restored state.
 pub(super) fn extract(restored: &State, items: &[Item]) -> Vec<StrandedText> {
     let mut rebuilds: BTreeMap<BufferId, Rebuild> = BTreeMap::new();
-    for record in items.iter().flat_map(records) {
+    for record in items.iter().flat_map(Item::records) {
         match (record.shard, &record.entry.op) {
             (Shard::Buffer(id), Op::Buffer(op)) => {
                 let rebuild = rebuilds.entry(id);
@@ -48,7 +46,7 @@ pub(super) fn extract(restored: &State, items: &[Item]) -> Vec<StrandedText> {
 pub(super) fn label(items: &[Item]) -> Option<String> {
     items
         .iter()
-        .flat_map(records)
+        .flat_map(Item::records)
         .rev()
         .find_map(|record| match &record.entry.op {
             Op::Meta(MetaOp::Label(label)) => Some(label.clone()),

@@ -7,7 +7,7 @@
 //! 4. After a failure, a file is never written again: the session is told, and continues in a new
 //!    segment with a fresh checkpoint. Removed files count as a failure.
 //! 5. Only the last two checkpoints are retained, so two in a row replace every file. This rewrite
-//!    frees the space of closed buffers and repairs damage while the session is still in memory.
+//!    erases closed buffers, and repairs damage while the session is still in memory.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -122,8 +122,8 @@ impl JournalWriter {
         files
     }
 
-    /// Rewrites the journal from memory, to free the space of closed buffers.
-    pub(crate) fn compact(&self) {
+    /// Rewrites the journal from memory, which erases the text of closed buffers.
+    pub(crate) fn rewrite(&self) {
         self.send(Message::Rewrite(None));
     }
 

@@ -151,8 +151,15 @@ impl<'w, 'a> Worker<'w, 'a> {
         instance.guest().effects.splice(..0, effects);
         pending.register_commands(&commands, manifest, &feed.state);
         let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
+        let identity = Arc::clone(&instance.guest().identity);
+        let may_see = Box::new(move |name: &str| identity.check_secret_buffer(name).is_ok());
         let mut worker = Self {
-            subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
+            subscription: Subscription::new(
+                patterns,
+                tool.permissions.clone(),
+                may_see,
+                &feed.state,
+            ),
             command_names: commands.into_iter().map(|command| command.name).collect(),
             execs: Execs::default(),
             running: RunningCommands::default(),
@@ -467,7 +474,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         let mut entries = Vec::with_capacity(batch.count());
         for event in batch.events() {
             let skipped = &self.instance.guest().skipped;
-            self.subscription.filter(event, skipped, &mut entries);
+            self.subscription
+                .filter(event, &batch.state, skipped, &mut entries);
             match event.exec() {
                 Some((exec, true)) => self.execs.push_lookup(exec.clone(), &batch.state, me),
                 Some((exec, false)) => self.execs.push_command(exec.clone()),

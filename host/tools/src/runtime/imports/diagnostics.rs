@@ -20,6 +20,9 @@ impl Host for Guest {
             self.identity
                 .permissions
                 .check_buffer(Cap::Diagnostics, id, buffer.name())?;
+            if self.state.is_secret(id) {
+                self.identity.check_secret_buffer(buffer.name())?;
+            }
             Ok((id, buffer.name().into()))
         };
         let buffers = match buffer {

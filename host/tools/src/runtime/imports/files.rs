@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
 use apex_daemon::project::path_filter::PathFilter;
+use apex_daemon::project::protection::Protection;
 use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
 use apex_daemon::storage::files::{self, Found, name_of};
@@ -73,9 +74,7 @@ impl Host for Guest {
             return recorded::read(self, &name);
         }
         let path = access::readable(self, &name)?;
-        if access::buffers(&self.identity)?.is_private(&path) {
-            return Err(Code::Refused.error(format!("{name} is private")));
-        }
+        access::check_contents(self, &name)?;
         let failed =
             |why: apex_daemon::storage::disk::DiskError| Code::Failed.error(why.to_string());
         let Found::File(reader) = files::find(&path).map_err(failed)? else {
@@ -149,6 +148,9 @@ impl Host for Guest {
     fn load(&mut self, path: String) -> Result<u64> {
         let name = name_of(&readable(self, &path)?);
         self.check_buffer(Cap::Follow, &name)?;
+        if self.state.buffer_named(&name).is_none() {
+            check_not_secret(self, &path)?;
+        }
         self.ask(Pending::Load, Request::File(FileRequest::Load(name)))
     }
 
@@ -173,13 +175,17 @@ impl Host for Guest {
 
     fn delete(&mut self, path: String) -> Result<u64> {
         let path = writable(self, &path)?;
+        if !path.is_symlink() {
+            check_not_secret(self, &name_of(&path))?;
+        }
         operate(self, FileRequest::Delete(name_of(&path)))
     }
 
     fn edit_lines(&mut self, path: String, edits: Vec<GivenEdit>) -> Result<u64> {
         // Unlike the other changes, this one goes through a link.
         writable(self, &path)?;
-        let path = permitted(self, &path, Cap::WriteDir)?;
+        let (name, path) = (&path, permitted(self, &path, Cap::WriteDir)?);
+        check_not_secret(self, name)?;
 
         let lens = edits
             .iter()
@@ -216,6 +222,17 @@ fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
         return recorded::resolve(guest, name, Cap::WriteDir);
     }
     access::writable(guest, name)
+}
+
+/// Only a secret is refused here. The daemon refuses a private file when it serves the request.
+fn check_not_secret(guest: &mut Guest, name: &str) -> Result {
+    if guest.identity.port.is_simulated() {
+        return Ok(());
+    }
+    match access::protection(guest, name)? {
+        Some(Protection::Secret) => guest.identity.check_secret(name),
+        Some(Protection::Private) | None => Ok(()),
+    }
 }
 
 fn operate(guest: &mut Guest, operation: FileRequest) -> Result<u64> {

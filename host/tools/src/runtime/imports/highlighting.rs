@@ -4,15 +4,14 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
-use apex_daemon::project::buffers::Buffers;
-use apex_daemon::storage::files::{name_of, paths};
+use apex_daemon::project::protection::Protections;
+use apex_daemon::storage::files::{name_of, path_of, paths};
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records;
 use apex_replica::protocol::v2::extension::highlight::{
     BLOCK_COUNT_MAX, CodeBlock, Source, StyledSpan,
 };
 use apex_replica::protocol::v2::extension::overlay::{PREVIEW_LINE_COUNT_MAX, Update};
-use apex_replica::replica::private::is_private_name;
 use apex_replica::settings::language::{self, Languages};
 use apex_replica::settings::{BufferSettings, claims};
 use apex_replica::text::Span;
@@ -205,7 +204,7 @@ fn read(guest: &Guest, name: &str) -> Option<(String, String)> {
     // The tool's own replica lacks the private buffers.
     let (path, state) = (paths::canonical(name), guest.identity.port.state()?);
     guest.check_buffer(Cap::Follow, &name_of(&path)).ok()?;
-    if is_private_name(&state, name) || Buffers::of(&state, |_| false).is_private(&path) {
+    if Protections::of(&state).of_file(&path_of(name)).is_some() {
         return None;
     }
     let text = read_start(&path)?;

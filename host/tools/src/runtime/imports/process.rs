@@ -4,10 +4,12 @@ use std::path::Path;
 
 use apex_daemon::environment::Environment;
 use apex_daemon::project;
+use apex_daemon::project::protection::Protections;
 use apex_daemon::storage::files::{name_of, path_of};
 use apex_daemon::trust::TrustStatus;
 use apex_replica::text::wildcard;
 
+use super::files::access::daemon_state;
 use crate::limits;
 use crate::permissions::capability::{Cap, TRUSTED_PROJECT};
 use crate::permissions::programs::{self, Program};
@@ -115,7 +117,7 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
         && let [name, arguments @ ..] = &argv[..]
         && name == OWN_PROGRAM
     {
-        return own_program(&owner.path, arguments, dir).map(Some);
+        return own_program(&guest.identity, &owner.path, arguments, dir).map(Some);
     }
 
     let mut program = validate(argv, dir, set)?;
@@ -149,13 +151,23 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
 }
 
 /// A filter needs no permission to run. It has a sandbox, and checks its grant itself.
-fn own_program(file: &Path, arguments: &[String], directory: &str) -> Result<Launch> {
+fn own_program(
+    identity: &Identity,
+    file: &Path,
+    arguments: &[String],
+    directory: &str,
+) -> Result<Launch> {
+    let mut environment = Environment::of_daemon();
+    for (name, patterns) in Protections::variables(&daemon_state(identity)?) {
+        environment.set(name, patterns);
+    }
+
     let apexd = apex_sys::program::path();
     let apexd = apexd.map_err(|why| Code::Failed.error(format!("cannot find apexd: {why}")))?;
     let start = [name_of(&apexd), "filter".into(), "--".into(), name_of(file)];
     Ok(Launch {
         program: validate([&start, arguments].concat(), directory, Vec::new())?,
-        environment: Environment::of_daemon(),
+        environment,
         trusted_root: None,
         is_authenticated: false,
         is_contained: false,

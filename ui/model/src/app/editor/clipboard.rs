@@ -209,8 +209,9 @@ fn may_ask_terminal(ws: &Workspace) -> bool {
 
 /// Makes a view's selection the desktop's primary selection.
 pub(crate) fn set_primary(ws: &mut Workspace, view: ViewId) {
-    // Clipboard managers store selections, so private text needs an explicit Snarf.
-    if (1..=LEN_MAX as u64).contains(&ws.dot(view).len()) && !ws.state().is_private_view(view) {
+    // Clipboard managers store selections, so private or secret text needs an explicit Snarf.
+    if (1..=LEN_MAX as u64).contains(&ws.dot(view).len()) && !ws.state().is_confidential_view(view)
+    {
         ws.effects.push(Effect::Select(ws.selection_text(view)));
     }
 }

@@ -62,6 +62,7 @@ fn a_name_that_exists_closes_the_window_only_after_overwriting() {
     world.keys("Alt-D");
     world.choose(1);
     world.act(0, "type /t/note\\n");
+    world.list_no_versions();
     assert!(world.screen_has("note already exists") && has_text(&world, "x"));
 
     world.choose(1);

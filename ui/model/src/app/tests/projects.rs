@@ -22,6 +22,18 @@ impl World {
         );
         self.run();
     }
+
+    /// Answers the first UI's request for the versions of a file.
+    pub(super) fn list_no_versions(&mut self) {
+        let mut requests = self.uis[0].requests.iter();
+        let asked = requests.rfind(|it| matches!(it.1, extension::Request::Versions(_)));
+        let (request, answer) = (asked.unwrap().0, Ok(Answer::Done));
+        self.send(
+            self.uis[0].connection,
+            ServerMessage::Reply { request, answer },
+        );
+        self.run();
+    }
 }
 
 fn run(world: &mut World, command: &'static str) {

@@ -95,7 +95,10 @@ impl Archive {
                 Item::Searches(latest(&search.history)),
             ]
         };
-        if ws.focus.is_some_and(|it| ws.state().is_private_view(it)) {
+        if ws
+            .focus
+            .is_some_and(|it| ws.state().is_confidential_view(it))
+        {
             self.public_histories.get_or_insert_with(histories);
         }
         if is_due

@@ -76,7 +76,7 @@ impl Registers {
     /// Notes the text of buffers that have become private since it was copied.
     pub(super) fn follow_privacy(&mut self, state: &State) {
         for contents in self.clips.values_mut() {
-            contents.is_transient |= contents.sources.iter().any(|id| state.is_private(*id));
+            contents.is_transient |= contents.sources.iter().any(|id| state.is_confidential(*id));
         }
     }
 

@@ -211,7 +211,7 @@ pub(crate) fn uses_clipboard(ws: &Workspace, name: char) -> bool {
 
 /// Returns whether text from a view must not be stored in the session.
 pub(super) fn is_transient(ws: &Workspace, view: ViewId) -> bool {
-    ws.state().is_private_view(view) || ws.terminal(view).is_some()
+    ws.state().is_confidential_view(view) || ws.terminal(view).is_some()
 }
 
 /// Returns whether a view is a list, a tree or the help.

@@ -88,7 +88,7 @@ impl Writer {
             )
         } else if let Some(index) = original {
             format!("x{}\n{control}", head(index + 1))
-        } else if !buffer.name().is_empty() && !buffer.is_unsaved() {
+        } else if !buffer.name().is_empty() && (!buffer.is_unsaved() || env.state().is_secret(id)) {
             format!("f{}\n{control}", head(number))
         } else if self.text.len() as u64 + buffer.text().len_bytes() > LEN_MAX {
             return Err(Error::logged(format!(

@@ -40,9 +40,26 @@ pub(super) struct Staged {
     pub(super) splices: Vec<Splice>,
     revision: Revision,
     is_file: bool,
-    is_private: bool,
+    secrecy: Secrecy,
     has_labels: bool,
     ending: LineEnding,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Secrecy {
+    Plain,
+    Secret,
+    Private,
+}
+
+impl Secrecy {
+    fn of(state: &State, id: BufferId) -> Self {
+        match (state.is_private(id), state.is_secret(id)) {
+            (true, _) => Self::Private,
+            (false, true) => Self::Secret,
+            (false, false) => Self::Plain,
+        }
+    }
 }
 
 impl Staged {
@@ -65,7 +82,7 @@ impl Staged {
             splices: Vec::new(),
             revision: cx.env.node().revision(id).logged(),
             is_file: buffer.kind() == BufferKind::File,
-            is_private: buffer.is_private(),
+            secrecy: Secrecy::of(cx.env.state(), id),
             has_labels: labels::are_in(buffer),
             ending: LineEnding::from_setting(records::EOL.get(buffer)),
         };
@@ -222,7 +239,7 @@ impl Script {
     }
 
     fn absorb(&mut self, outcome: Outcome, monitor: &Monitor) {
-        let is_private = |file: usize| self.staged[file].is_private;
+        let is_private = |file: usize| self.staged[file].secrecy != Secrecy::Plain;
         let output = print::render(
             &outcome,
             &self.files,
@@ -320,7 +337,8 @@ impl Script {
     }
 
     pub(super) fn changes_only_private(&self) -> bool {
-        (0..self.files.len()).all(|file| self.staged[file].is_private || !self.will_change(file))
+        (0..self.files.len())
+            .all(|file| self.staged[file].secrecy == Secrecy::Private || !self.will_change(file))
     }
 
     pub(super) fn check_read_only(&self) -> Result {

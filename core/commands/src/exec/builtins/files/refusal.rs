@@ -9,10 +9,12 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::SaveCause;
 use apex_replica::model::records::LATEST_MERGE;
 use apex_replica::protocol::v2::ErrorCode;
+use apex_replica::protocol::v2::extension::Request;
+use apex_replica::protocol::v2::extension::versions::VersionRequest;
 use apex_replica::replica::windows;
 use apex_replica::text::name::quote;
 
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Step;
 use crate::exec::error::{Error, Result};
 use crate::exec::invocation::Invocation;
@@ -36,8 +38,12 @@ pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Resu
     if is_conflict && !is_new_name {
         // The comparison shows the difference, and the user may go on typing in it.
         if has_plain_conflict(cx, &save) {
+            let warning = match cx.env.state().is_secret(save.buffer) {
+                true => "; no copy of a secret file is kept",
+                false => "",
+            };
             error = Error::logged(format!(
-                "{} changed on disk and was not written; choose `Merge`, `Put!` or `Get`",
+                "{} changed on disk and was not written{warning}; choose `Merge`, `Put!` or `Get`",
                 save.name
             ));
         }
@@ -56,10 +62,7 @@ pub(super) fn report(cx: &mut Context<'_>, save: Save, mut error: Error) -> Resu
         return Err(error);
     }
     match error.code {
-        ErrorCode::ChangedOnDisk => {
-            let title = format!("{} already exists", save.target());
-            Err(offer_to_force(cx, &save, title, NOT_SAVED, "Overwrite it").unwrap_or(error))
-        }
+        ErrorCode::ChangedOnDisk => offer_to_overwrite(cx, save, error),
         ErrorCode::System => offer_missing_folder(cx, save, error),
         _ => Err(error),
     }
@@ -94,6 +97,24 @@ fn has_plain_conflict(cx: &Context<'_>, save: &Save) -> bool {
     cx.env.state().buffer(save.buffer).is_some_and(|buffer| {
         let is_read = buffer.saved().is_some_and(|saved| saved.path == save.name);
         is_read && LATEST_MERGE.get(buffer).is_none()
+    })
+}
+
+/// The question says so if the history would keep no copy of the file, as of a secret one.
+fn offer_to_overwrite(cx: &mut Context<'_>, save: Save, error: Error) -> Result {
+    let request = Request::Versions(VersionRequest::list(save.target().into()).request);
+    cx.ask_extension(Purpose::Other, request, move |cx, reply| {
+        if !cx.is_awaited() {
+            return Err(error);
+        }
+
+        let refusal = reply.answer.err().filter(|it| it.code == ErrorCode::Denied);
+        let detail = match refusal {
+            Some(refusal) => format!("{NOT_SAVED}\nNo copy is kept: {}.", refusal.message),
+            None => NOT_SAVED.into(),
+        };
+        let title = format!("{} already exists", save.target());
+        Err(offer_to_force(cx, &save, title, &detail, "Overwrite it").unwrap_or(error))
     })
 }
 

@@ -56,6 +56,8 @@ pub enum VersionRequest {
     Forget { path: String },
     /// Shows a comparison with a version of its file in place of the first side.
     Compare { id: u64, show: Box<Show> },
+    /// Like `Forget`, for all secret files.
+    ForgetSecrets,
 }
 
 answer_types! {
@@ -69,6 +71,15 @@ answer_types! {
     store_contents: StoreContents { path: String, reason: String, contents: Bytes } -> ();
     forget: Forget { path: String } -> u64;
     compare: Compare { id: u64, show: Box<Show> } -> ();
+    forget_secrets: ForgetSecrets -> u64;
+}
+
+impl VersionRequest {
+    /// Returns whether it erases versions, which only the user may.
+    #[must_use]
+    pub const fn is_erasure(&self) -> bool {
+        matches!(self, Self::Forget { .. } | Self::ForgetSecrets)
+    }
 }
 
 /// One version of a file.

@@ -9,6 +9,7 @@ use std::sync::atomic::AtomicBool;
 
 use apex_replica::ids::BufferId;
 use apex_replica::limits;
+use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
@@ -17,7 +18,6 @@ use apex_replica::protocol::v2::extension::agent::{
     self, AgentRequest, Content, File, Match, OnDisk, Root, TypedAgentRequest,
 };
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_replica::replica::private::is_private_name;
 use apex_replica::sort::Sort;
 
 use super::tracker::Tracker;
@@ -27,11 +27,13 @@ use crate::lock::lock;
 use crate::project;
 use crate::project::buffers::Buffers;
 use crate::project::path_filter::PathFilter;
+use crate::project::protection::{Protection, Protections};
 use crate::project::search::{Case, LineMatch, Query, Search};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::known::KnownFiles;
-use crate::storage::files::paths::{self, canonical};
+use crate::storage::files::paths::canonical;
 use crate::storage::files::{self, Found, name_of, path_of};
+use crate::trust::{TrustStatus, TrustStore};
 
 /// The largest file that an agent may load, in bytes.
 const FILE_LEN_MAX: u64 = 16 << 20;
@@ -41,12 +43,16 @@ const SENT_LEN_MAX: u64 = limits::APPEND_LEN_MAX as u64 / 5;
 const MATCH_COUNT_MAX: usize = 10_000;
 /// The most files that are sorted for a listing.
 const LISTED_COUNT_MAX: usize = 500_000;
+/// The name under which the user allows a secret file to the agents of `apex mcp`.
+const REQUESTER: &str = "mcp";
 
 type Result<T> = std::result::Result<T, ErrorMessage>;
 
 struct Scope<'a> {
     state: &'a State,
     root: PathBuf,
+    protections: Protections,
+    trust: Option<&'a TrustStore>,
     /// Every file buffer with its canonical path, private ones included.
     open: Vec<(PathBuf, BufferId)>,
 }
@@ -62,6 +68,7 @@ pub(super) fn job(
     state: &State,
     tracker: &Tracker,
     umasks: Umasks,
+    trust: Option<TrustStore>,
     root: Root,
     request: AgentRequest,
 ) -> impl FnOnce() -> Result<Answer> + use<> {
@@ -71,13 +78,14 @@ pub(super) fn job(
         loading: ids.filter(|id| tracker.loader.is_loading(*id)).collect(),
     };
     let state = state.clone();
-    move || answer(&state, &loaded, &umasks, &root, request)
+    move || answer(&state, &loaded, &umasks, trust.as_ref(), &root, request)
 }
 
 fn answer(
     state: &State,
     loaded: &Loaded,
     umasks: &Umasks,
+    trust: Option<&TrustStore>,
     root: &Root,
     request: AgentRequest,
 ) -> Result<Answer> {
@@ -87,7 +95,13 @@ fn answer(
         .map(|(id, buffer)| (canonical(buffer.name()), id))
         .collect();
     let root = resolve_root(root)?;
-    let scope = Scope { state, root, open };
+    let scope = Scope {
+        state,
+        root,
+        protections: Protections::of(state),
+        trust,
+        open,
+    };
     match request.into_typed() {
         TypedAgentRequest::Root(codec) => codec.encode(&name_of(&scope.root)),
         TypedAgentRequest::Buffers(codec) => codec.encode(&scope.buffers()),
@@ -136,16 +150,12 @@ impl Scope<'_> {
         let path = canonical(&given);
         let is_unresolved = path.components().any(|part| part == Component::ParentDir)
             || path.ancestors().any(Path::is_symlink);
-        let is_open_privately = |(of, id): &(PathBuf, _)| *of == path && self.state.is_private(*id);
         let why = if is_unresolved || !path.starts_with(&self.root) {
             "it is outside the project"
         } else if project::is_vcs_metadata(&path) {
             "it is version control metadata"
-        } else if is_private_name(self.state, &given)
-            || paths::is_private(self.state, &name_of(&path))
-            || self.open.iter().any(is_open_privately)
-        {
-            "it is private"
+        } else if let Some(why) = self.protection(&given, &path) {
+            why
         } else if path
             .metadata()
             .is_ok_and(|it| it.is_file() && it.nlink() > 1)
@@ -158,6 +168,24 @@ impl Scope<'_> {
             ErrorCode::Denied,
             format!("cannot access {name}: {why}; continue without it, or ask the user"),
         ))
+    }
+
+    fn protection(&self, given: &str, path: &Path) -> Option<&'static str> {
+        let is_allowed = || {
+            let access = Access {
+                kind: AccessKind::Secret,
+                target: name_of(path),
+            };
+            let answers = self.trust.and_then(|store| store.access(REQUESTER).ok());
+            answers.is_some_and(|it| it.status(&access) == TrustStatus::Trusted)
+        };
+        match self.protections.of_file(&path_of(given))? {
+            Protection::Private => Some("it is private"),
+            Protection::Secret if is_allowed() => None,
+            Protection::Secret => {
+                Some("it is a secret file, and the user has not run `apex trust --secret mcp FILE`")
+            }
+        }
     }
 
     fn relative(&self, path: &Path) -> String {

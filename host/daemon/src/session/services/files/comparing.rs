@@ -9,13 +9,12 @@ use apex_replica::model::comparison::{Row, TEXT_LEN_MAX};
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::extension::comparison::{Content, NO_FILE, Pairing, Show};
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_replica::replica::private::is_private_name;
 use apex_replica::text::name::quote;
 
-use crate::project::buffers::Buffers;
+use crate::project::protection::Protections;
 use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
-use crate::storage::files::{self, Found, name_of, path_of, paths};
+use crate::storage::files::{self, Found, name_of, path_of};
 
 const FILE_COUNT_MAX: usize = 500_000;
 const ROW_COUNT_MAX: usize = 10_000;
@@ -25,8 +24,7 @@ const BLOCK_LEN: u64 = 1 << 16;
 pub(super) fn read_sides(state: &State, show: &mut Show) -> Result<(), ErrorMessage> {
     for side in &mut show.sides {
         let Content::Disk(name) = side else { continue };
-        let open = Buffers::of(state, |_| false);
-        if is_private_name(state, name) || open.is_private(&paths::canonical(name)) {
+        if Protections::of(state).of_file(&path_of(name)).is_some() {
             show.is_private = true;
             show.description.path.clone_from(name);
         }

@@ -12,8 +12,8 @@ use apex_sys::case;
 use super::history_host::{KnownChanges, with_root};
 use super::operations::PROTECTED;
 use super::worker::Session;
-use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
+use crate::project::protection::Protections;
 use crate::session::services::history_errors::to_wire;
 use crate::storage::files::{name_of, path_of};
 
@@ -22,7 +22,7 @@ pub(super) fn perform(
     session: &Session,
     files: Vec<(String, Vec<LineEdit>)>,
 ) -> Result<BTreeMap<usize, ErrorMessage>, ErrorMessage> {
-    let buffers = Buffers::of(&session.state()?, |_| false);
+    let protections = Protections::of(&session.state()?);
     let mut failures = BTreeMap::new();
     let mut fail = |index: usize, path: &Path, error: HistoryError| {
         let mut error = to_wire(error);
@@ -40,7 +40,7 @@ pub(super) fn perform(
             .or_insert_with_key(|directory| Scope::Project(directory.clone()).root());
 
         match root.clone() {
-            _ if buffers.is_private(&path) || is_vcs_metadata(&path) => {
+            _ if protections.is_private(&path) || is_vcs_metadata(&path) => {
                 fail(index, &path, HistoryError::Denied(PROTECTED.into()));
             }
             Err(error) => fail(index, &path, error),

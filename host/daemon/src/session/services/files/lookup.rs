@@ -12,6 +12,7 @@ use apex_replica::model::state::State;
 use apex_replica::text::charset::Charset;
 use apex_sys::case;
 
+use crate::project::protection::{Protection, Protections};
 use crate::storage::disk::{DiskError, sudo};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, Known, paths};
@@ -33,7 +34,8 @@ pub(super) struct Unopened {
     pub(super) name: String,
     pub(super) settings: BTreeMap<String, String>,
     pub(super) contents: Contents,
-    pub(super) canonical: String,
+    canonical: String,
+    pub(super) protection: Option<Protection>,
     /// The state in which no buffer had this path.
     searched: State,
 }
@@ -86,6 +88,7 @@ pub(super) fn look_up(state: State, name: &str) -> Result<Lookup, DiskError> {
     }
     Ok(Lookup::Unopened(Box::new(Unopened {
         settings,
+        protection: Protections::of(&state).of_file(&files::path_of(&name)),
         name,
         contents,
         canonical: files::name_of(&path),

@@ -20,9 +20,11 @@ use apex_replica::replica::{buffers, windows};
 use self::windowless::Windowless;
 use super::loading::{self, Loader, first_piece};
 use super::lookup::{self, Contents, Lookup, Unopened};
+use super::secrecy;
 use super::tracker::Tracker;
 use crate::channels::reply::Reply;
 use crate::mailbox::Mailbox;
+use crate::project::protection::Protection;
 use crate::session::context::{Context, Then};
 use crate::storage::disk::DiskError;
 use crate::storage::files::{self, paths};
@@ -267,7 +269,7 @@ fn create_buffer(
     opener: &Opener,
 ) -> Result<BufferId, NodeError> {
     let is_private =
-        matches!(opener, Opener::Private(_)) || paths::is_private(ctx.state(), &unopened.canonical);
+        matches!(opener, Opener::Private(_)) || unopened.protection == Some(Protection::Private);
     let node = ctx.authority.node_mut();
     let buffer = if matches!(unopened.contents, Contents::Directory(_)) {
         let name = format!("{}/", unopened.name.trim_end_matches('/'));
@@ -276,6 +278,8 @@ fn create_buffer(
         let buffer = node.new_buffer(BufferKind::File, &unopened.name)?;
         if is_private {
             node.make_private(buffer)?;
+        } else if unopened.protection.is_some() {
+            node.append_meta(secrecy::mark(buffer))?;
         }
         buffer
     };

@@ -18,8 +18,8 @@ use super::rebasing::{self, Names, buffers_under, new_names};
 use super::worker::Session;
 use crate::channels::session::Move;
 use crate::environment::Umasks;
-use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
+use crate::project::protection::Protections;
 use crate::storage::disk::umask::{NEW_DIRECTORY_MODE, NEW_FILE_MODE, Umask};
 use crate::storage::files::name_of;
 
@@ -60,6 +60,8 @@ enum OperationError {
     System(#[from] io::Error),
     #[error("{PROTECTED}")]
     Protected,
+    #[error("the secret file {0} would be an ordinary one under its new name; use a shell instead")]
+    Exposed(PathBuf),
     #[error("it has unsaved changes; save or discard them first")]
     Unsaved,
     #[error("a file at the new path is open; close it first")]
@@ -161,7 +163,7 @@ fn create_directory(state: &State, umasks: &Umasks, path: &Path) -> Result<(), O
 }
 
 fn rename(state: &State, umasks: &Umasks, moved: &Move) -> Result<Names, OperationError> {
-    check_unprotected(state, &moved.from)?;
+    check_unprotected(state, &moved.from, Some(&moved.to))?;
     let names = new_names(state, moved);
     if moved.to != moved.from && case::stored(moved.to.clone()) == moved.from {
         // Only the spelling changes, so the file at the new path is this one.
@@ -175,7 +177,7 @@ fn rename(state: &State, umasks: &Umasks, moved: &Move) -> Result<Names, Operati
 }
 
 fn copy(state: &State, umasks: &Umasks, from: &Path, to: &Path) -> Result<(), OperationError> {
-    check_unprotected(state, from)?;
+    check_unprotected(state, from, Some(to))?;
     check_saved(state, from)?;
     if to != from && to.starts_with(from) {
         return Err(OperationError::IntoItself);
@@ -212,7 +214,7 @@ fn trash(state: &State, history: &History, path: &Path) -> Result<(), OperationE
 }
 
 fn prepare_removal(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
-    check_unprotected(state, path)?;
+    check_unprotected(state, path, None)?;
     check_saved(state, path)?;
     history.preserve(path, "before deleting");
     Ok(())
@@ -238,14 +240,20 @@ fn prepare_target(state: &State, umasks: &Umasks, path: &Path) -> Result<Umask, 
     Ok(umask)
 }
 
-/// Checks a whole tree, because a new name could make a private file readable.
-fn check_unprotected(state: &State, root: &Path) -> Result<(), OperationError> {
-    let buffers = Buffers::of(state, |_| false);
+/// Checks a whole tree, because a new name could make a private or secret file readable.
+fn check_unprotected(state: &State, root: &Path, to: Option<&Path>) -> Result<(), OperationError> {
+    let protections = Protections::of(state);
     let mut rest = vec![root.to_owned()];
     while let Some(path) = rest.pop() {
-        if buffers.is_private(&path) || is_vcs_metadata(&path) {
+        if protections.is_private(&path) || is_vcs_metadata(&path) {
             return Err(OperationError::Protected);
         }
+        let inner = path.iter().skip(root.iter().count());
+        let new_path = to.map(|to| PathBuf::from_iter(to.iter().chain(inner)));
+        if new_path.is_some_and(|new_path| protections.would_expose(&path, &new_path)) {
+            return Err(OperationError::Exposed(path));
+        }
+
         if path.symlink_metadata()?.is_dir() {
             for entry in fs::read_dir(&path)? {
                 rest.push(entry?.path());

@@ -11,17 +11,16 @@ use apex_replica::protocol::v2::extension::overlay::{
 };
 use apex_replica::protocol::v2::extension::typed::Lines;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_replica::replica::private::is_private_name;
 
-use crate::project::buffers::Buffers;
-use crate::storage::files::paths;
+use crate::project::protection::{Protection, Protections};
+use crate::storage::files::path_of;
 
 /// How far into a file a preview can reach, in bytes.
 const READ_LEN_MAX: u64 = 64 << 20;
 
 pub(super) fn read(state: &State, name: &str, skip: u32) -> Result<Answer, ErrorMessage> {
-    let path = paths::canonical(name);
-    if is_private_name(state, name) || Buffers::of(state, |_| false).is_private(&path) {
+    let path = path_of(name);
+    if Protections::of(state).of_file(&path) == Some(Protection::Private) {
         let message = "no preview: the file is private";
         return Err(ErrorMessage::new(ErrorCode::Denied, message));
     }

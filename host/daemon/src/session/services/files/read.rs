@@ -8,11 +8,13 @@ use apex_replica::limits::{PIECE_LEN_MAX, YIELD_LEN_MAX};
 use apex_replica::model::format;
 use apex_replica::model::state::State;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::replica::private::is_private_name;
 use apex_replica::text::charset::Charset;
 use apex_replica::text::lines::BOM;
 
 use super::loading::Loader;
 use crate::channels::reply::Reply;
+use crate::project::protection::Protections;
 use crate::session::context::Context;
 use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
@@ -80,15 +82,19 @@ async fn send_bytes(client: &Reply, pieces: impl Iterator<Item = Vec<u8>>) {
 
 /// Sends the text of a file or directory, without opening it.
 pub(super) fn send_file(ctx: &mut Context, client: Reply, directory: &str, path: &str) {
-    let path = match paths::join(directory, path) {
-        Ok(path) => files::path_of(&path),
+    let name = match paths::join(directory, path) {
+        Ok(name) => name,
         Err(error) => return ctx.refuse(&client, ErrorCode::NotFound, error.to_string()),
     };
+    let state = ctx.state().clone();
     // A full queue pauses the reader.
     let (sender, mut answers) = tokio::sync::mpsc::channel(PIECE_QUEUE_COUNT_MAX);
     tasks::spawn_blocking(move || {
         let send = |answer| sender.blocking_send(answer).is_ok();
-        let result = read_pieces(&path, |piece| send(Ok(Answer::Text(piece))));
+        let result = check_named_openly(&state, &name).and_then(|()| {
+            drop(state);
+            read_pieces(&files::path_of(&name), |it| send(Ok(Answer::Text(it))))
+        });
         send(result.map(|()| Answer::Done));
     });
     tasks::spawn(async move {
@@ -98,6 +104,18 @@ pub(super) fn send_file(ctx: &mut Context, client: Reply, directory: &str, path:
             client.send(answer);
         }
     });
+}
+
+/// A client protects the text of a private file only if it can tell that from the name.
+fn check_named_openly(state: &State, name: &str) -> Result<(), ErrorMessage> {
+    let target = paths::canonical(name);
+    if is_private_name(state, name) || !Protections::of(state).is_private(&target) {
+        return Ok(());
+    }
+
+    let target = target.display();
+    let message = format!("{name} leads to the private file {target}; use that name instead");
+    Err(ErrorMessage::new(ErrorCode::Denied, message))
 }
 
 /// Passes a file or a listing to `take` in pieces, until that returns false.

@@ -3,34 +3,52 @@
 
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{Place, SessionId};
-use apex_replica::journal::{Export, salvage};
+use apex_replica::journal::{Checkpoint, Export, Marks, Writer, salvage, write_checkpoint};
 use apex_replica::protocol::v2::Answer;
 use apex_replica::replica::replay::replay;
 use tokio::sync::oneshot;
 
 use crate::channels::reply::Reply;
+use crate::storage::journal::DiskJournalError;
 use crate::storage::journal::directory::OpenFiles;
 use crate::storage::journal::writer::{FilesResult, Rewriter};
 use crate::tasks;
 
 const CLOSED: &str = "the session's journal is closed; try again";
 
-/// The journal files to export.
-pub(super) struct ExportSource {
-    pub(super) files: oneshot::Receiver<FilesResult>,
-    /// The last item that they must contain.
-    pub(super) last: Place,
-    pub(super) rewriter: Rewriter,
+pub(super) enum ExportSource {
+    Journal {
+        files: oneshot::Receiver<FilesResult>,
+        /// The last item that they must contain.
+        last: Place,
+        rewriter: Rewriter,
+    },
+    /// Entries are chained by their hashes, so none can be left out. An export that must lack a
+    /// buffer therefore has only a state.
+    State(Box<Checkpoint>),
 }
 
 impl ExportSource {
     /// Returns files that hold the whole session.
     async fn verified(self) -> Result<OpenFiles, String> {
-        match read_back(self.files, self.last).await {
-            Ok(files) => return Ok(files),
-            Err(error) => tracing::warn!("rewriting a journal before its export: {error}"),
+        match self {
+            Self::Journal {
+                files,
+                last,
+                rewriter,
+            } => {
+                match read_back(files, last).await {
+                    Ok(files) => return Ok(files),
+                    Err(error) => tracing::warn!("rewriting a journal before its export: {error}"),
+                }
+                read_back(rewriter.rewrite(), last).await
+            }
+            Self::State(checkpoint) => {
+                let writing = tasks::run_blocking(move || journal_of(&checkpoint));
+                let written = writing.await.map_err(|error| error.to_string())?;
+                written.map_err(|error| format!("cannot copy the session in memory: {error}"))
+            }
         }
-        read_back(self.rewriter.rewrite(), self.last).await
     }
 }
 
@@ -56,6 +74,16 @@ pub(super) async fn send(
         }
     }
     Ok(())
+}
+
+/// Returns a journal in memory that has only a checkpoint.
+fn journal_of(checkpoint: &Checkpoint) -> Result<OpenFiles, DiskJournalError> {
+    let (files, start) = (OpenFiles::default(), (1, checkpoint.upto));
+    let segment = Writer::begin(files, checkpoint.session, start, Marks::default())?;
+
+    let mut files = segment.into_folder();
+    write_checkpoint(&mut files, start.0, checkpoint)?;
+    Ok(files)
 }
 
 async fn read_back(

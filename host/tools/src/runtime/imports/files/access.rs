@@ -2,15 +2,18 @@
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
 
 use apex_daemon::project;
-use apex_daemon::project::buffers::Buffers;
+use apex_daemon::project::protection::{Protection, Protections};
 use apex_daemon::storage::files::{name_of, path_of, paths};
 use apex_replica::ids::ViewId;
 use apex_replica::limits::NAME_LEN_MAX;
 use apex_replica::model::access::{Access, AccessKind};
 use apex_replica::model::entry::BufferKind;
 use apex_replica::model::state::State;
+use apex_replica::model::tool::ToolRole;
+use apex_wasi::guard::IsProtected;
 
 use crate::permissions::capability::{Cap, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use crate::permissions::trust_gate::{self, Need};
@@ -53,9 +56,65 @@ fn access_to(path: &Path, cap: Cap) -> Option<Access> {
     Some(Access { kind, target })
 }
 
-/// Returns an index that knows which files are private.
-pub(in crate::runtime::imports) fn buffers(identity: &Identity) -> Result<Buffers> {
-    Ok(Buffers::of(&daemon_state(identity)?, |_| false))
+/// The rules are read once for each call of the tool.
+pub(super) fn protection(guest: &mut Guest, name: &str) -> Result<Option<Protection>> {
+    let protections = match &mut guest.descriptors.findings.protections {
+        Some(protections) => protections,
+        unknown => unknown.insert(Protections::of(&daemon_state(&guest.identity)?)),
+    };
+    Ok(protections.of_file(&path_of(name)))
+}
+
+/// Returns the guard of the directories that a manifest names.
+pub(in crate::runtime::imports) fn guard(identity: &Arc<Identity>) -> IsProtected {
+    let identity = Arc::clone(identity);
+    Arc::new(move |path| {
+        let protections = daemon_state(&identity).map(|state| Protections::of(&state));
+        match protections
+            .unwrap_or_else(|_| Protections::of_environment())
+            .of_file(path)
+        {
+            None => false,
+            Some(Protection::Private) => true,
+            // WASI has only a code for the error.
+            Some(Protection::Secret) => (identity.check_secret(&name_of(path)))
+                .inspect_err(|refusal| identity.log.push_host(&refusal.message))
+                .is_err(),
+        }
+    })
+}
+
+/// Checks that a file is neither private nor a secret that is kept from the tool.
+///
+/// The tools for tests and debugging hand `.env` to the user's programs. They may read it wherever
+/// they may run those, which could read it for them anyway.
+pub(in crate::runtime::imports) fn check_contents(guest: &mut Guest, name: &str) -> Result {
+    let refusal = match protection(guest, name)? {
+        None => return Ok(()),
+        Some(Protection::Private) => return Err(Code::Refused.error(format!("{name} is private"))),
+        Some(Protection::Secret) => match guest.identity.check_secret(name) {
+            Ok(()) => return Ok(()),
+            Err(refusal) => refusal,
+        },
+    };
+
+    let identity = Arc::clone(&guest.identity);
+    let runs_programs = identity.permissions.granted(Cap::Run);
+    let runs_projects = runs_programs
+        .iter()
+        .any(|it| it.directory == TRUSTED_PROJECT);
+    let has_role = identity.provides(ToolRole::Tests) || identity.provides(ToolRole::Debug);
+    if !runs_projects || !has_role || identity.is_outbound() {
+        return Err(refusal);
+    }
+
+    // The project is that of the name, because its `.env` is often a link to one elsewhere.
+    let given = path_of(name);
+    let given = given.parent().unwrap_or(&given);
+    let directory = paths::canonical(&name_of(given));
+    guest
+        .check_trust(&directory, given, &identity.tool)
+        .map(drop)
 }
 
 fn canonical(name: &str) -> Result<PathBuf> {
@@ -175,7 +234,7 @@ fn open_roots(state: &State) -> impl Iterator<Item = PathBuf> {
 }
 
 /// The tool's own replica lacks the private buffers.
-pub(super) fn daemon_state(identity: &Identity) -> Result<State> {
+pub(in crate::runtime::imports) fn daemon_state(identity: &Identity) -> Result<State> {
     let state = identity.port.state();
     state.ok_or_else(|| Code::Retry.error("the session is busy; try again"))
 }

@@ -12,7 +12,10 @@ use std::sync::Arc;
 
 use apex_daemon::project::is_vcs_metadata;
 use apex_wasi::data::Data;
-use apex_wasi::filesystem::{INTERFACE, OpenArguments, answer};
+use apex_wasi::filesystem::{
+    self, INTERFACE, LinkArguments, OpenArguments, RenameArguments, answer,
+};
+use apex_wasi::guard::IsProtected;
 use wasmtime::component::{Linker, Resource};
 use wasmtime_wasi::filesystem::{Descriptor, Dir, WasiFilesystemView as _};
 use wasmtime_wasi::p2::bindings::filesystem::preopens;
@@ -27,6 +30,7 @@ use super::paths::{self, Place, Purpose, ROOT, TMP};
 use super::streams::{ProjectReader, ScratchWriter};
 use crate::runtime::descriptors::{Origin, Pass};
 use crate::runtime::guest::Guest;
+use crate::runtime::imports::files::access;
 use crate::runtime::scratch::Scratch;
 
 type Handle = Resource<Descriptor>;
@@ -59,6 +63,8 @@ pub(super) fn add_to_linker(linker: &mut Linker<Data>) -> wasmtime::Result<()> {
     replace!("descriptor.create-directory-at", create_directory_at)?;
     replace!("descriptor.symlink-at", symlink_at)?;
     replace!("descriptor.link-at", link_at)?;
+    replace!("descriptor.rename-at", rename_at)?;
+    replace!("descriptor.unlink-file-at", unlink_file_at)?;
 
     types.func_wrap(
         "[method]descriptor.read-via-stream",
@@ -169,7 +175,10 @@ async fn open_at(
 
     let guest = data.own_mut::<Guest>();
     let origin = match place {
-        Place::Granted => return apex_wasi::filesystem::open_at(data, arguments).await,
+        Place::Granted => {
+            let guard = access::guard(&guest.identity);
+            return filesystem::guarded_open_at(data, &guard, arguments).await;
+        }
         Place::Project(real) => Origin::Project(Arc::new(Pass::new(
             real,
             guest.identity.permissions.clone(),
@@ -185,7 +194,7 @@ async fn open_at(
     let room = guest.descriptors.check_room();
     room.inspect_err(|why| guest.identity.log.push_host(&why.to_string()))?;
 
-    let opened = apex_wasi::filesystem::open_at(data, arguments).await?;
+    let opened = filesystem::open_at(data, arguments).await?;
     let file = file_of(data, &opened)?;
     data.own_mut::<Guest>().descriptors.add(&file, origin);
     Ok(opened)
@@ -361,10 +370,31 @@ async fn symlink_at(
     data.filesystem().symlink_at(directory, target, path).await
 }
 
-async fn link_at(
-    data: &mut Data,
-    (from, flags, old, to, new): (Handle, PathFlags, String, Handle, String),
-) -> FsResult<()> {
-    admit_entry(data, &to, &new, Scratch::charge_entry)?;
-    data.filesystem().link_at(from, flags, old, to, new).await
+async fn link_at(data: &mut Data, arguments: LinkArguments) -> FsResult<()> {
+    let (from, _, _, to, new) = &arguments;
+    admit_entry(data, to, new, Scratch::charge_entry)?;
+    let guard = guard(data, &[from])?;
+    filesystem::guarded_link_at(data, &guard, arguments).await
+}
+
+async fn rename_at(data: &mut Data, arguments: RenameArguments) -> FsResult<()> {
+    let (from, _, to, _) = &arguments;
+    let guard = guard(data, &[from, to])?;
+    filesystem::guarded_rename_at(data, &guard, arguments).await
+}
+
+async fn unlink_file_at(data: &mut Data, arguments: (Handle, String)) -> FsResult<()> {
+    let guard = guard(data, &[&arguments.0])?;
+    filesystem::guarded_unlink_file_at(data, &guard, arguments).await
+}
+
+/// Only the directories of the manifest need one. A project cannot be changed, and the files in
+/// the scratch directory are the tool's own.
+fn guard(data: &mut Data, directories: &[&Handle]) -> FsResult<IsProtected> {
+    for directory in directories {
+        if origin_of(data, directory)?.is_none() {
+            return Ok(access::guard(&data.own::<Guest>().identity));
+        }
+    }
+    Ok(Arc::new(|_| false))
 }

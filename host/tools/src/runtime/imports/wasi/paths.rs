@@ -161,20 +161,16 @@ fn resolve(guest: &mut Guest, path: &Path, purpose: Purpose) -> bindings::Result
         return Ok(real);
     };
 
-    let findings = &mut guest.descriptors.findings;
     if metadata.is_dir() {
-        findings.readable.insert(real.clone());
+        guest.descriptors.findings.readable.insert(real.clone());
         return Ok(real);
     }
 
-    let buffers = match &mut findings.buffers {
-        Some(buffers) => buffers,
-        unknown => unknown.insert(access::buffers(&guest.identity)?),
-    };
     // Opening a pipe could block for good.
-    if !metadata.is_file() || buffers.is_private(&real) {
-        return Err(Code::Refused.error(format!("{name} is private, or not a file")));
+    if !metadata.is_file() {
+        return Err(Code::Refused.error(format!("{name} is not a file")));
     }
+    access::check_contents(guest, &name)?;
     Ok(real)
 }
 

@@ -54,7 +54,7 @@ impl Words {
 
 fn find(state: &State, current: BufferId, start: u64, prefix: &str) -> Vec<String> {
     let others = state.buffers().filter(|(id, buffer)| {
-        *id != current && buffer.kind() == BufferKind::File && !buffer.is_private()
+        *id != current && buffer.kind() == BufferKind::File && !state.is_confidential(*id)
     });
     let others = others.map(|(_, buffer)| {
         (

@@ -139,9 +139,9 @@ impl Question {
         }
     }
 
-    pub(crate) fn before_forgetting(path: String) -> Self {
+    pub(crate) fn before_forgetting(path: Option<String>) -> Self {
         Self {
-            subject: one_line(&path).into(),
+            subject: one_line(path.as_deref().unwrap_or("Each secret file")).into(),
             need: Need::Forget,
             command: Some(Command {
                 name: "History".into(),
@@ -214,6 +214,7 @@ impl Question {
                         "Allow this tool to change files?",
                         "change anything in this folder",
                     ),
+                    AccessKind::Secret => ("Allow this tool to use a secret?", "use this file"),
                 };
                 (title, "Allow?", format!("{tool} wants to {action}"))
             }

@@ -99,6 +99,7 @@ fn saving_under_a_name_that_exists_offers_to_overwrite_it() {
     world.disk.insert("/t/d.rs".into(), "other".into());
     world.keys("Ctrl-K Shift-F a");
     world.act(0, "type d.rs\\n");
+    world.list_no_versions();
     assert!(world.screen_has("d.rs already exists"));
 
     world.choose(1);
@@ -113,6 +114,7 @@ fn a_refused_name_leaves_the_file_as_modified_as_it_was() {
         world.disk.insert("/t/d.rs".into(), "other".into());
         world.keys(&format!("{edit} Ctrl-K Shift-F a"));
         world.act(0, "type d.rs\\n");
+        world.list_no_versions();
         assert!(world.screen_has("d.rs already exists"));
 
         world.keys("Esc Alt-D");
@@ -127,6 +129,7 @@ fn a_refused_name_leaves_an_empty_new_file_unmodified() {
     world.disk.insert("/t/d.rs".into(), "other".into());
     world.keys("Alt-N Ctrl-K Shift-F a");
     world.act(0, "type /t/d.rs\\n");
+    world.list_no_versions();
     assert!(world.screen_has("d.rs already exists"));
 
     let state = world.authority.node().state();

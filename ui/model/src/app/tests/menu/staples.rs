@@ -45,6 +45,7 @@ fn a_duplicate_has_the_unsaved_text_and_overwrites_nothing_unasked() {
 
     world.disk.insert("/t/a-copy.rs".into(), "other".into());
     world.keys("x Ctrl-K Shift-F u Enter");
+    world.list_no_versions();
     assert!(world.screen_has("○ Overwrite it"));
     assert_eq!(world.disk["/t/a-copy.rs"], "other");
     assert_eq!(world.disk["/t/a.rs"], "A.RS\n");

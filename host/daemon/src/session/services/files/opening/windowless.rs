@@ -21,7 +21,7 @@ use apex_replica::replica::node::{Node, NodeError};
 use apex_replica::replica::{buffers, windows};
 
 use crate::channels::reply::Reply;
-use crate::project::buffers::Buffers;
+use crate::project::protection::Protections;
 use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::session::services::files::loading::Loader;
@@ -149,7 +149,7 @@ pub(super) fn check(state: &State, name: &str) -> Result<(), ErrorMessage> {
     let path = paths::canonical(name);
     let (code, reason) = match path.metadata() {
         _ if !name.starts_with('/') => (ErrorCode::BadOp, "the path is not absolute".into()),
-        _ if Buffers::of(state, |_| false).is_private(&path) => {
+        _ if Protections::of(state).is_private(&path) => {
             (ErrorCode::Denied, "it is private".into())
         }
         Ok(data) if !data.is_file() => (ErrorCode::NotFound, "it is not a regular file".into()),

@@ -21,6 +21,7 @@ use apex_replica::text::{Span, Text};
 
 use crate::environment::Umasks;
 use crate::lock::lock;
+use crate::project::protection::{Protection, Protections};
 use crate::session::services::files::{lookup, merge_mark};
 use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
@@ -135,6 +136,11 @@ impl Job {
                 JobError::Part => ErrorCode::BadOp,
                 JobError::Gone => ErrorCode::NotFound,
             };
+            if matches!(error, JobError::Guard(_)) && code != ErrorCode::System && self.is_secret()
+            {
+                let message = format!("{error}, and no copy of a secret file is kept");
+                return ErrorMessage::new(code, message);
+            }
             if matches!(
                 error,
                 JobError::Guard(_) | JobError::Disk(_) | JobError::Sudo(_)
@@ -143,6 +149,11 @@ impl Job {
             }
             ErrorMessage::new(code, format!("{} was not written: {error}", self.name))
         })
+    }
+
+    fn is_secret(&self) -> bool {
+        let protection = Protections::of(&self.state).of_file(&files::path_of(&self.name));
+        protection == Some(Protection::Secret)
     }
 
     fn write(&self) -> Result<Done, JobError> {

@@ -1,8 +1,8 @@
-//! The patterns of `history.exclude`.
+//! The patterns of `history.exclude` and `secret.patterns`.
 //!
 //! Each is read in two ways, and matches if either does:
 //!
-//! 1. as a wildcard for the file's name or absolute path, which is the released meaning;
+//! 1. as a wildcard for the file's name or absolute path;
 //! 2. as a line of a `.gitignore` at the root of the file's project.
 
 use std::path::Path;
@@ -13,7 +13,7 @@ use ignore::gitignore::{Gitignore, GitignoreBuilder};
 use crate::names::{matches_any_spelling, name_of, path_of};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Exclusions(Vec<Pattern>);
+pub(crate) struct Patterns(Vec<Pattern>);
 
 #[derive(Clone, Debug)]
 struct Pattern {
@@ -21,8 +21,8 @@ struct Pattern {
     rule: Gitignore,
 }
 
-impl Exclusions {
-    pub(super) fn parse(setting: &str) -> Self {
+impl Patterns {
+    pub(crate) fn parse(setting: &str) -> Self {
         let texts = setting.split(':').map(str::trim);
         Self(
             texts
@@ -32,10 +32,10 @@ impl Exclusions {
         )
     }
 
-    /// The last pattern that matches decides.
-    pub(super) fn covers(&self, path: &Path) -> bool {
+    /// Returns whether the last pattern that matches covers a file, or is an exception.
+    pub(crate) fn verdict(&self, path: &Path) -> Option<bool> {
         if self.0.is_empty() {
-            return false;
+            return None;
         }
 
         let name = name_of(path);
@@ -48,7 +48,11 @@ impl Exclusions {
 
         for Pattern { text, rule } in self.0.iter().rev() {
             if matches_any_spelling(text, &name) {
-                return true;
+                return Some(true);
+            }
+            let exception = text.strip_prefix('!');
+            if exception.is_some_and(|text| matches_any_spelling(text, &name)) {
+                return Some(false);
             }
 
             // Outside a project, a plain name must not exclude everything below `/home` or `/tmp`.
@@ -58,10 +62,10 @@ impl Exclusions {
                 rule.matched(&relative, false)
             };
             if !found.is_none() {
-                return found.is_ignore();
+                return Some(found.is_ignore());
             }
         }
-        false
+        None
     }
 }
 
@@ -123,9 +127,9 @@ mod tests {
             ("notes", "notes/a", false),
             ("notes/", "notes/a", true),
         ] {
-            let exclusions = Exclusions::parse(setting);
+            let patterns = Patterns::parse(setting);
             assert_eq!(
-                exclusions.covers(&dir.join(name)),
+                patterns.verdict(&dir.join(name)) == Some(true),
                 is_covered,
                 "{setting} {name}"
             );
