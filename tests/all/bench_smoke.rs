@@ -251,9 +251,9 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, latency, keys, static, vim, changes, typists, \
                  selections, highlight, colours, lsp, terminals, tools, entries, beside, \
-                 languages, journal, history, timeline, take-back, followers, attach, open, \
-                 files, global, reload, link, find, diff, compare, status, tree, idle, memory, \
-                 large, scripts, filter, running, recovery, session";
+                 languages, journal, history, timeline, take-back, closing, followers, attach, \
+                 open, files, global, reload, link, find, diff, compare, status, tree, idle, \
+                 memory, large, scripts, filter, running, recovery, session";
     assert!(error.ends_with(known), "{error}");
 }
 

@@ -42,6 +42,8 @@ pub mod lift;
 
 pub mod host;
 
+pub mod closing;
+
 pub mod timeline;
 pub mod tools;
 
@@ -105,7 +107,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 43] = [
+pub const NAMES: [&str; 44] = [
     "edit",
     "scale",
     "snapshot",
@@ -129,6 +131,7 @@ pub const NAMES: [&str; 43] = [
     "history",
     "timeline",
     "take-back",
+    "closing",
     "followers",
     "attach",
     "open",
@@ -211,6 +214,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "history" => history::run(7, 200, 1000)?,
         "timeline" => timeline::run(11, 100_000)?,
         "take-back" => timeline::take_back(5)?,
+        "closing" => closing::run(5, 100)?,
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,

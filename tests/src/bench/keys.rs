@@ -103,7 +103,7 @@ impl Program {
         }
     }
 
-    const fn name(self) -> &'static str {
+    pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Cat => "cat, raw",
             Self::Vim | Self::Nvim | Self::Kak | Self::Apex => self.words().0,
@@ -129,7 +129,7 @@ impl Program {
     }
 
     /// Starts it in a user's directories.
-    fn start(self, home: &Home, place: Place) -> Result<Terminal, BenchError> {
+    pub(super) fn start(self, home: &Home, place: Place) -> Result<Terminal, BenchError> {
         let (name, arguments) = self.words();
         let mut command = match self {
             Self::Apex => CommandBuilder::new(built(name)?),
@@ -185,7 +185,7 @@ impl Program {
     }
 
     /// What ends a line.
-    const fn line_end(self) -> &'static [u8] {
+    pub(super) const fn line_end(self) -> &'static [u8] {
         match self {
             Self::Cat => b"\r\n",
             Self::Vim | Self::Nvim | Self::Kak | Self::Apex => b"\r",
