@@ -144,7 +144,13 @@ fn no_feature_leaves_a_secret_anywhere() {
     wait_end(&mut peer, &env, "-typed");
     ui.keys(PUT);
     peer.wait_buffer(&env, |buffer| !buffer.is_modified());
-    for command in ["Look TYPED", "Edit ,p", "Edit ,>cat", "Changes", "Diff"] {
+    for command in [
+        &format!("Look {MARK}"),
+        "Edit ,p",
+        "Edit ,>cat",
+        "Changes",
+        "Diff",
+    ] {
         home.run(&["window", "-w", &home.window_id(".env"), "exec", command]);
     }
     run(&mut ui, "Edit ,p");
@@ -266,6 +272,10 @@ fn patterns_add_to_the_built_in_ones_and_apply_to_open_files() {
     let refusal = Probe::start(&home, "Probe", wants).eval(&body);
     assert!(refusal.contains("secret file"), "{refusal}");
     assert!(versions(&home) > 0);
+    Peer::follow(&home).wait(|peer| {
+        let is_withdrawn = notices(peer).iter().all(|it| !it.text.contains("pin"));
+        is_withdrawn.then_some(())
+    });
     let refusal = home.run(&["history", "list", "vault/pin"]).stderr;
     assert!(refusal.contains("secret file"), "{refusal}");
     assert_eq!(

@@ -56,7 +56,7 @@ registry! {
     TEMPORARY_FILE: Family<PathDigest, str> = "temporary-file.*", Session, Tool, Permanent;
     /// Exists for each buffer with the text of a secret file, until it is closed.
     SECRET_BUFFER: Family<BufferId, str> = "secret-buffer.*", Session, Daemon, Permanent;
-    /// Exists for each secret file whose stored versions the user has been told of.
+    /// The notice that has told the user of a secret file's stored versions, by the file's path.
     TOLD_SECRET: Family<PathDigest, str> = "history.told.*", Session, Daemon, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;

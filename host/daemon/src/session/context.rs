@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_replica::ids::{BufferId, ConnectionId, Millis, ProposalId, SERVER};
+use apex_replica::ids::{BufferId, ConnectionId, Millis, NoticeId, ProposalId, SERVER};
 use apex_replica::model::buffer::errors_name;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::proposal::{Change, Outcome};
@@ -164,7 +164,7 @@ impl Context {
     }
 
     /// Shows a notice in every UI until it is cleared.
-    pub(super) fn notify(&mut self, level: Level, text: String) {
+    pub(super) fn notify(&mut self, level: Level, text: String) -> NoticeId {
         let notice = self.authority.node_mut().new_notice();
         self.append_meta(MetaOp::Notify {
             notice,
@@ -172,6 +172,7 @@ impl Context {
             level: level as u8,
             text,
         });
+        notice
     }
 
     /// Publishes the warnings that are not shown already.

@@ -104,20 +104,38 @@ impl Keeper {
     }
 
     /// Names the secret files that have versions from a time when they did not count as secret.
+    /// Reading every file would delay each start, and a key's name rarely has another extension.
     fn report_secrets(&mut self) {
-        let mut paths = self.stored_files().unwrap_or_default();
-        paths.retain(|file| self.is_secret(&file.path));
-        if !paths.is_empty() {
-            let paths = paths.into_iter().map(|file| file.path).collect();
+        let paths = self.stored_secrets(|path| path.extension().is_none());
+        if let Some(paths) = paths.ok().filter(|paths| !paths.is_empty()) {
             self.store.tell(Report::Secrets(paths));
         }
     }
 
-    pub(super) fn stored_files(&mut self) -> Result<Vec<FileRow>> {
-        match self.store.exists() {
-            true => self.store.read(Database::files_with_versions),
-            false => Ok(Vec::new()),
+    /// Returns the secret files that have versions. `is_read` selects those whose newest version is
+    /// searched for a key.
+    pub(super) fn stored_secrets(
+        &mut self,
+        is_read: impl Fn(&Path) -> bool,
+    ) -> Result<Vec<PathBuf>> {
+        if !self.store.exists() {
+            return Ok(Vec::new());
         }
+
+        let mut paths = Vec::new();
+        for FileRow { id, path, .. } in self.store.read(Database::files_with_versions)? {
+            let newest = |db: &Database| {
+                let row = db.recent_versions(id, 1)?.pop();
+                row.map_or(Ok(None), |row| db.contents(&row))
+            };
+            let contents = is_read(&path)
+                .then(|| self.store.read(newest))
+                .transpose()?;
+            if self.has_secret(&path, &contents.flatten().unwrap_or_default()) {
+                paths.push(path);
+            }
+        }
+        Ok(paths)
     }
 
     pub(super) fn follow(

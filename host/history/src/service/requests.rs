@@ -64,7 +64,8 @@ pub(super) fn serve(
             codec.encode(&forget(keeper, &[resolve(&path)?])?)
         }
         TypedVersionRequest::ForgetSecrets(codec) => {
-            let paths = stored_secrets(keeper)?;
+            keeper.store.commit().ok();
+            let paths = keeper.stored_secrets(|_| true)?;
             codec.encode(&forget(keeper, &paths)?)
         }
         TypedVersionRequest::List(path, codec) => codec.encode(&list(keeper, &resolve(&path)?)?),
@@ -235,23 +236,6 @@ fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Result<()> {
         .into_iter()
         .for_each(|it| keeper.update(Update::Add(it)));
     keeper.store.commit()
-}
-
-/// Returns the files with versions that are secret by their names, or whose newest has a key.
-fn stored_secrets(keeper: &mut Keeper) -> Result<Vec<PathBuf>> {
-    keeper.store.commit().ok();
-
-    let mut paths = Vec::new();
-    for file in keeper.stored_files()? {
-        let newest = keeper.store.read(|db| {
-            let row = db.recent_versions(file.id, 1)?.pop();
-            row.map_or(Ok(None), |row| db.contents(&row))
-        })?;
-        if keeper.has_secret(&file.path, &newest.unwrap_or_default()) {
-            paths.push(file.path);
-        }
-    }
-    Ok(paths)
 }
 
 fn forget(keeper: &mut Keeper, paths: &[PathBuf]) -> Result<u64> {

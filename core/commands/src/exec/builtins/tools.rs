@@ -149,7 +149,8 @@ pub(crate) fn offer_look(
 }
 
 fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
-    if cx.env.is_offline() || cx.env.state().is_private(exec.buffer) {
+    // The session remembers an offer's text after its buffer has been closed.
+    if cx.env.is_offline() || cx.env.state().is_confidential(exec.buffer) {
         return otherwise(cx);
     }
     let entry = Box::new(exec.clone());

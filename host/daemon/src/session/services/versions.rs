@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use apex_history::error::HistoryError;
 use apex_history::service::{History, Report};
+use apex_replica::model::entry::MetaOp;
 use apex_replica::model::records::{HISTORY_REVISION, LIST_SOURCE, PathDigest, TOLD_SECRET};
 use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
@@ -21,7 +22,7 @@ use crate::channels::reply::{Peer, Reply, Response};
 use crate::mailbox::Mailbox;
 use crate::project::git;
 use crate::session::comparisons;
-use crate::session::context::Context;
+use crate::session::context::{Context, Level};
 use crate::storage::files::name_of;
 use crate::tasks;
 
@@ -33,8 +34,9 @@ const REVISION_PAUSE: Duration = Duration::from_millis(100);
 #[derive(Debug)]
 pub(in crate::session) enum Event {
     Answer(Reply, Box<Response>),
-    /// The answer waits until the journal has dropped the forgotten text too.
-    Forgotten(Reply, Box<Response>),
+    /// The answer waits until the journal has dropped the forgotten text too. The flag says whether
+    /// all secret files were meant.
+    Forgotten(Reply, Box<Response>, bool),
     /// The answer has the version for the first side.
     Compared(Reply, Box<Response>, AnswerCodec<Contents>, Box<Show>),
     Report(Report),
@@ -69,6 +71,7 @@ impl Versions {
         request: VersionRequest,
     ) {
         let is_forget = request.is_erasure();
+        let is_of_secrets = matches!(request, VersionRequest::ForgetSecrets);
         if !admit(ctx, reply, !is_forget) {
             return;
         }
@@ -88,7 +91,7 @@ impl Versions {
         };
         let event = move |reply, answer| match comparison {
             Some((codec, show)) => Event::Compared(reply, answer, codec, show),
-            None if is_forget => Event::Forgotten(reply, answer),
+            None if is_forget => Event::Forgotten(reply, answer, is_of_secrets),
             None => Event::Answer(reply, answer),
         };
         let mailbox = self.mailbox.clone();
@@ -114,7 +117,11 @@ impl Versions {
                 let version = answer.and_then(|answer| codec.decode(&answer));
                 compare(ctx, reply, version, *show);
             }
-            Event::Forgotten(reply, mut answer) => {
+            Event::Forgotten(reply, mut answer, is_of_secrets) => {
+                if is_of_secrets && answer.is_ok() {
+                    withdraw_secrets_notices(ctx);
+                }
+
                 let rewritten = journal.rewrite();
                 let mailbox = self.mailbox.clone();
                 tasks::spawn(async move {
@@ -136,7 +143,7 @@ impl Versions {
                 revise_lists(ctx);
             }
             Event::Report(Report::Interrupted(text)) => ctx.warn(vec![text]),
-            Event::Report(Report::Secrets(paths)) => tell_of_secrets(ctx, &paths),
+            Event::Report(Report::Secrets(paths)) => tell_of_secrets(ctx, paths),
             Event::Report(Report::Problems(problems)) => {
                 let warnings = Vec::from_iter(problems.iter().map(|it| Warning::History.text(it)));
                 for warning in &warnings {
@@ -216,21 +223,35 @@ fn compare(
 }
 
 /// Says once for each secret file that the history has versions of it, and offers to erase them.
-fn tell_of_secrets(ctx: &mut Context, paths: &[PathBuf]) {
-    let mut names = BTreeSet::new();
-    for path in paths {
-        let told = TOLD_SECRET.at(PathDigest::of(&name_of(path)));
-        if !told.exists(ctx.state().meta()) {
-            ctx.append_meta(told.set("yes").into());
-            names.extend(path.file_name().map(|name| name.to_string_lossy()));
-        }
+fn tell_of_secrets(ctx: &mut Context, mut paths: Vec<PathBuf>) {
+    let record = |path: &Path| TOLD_SECRET.at(PathDigest::of(&name_of(path)));
+    paths.retain(|path| !record(path).exists(ctx.state().meta()));
+    if paths.is_empty() {
+        return;
     }
 
-    if !names.is_empty() {
-        let names = name::list(&Vec::from_iter(names));
-        ctx.warn(vec![format!(
-            "the history has unencrypted versions of secret files ({names}); to erase them, run \
-             `History forget --secrets`"
-        )]);
+    let names = paths.iter().filter_map(|path| path.file_name());
+    let names = BTreeSet::from_iter(names.map(|name| name.to_string_lossy()));
+    let text = format!(
+        "the history has secrets, which `History forget --secrets` erases: {}",
+        name::list(&Vec::from_iter(names))
+    );
+    let notice = ctx.notify(Level::Warning, text);
+    for path in &paths {
+        ctx.append_meta(record(path).set(&notice.to_string()).into());
     }
+    ctx.settle();
+}
+
+fn withdraw_secrets_notices(ctx: &mut Context) {
+    let meta = ctx.state().meta();
+    let told = BTreeSet::from_iter(TOLD_SECRET.members(meta).map(|(_, notice)| notice));
+    let shown = meta
+        .notices
+        .keys()
+        .filter(|id| told.contains(&*id.to_string()));
+    for id in Vec::from_iter(shown.copied()) {
+        ctx.append_meta(MetaOp::NotifyClear(id));
+    }
+    ctx.settle();
 }

@@ -366,6 +366,7 @@ impl Router {
         let (script, submission) = (command.script, command.submission);
         let (state, mode) = (ctx.state(), submission.mode);
         let is_private = state.is_private_view(ViewId::Body(submission.window));
+        let is_confidential = state.is_confidential_view(ViewId::Body(submission.window));
         if mode == Mode::BuiltIn && !runner.knows_built_in_mode(ctx) {
             let message = "the leading UI is too old for this; exit it and run `apex` again";
             return Err(ErrorMessage::new(ErrorCode::BadOp, message));
@@ -417,7 +418,7 @@ impl Router {
                 return Ok(None);
             }
         };
-        if is_executed && !is_private && !is_empty && !sets_variables(&submission.text) {
+        if is_executed && !is_confidential && !is_empty && !sets_variables(&submission.text) {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.
             let author = ui.as_ref().map_or(SERVER, |ui| ui.attachment);
             log(ctx.authority.node_mut(), author, &submission)?;
