@@ -123,7 +123,12 @@ async fn fetched(ctx: Context<'_>) -> Outcome<Option<String>> {
 async fn rebase_onto(ctx: Context<'_>, fetched: &str, keeps_merges: bool) -> Outcome<()> {
     let fork = ctx.at.git("merge-base --fork-point @{upstream}");
     let fork = fork.output().await?.success().unwrap_or(fetched.into());
-    let fork = String::from_utf8_lossy(&fork).trim().to_owned();
+    let mut fork = String::from_utf8_lossy(&fork).trim().to_owned();
+    // git skips the commits whose changes the upstream has, but only if it is given the upstream.
+    if !has_more(ctx, &fork, fetched).await? {
+        fork = fetched.into();
+    }
+
     let own = Commit::list(&ctx.at.root, &format!("{fork}..HEAD"), LATER_COUNT_MAX).await?;
     merges::ask_to_rebase(ctx, &own, keeps_merges).await?;
 

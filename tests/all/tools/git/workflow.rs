@@ -385,6 +385,21 @@ fn a_pull_that_rebases_flattens_merges_even_without_new_commits() {
 }
 
 #[test]
+fn a_pull_that_rebases_skips_a_commit_that_the_upstream_has_applied_and_reverted() {
+    let editor = start(&[
+        REMOTE,
+        "git switch -c side; echo >b; git add b; git commit -m mine
+        git switch -c theirs main; git commit --allow-empty -m other
+        git cherry-pick side; git revert --no-edit HEAD
+        git push \"$(git remote get-url origin)\" theirs:main
+        git switch main; git merge side",
+    ]);
+    run(&editor, "0", "Git pull rebase");
+    let commit = |name| sh(&editor.home, &format!("git rev-parse {name}"));
+    assert_eq!(commit("HEAD"), commit("theirs"));
+}
+
+#[test]
 fn a_pull_follows_the_settings_and_a_remote_branch_can_be_checked_out() {
     let editor = start(&[
         REMOTE,
