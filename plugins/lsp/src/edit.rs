@@ -155,7 +155,7 @@ impl Transaction {
     }
 
     async fn add_changes(&mut self, changes: Vec<DocumentChange>) -> Result {
-        for change in changes {
+        for change in join_edits(changes) {
             match change {
                 DocumentChange::Edit {
                     text_document,
@@ -347,6 +347,32 @@ impl Drop for Transaction {
     fn drop(&mut self) {
         self.loaded.drain(..).for_each(files::unload);
     }
+}
+
+/// Joins the edits of each document between two file operations. A server that sends them one by
+/// one still counts all their positions in the same text, which is how VS Code reads them.
+fn join_edits(changes: Vec<DocumentChange>) -> Vec<DocumentChange> {
+    let mut joined = Vec::new();
+    let mut indexes = BTreeMap::new();
+    for change in changes {
+        let DocumentChange::Edit {
+            text_document,
+            edits,
+        } = &change
+        else {
+            indexes.clear();
+            joined.push(change);
+            continue;
+        };
+
+        let document = (uri::to_path(&text_document.uri), text_document.version);
+        let index = *indexes.entry(document).or_insert(joined.len());
+        match joined.get_mut(index) {
+            Some(DocumentChange::Edit { edits: earlier, .. }) => earlier.extend_from_slice(edits),
+            _ => joined.push(change),
+        }
+    }
+    joined
 }
 
 fn unchanged(error: Error) -> Error {

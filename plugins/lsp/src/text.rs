@@ -69,6 +69,8 @@ impl Encoding {
         let mut edits = Vec::from_iter(edits);
         // The sort is stable, because insertions at one position apply in the server's order.
         edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
+        // A server that finds a name in two ways replaces it twice.
+        edits.dedup_by(|a, b| a == b && a.range.start != a.range.end);
         let mut splices: Vec<Splice> = Vec::new();
         for edit in edits {
             let line = u64::from(edit.range.start.line) + 1;

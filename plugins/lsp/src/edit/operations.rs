@@ -10,11 +10,14 @@ use crate::tasks;
 /// Results of [`files::kind`].
 const MISSING: u32 = 0;
 const REGULAR_FILE: u32 = 1;
+const DIRECTORY: u32 = 2;
 
 enum Operation {
     Create { path: String, text: Rope },
     Rename { from: String, to: String },
     Delete { path: String, original: String },
+    // Files that the server does not know of keep the directory in place.
+    DeleteIfEmpty { path: String },
 }
 
 /// Where the contents of a path come from, after the operations so far.
@@ -131,9 +134,13 @@ impl Operations {
                 if options.ignore_if_not_exists && !self.exists(&path)? {
                     return Ok(());
                 }
+                let is_vacated = self.takes_from(&path);
                 match self.origin(&path) {
                     Origin::Disk(original) if files::kind(&original)? == REGULAR_FILE => {
                         Some(Operation::Delete { path, original })
+                    }
+                    Origin::Disk(original) if is_vacated && files::kind(&original)? == DIRECTORY => {
+                        Some(Operation::DeleteIfEmpty { path })
                     }
                     _ => return Err(Error::failed(format!("cannot delete {path}: not a file"))),
                 }
@@ -143,11 +150,22 @@ impl Operations {
         Ok(())
     }
 
+    /// Returns whether an operation so far moves or deletes something in a directory.
+    fn takes_from(&self, directory: &str) -> bool {
+        self.planned.iter().any(|operation| match operation {
+            Operation::Create { .. } => false,
+            Operation::Rename { from: path, .. }
+            | Operation::Delete { path, .. }
+            | Operation::DeleteIfEmpty { path } => uri::relative(path, directory).is_some(),
+        })
+    }
+
     /// Returns every path that they involve.
     pub fn paths(&self) -> Vec<&str> {
         let paths = self.planned.iter().flat_map(|operation| match operation {
             Operation::Create { path, .. } | Operation::Delete { path, .. } => vec![path],
             Operation::Rename { from, to } => vec![from, to],
+            Operation::DeleteIfEmpty { .. } => Vec::new(),
         });
         paths.map(String::as_str).collect()
     }
@@ -177,6 +195,14 @@ impl Operations {
                 ),
                 Operation::Delete { path, .. } => {
                     (files::delete(path), format!("deleted {}", name(path)))
+                }
+                Operation::DeleteIfEmpty { path } => {
+                    let deleted = async { tasks::finished(files::delete(path)?).await }.await;
+                    done.push(match deleted {
+                        Ok(_) => format!("deleted {}", name(path)),
+                        Err(error) => format!("kept {} ({})", name(path), error.message),
+                    });
+                    continue;
                 }
             };
             if let Err(error) = async { tasks::finished(request?).await }.await {

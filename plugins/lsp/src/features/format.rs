@@ -124,14 +124,24 @@ async fn request(
     let uses_spaces = settings
         .get("indent.style")
         .is_none_or(|style| style != "tab");
+    // The servers for JSON, CSS and HTML remove the final newline unless they are asked for one.
+    let text = document.current().text().clone();
+    let has_newline = text.chars_at(text.len_chars()).prev() == Some('\n');
+    let wants_newline = settings
+        .get("editorconfig.insert_final_newline")
+        .is_some_and(|value| value == "true");
     let mut params = json!({
         "textDocument": document.identifier(),
-        "options": {"tabSize": size, "insertSpaces": uses_spaces},
+        "options": {
+            "tabSize": size,
+            "insertSpaces": uses_spaces,
+            "insertFinalNewline": has_newline || wants_newline,
+        },
     });
     let mut method = Formatting::METHOD;
     if let Some(at) = within {
         method = RangeFormatting::METHOD;
-        params["range"] = json!(server.encoding().range(document.current().text(), at));
+        params["range"] = json!(server.encoding().range(&text, at));
     }
     let reply = server.request(method, params).await?;
     let edits: Option<Vec<TextEdit>> = server.parse(&reply)?;

@@ -120,6 +120,69 @@ fn a_rename_reaches_another_spelling_in_an_unopened_file() {
 }
 
 #[test]
+fn edits_that_come_one_by_one_or_twice_refer_to_the_same_text() {
+    let home = start(&scripted::config("utf-16"), &[("a.x", "n = n * n + 1\n")]);
+    let changes = [0, 4, 8, 4].map(|at| edits(&home, "a.x", &[edit(0, at, at + 1, "count")]));
+    let reply = json!({"result": {"documentChanges": changes}});
+    on(&home, RENAME, &reply);
+
+    let window = Window::open(&home, "a.x");
+    window.exec("Rename count");
+    assert_eq!(window.text(), "count = count * count + 1\n");
+}
+
+#[test]
+fn a_rename_deletes_a_directory_only_if_it_has_emptied_it() {
+    let files = ["a.x", "old/b.x", "shared/c.x", "shared/notes"].map(|name| (name, SOURCE));
+    let home = start(&scripted::config("utf-16"), &files);
+    let window = Window::open(&home, "a.x");
+    let reply = |changes| {
+        let result = json!({"documentChanges": changes});
+        on(&home, RENAME, &json!({"result": result}));
+    };
+    let deleted = |name| json!({"kind": "delete", "uri": uri(&home, name)});
+    let moved =
+        |from, to| json!({"kind": "rename", "oldUri": uri(&home, from), "newUri": uri(&home, to)});
+
+    reply(vec![deleted("old")]);
+    window.fails("Rename new", "nothing was changed");
+
+    reply(vec![
+        moved("old/b.x", "new/b.x"),
+        deleted("old"),
+        moved("shared/c.x", "new/c.x"),
+        deleted("shared"),
+    ]);
+    window.exec("Rename new");
+    assert!(!std::fs::exists(path(&home, "old")).unwrap());
+    for name in ["new/b.x", "new/c.x", "shared/notes"] {
+        assert_eq!(on_disk(&path(&home, name)), SOURCE);
+    }
+}
+
+#[test]
+fn formatting_asks_for_the_final_newline_that_a_file_has_or_should_have() {
+    let config = "[asked.x]\ninsert_final_newline = true\n";
+    let files = [
+        (".editorconfig", config),
+        ("ended.x", "one\n"),
+        ("bare.x", "one"),
+        ("asked.x", "one"),
+    ];
+    let home = start(&scripted::config("utf-16"), &files);
+    for (name, expected) in [("ended.x", true), ("bare.x", false), ("asked.x", true)] {
+        Window::open(&home, name).exec("Format");
+        let log = received(&home);
+        let request = log
+            .lines()
+            .rfind(|it| it.contains("textDocument/formatting"));
+        let request: serde_json::Value = serde_json::from_str(request.unwrap()).unwrap();
+        let asked = &request["params"]["options"]["insertFinalNewline"];
+        assert_eq!(*asked, expected, "{name}");
+    }
+}
+
+#[test]
 fn an_action_creates_moves_and_deletes_files_through_apply_edit() {
     let home = scripted::start("");
     let window = Window::open(&home, "a.x");
