@@ -20,8 +20,13 @@ const SHELL_WORDS: &str = "case cd for if pushd until while {";
 /// The commands of a package by their names, in the order of its manifest.
 pub struct Scripts(pub Vec<(String, String)>);
 
-/// The words of one command, as the shell would read them.
-pub(crate) type Command = Vec<String>;
+/// One command that a script comes down to.
+pub(crate) struct Command {
+    /// As the shell would read them.
+    pub words: Vec<String>,
+    /// Whether it only checks the code, as a linter does, so that no test depends on it.
+    pub is_check: bool,
+}
 
 /// A command that runs other scripts of the same package.
 struct ScriptCall<'a> {
@@ -64,8 +69,7 @@ impl Scripts {
         script.is_some_and(|line| !line.trim().is_empty() && !line.contains("no test specified"))
     }
 
-    /// Returns what `npm test` runs, in order. Linters are left out, because code that is being
-    /// written seldom pleases them, and they do not change a test's result.
+    /// Returns what `npm test` runs, in order.
     pub(crate) fn test_commands(
         directory: &str,
         is_runner: &dyn Fn(&[String]) -> bool,
@@ -151,7 +155,10 @@ impl Expansion<'_> {
         for shell::Listed { words, may_fail } in shell::commands(line) {
             if is_in(SHELL_WORDS, &words[0]) {
                 // Such a script stays whole, so nothing in it counts as a runner.
-                return vec![vec![self.call_line(name)]];
+                return vec![Command {
+                    words: vec![self.call_line(name)],
+                    is_check: false,
+                }];
             }
 
             let count = commands.len();
@@ -161,11 +168,13 @@ impl Expansion<'_> {
                         commands.extend(self.call(name, call.before, call.arguments));
                     }
                 }
-                None if is_check(&words) => {}
-                None => commands.push(words),
+                None => commands.push(Command {
+                    is_check: is_check(&words),
+                    words,
+                }),
             }
             if let Some(last) = commands[count..].last_mut().filter(|_| may_fail) {
-                last.extend(["||", "true"].map(String::from));
+                last.words.extend(["||", "true"].map(String::from));
             }
         }
         commands
@@ -174,29 +183,29 @@ impl Expansion<'_> {
     /// Leaves a script without a runner to the manager, which gives it its own shell and hooks.
     fn call(&mut self, name: &str, before: &[String], arguments: &[String]) -> Vec<Command> {
         let mut inner = self.script(name);
-        if inner.iter().any(|command| (self.is_runner)(command)) {
+        if inner.iter().any(|command| (self.is_runner)(&command.words)) {
             if let Some(last) = inner.last_mut() {
-                last.extend_from_slice(arguments);
+                last.words.extend_from_slice(arguments);
             }
-            return inner
-                .iter()
-                .map(|command| wrapped(before, command))
-                .collect();
+            for command in &mut inner {
+                command.words = wrapped(before, &command.words);
+            }
+            return inner;
+        }
+        if inner.is_empty() {
+            return inner;
         }
 
-        let is_checking = name
-            .split([':', '-'])
-            .any(|part| is_in(CHECKING_NAMES, part));
-        if inner.is_empty() || is_checking {
-            return Vec::new();
-        }
-
-        let mut command = [before, &[self.call_line(name)]].concat();
+        let mut words = [before, &[self.call_line(name)]].concat();
         if !arguments.is_empty() && Node::of(self.directory) == Node::Npm {
-            command.push("--".into());
+            words.push("--".into());
         }
-        command.extend_from_slice(arguments);
-        vec![command]
+        words.extend_from_slice(arguments);
+
+        let mut parts = name.split([':', '-']);
+        let is_check = parts.any(|part| is_in(CHECKING_NAMES, part))
+            || inner.iter().all(|command| command.is_check);
+        vec![Command { words, is_check }]
     }
 
     fn call_line(&self, name: &str) -> String {
@@ -211,7 +220,7 @@ fn split_variables(command: &[String]) -> (&[String], &[String]) {
 }
 
 /// Puts the caller's variables and wrappers before a command of the script that it calls.
-fn wrapped(before: &[String], command: &[String]) -> Command {
+fn wrapped(before: &[String], command: &[String]) -> Vec<String> {
     let (outer_variables, wrappers) = split_variables(before);
     let (variables, program) = split_variables(command);
     [outer_variables, variables, wrappers, program].concat()

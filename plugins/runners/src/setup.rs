@@ -7,7 +7,7 @@ use crate::environment::Environment;
 use crate::package::Package;
 use crate::runner::{Naming, is_named};
 use crate::scripts::Scripts;
-use crate::test_script::TestScript;
+use crate::test_script::{Extent, TestScript};
 use crate::vscode::{Settings, is_blank, list};
 use crate::{cargo, disk, managers, shell};
 
@@ -91,13 +91,20 @@ impl Setup {
         words
     }
 
-    /// Returns the whole command line. `file` is one that the arguments select, if they do.
-    pub fn words(&self, arguments: &[String], file: Option<&str>) -> Vec<String> {
+    /// Returns the whole command line.
+    pub fn words(&self, arguments: &[String], extent: Extent<'_>) -> Vec<String> {
         let rest = [&self.options, arguments].concat();
         match &self.script {
-            Some(script) => script.manager.line_command(script.line(&rest, file)),
+            Some(script) => script.manager.line_command(script.line(&rest, extent)),
             None => [self.command.clone(), rest].concat(),
         }
+    }
+
+    /// Returns the commands of the package's script that [`Self::words`] leaves out.
+    #[must_use]
+    pub fn left_out(&self, extent: Extent<'_>) -> Vec<String> {
+        let script = self.script.as_ref();
+        script.map_or_else(Vec::new, |script| script.left_out(extent))
     }
 
     /// Takes over the variables, options and paths of the package's script, for a debugger, which

@@ -11,9 +11,23 @@ use crate::{disk, shell};
 /// mocha's other way of naming tests.
 const PATH_OPTION: &str = "--spec";
 
+/// How much of a package's `test` script is run.
+#[derive(Clone, Copy)]
+pub enum Extent<'a> {
+    /// All of it, so that it fails whenever `npm test` would.
+    Whole,
+    /// The starts of the runner and what they need. Linters are left out, because code that is
+    /// being written seldom pleases them.
+    Runner,
+    /// The same for the start that has this file, which is relative to the package.
+    File(&'a str),
+}
+
 pub(crate) struct TestScript {
-    /// Never empty. Commands after the last are left out.
+    /// Never empty.
     starts: Vec<RunnerStart>,
+    /// The commands after the last start.
+    ending: Vec<Command>,
     pub manager: Node,
 }
 
@@ -43,7 +57,7 @@ impl TestScript {
         let mut preparation = Vec::new();
         let is_runner = |words: &[String]| RunnerStart::parse(runner, directory, words).is_some();
         for command in Scripts::test_commands(directory, &is_runner) {
-            match RunnerStart::parse(runner, directory, &command) {
+            match RunnerStart::parse(runner, directory, &command.words) {
                 Some(start) => starts.push(RunnerStart {
                     preparation: std::mem::take(&mut preparation),
                     ..start
@@ -57,6 +71,7 @@ impl TestScript {
 
         Some(Self {
             starts,
+            ending: preparation,
             manager: Node::of(directory),
         })
     }
@@ -65,34 +80,54 @@ impl TestScript {
         &self.starts[0]
     }
 
-    /// Returns the shell's line with further arguments for the runner. With a file, which is
-    /// relative to the package, only the start that has it is kept, and without its paths.
-    pub fn line(&self, arguments: &[String], file: Option<&str>) -> String {
-        let chosen = file.map(|file| {
-            let mut starts = self.starts.iter();
-            starts.position(|start| start.selects(file)).unwrap_or(0)
-        });
-        let count = chosen.map_or(self.starts.len(), |index| index + 1);
+    /// Returns the shell's line with further arguments for the runner.
+    pub fn line(&self, arguments: &[String], extent: Extent<'_>) -> String {
+        let (kept, _) = self.divide(arguments, extent);
+        kept.join(" && ")
+    }
 
-        let mut commands = Vec::new();
-        for (index, start) in self.starts[..count].iter().enumerate() {
-            commands.extend(start.preparation.iter().map(|words| words.join(" ")));
-            if chosen.is_some_and(|chosen| chosen != index) {
-                continue;
+    /// Returns the commands that [`Self::line`] leaves out.
+    pub fn left_out(&self, extent: Extent<'_>) -> Vec<String> {
+        let (_, left_out) = self.divide(&[], extent);
+        left_out
+    }
+
+    /// Returns the commands that run, and the others.
+    fn divide(&self, arguments: &[String], extent: Extent<'_>) -> (Vec<String>, Vec<String>) {
+        let is_whole = matches!(extent, Extent::Whole);
+        let chosen = match extent {
+            Extent::Whole | Extent::Runner => None,
+            Extent::File(file) => {
+                let mut starts = self.starts.iter();
+                Some(starts.position(|start| start.selects(file)).unwrap_or(0))
+            }
+        };
+
+        let (mut kept, mut left_out) = (Vec::new(), Vec::new());
+        let mut add = |words: &[String], runs: bool| match runs {
+            true => kept.push(words.join(" ")),
+            false => left_out.push(words.join(" ")),
+        };
+        let added = Vec::from_iter((!arguments.is_empty()).then(|| shell::join(arguments)));
+        for (index, start) in self.starts.iter().enumerate() {
+            let is_reached = chosen.is_none_or(|chosen| index <= chosen);
+            for command in &start.preparation {
+                add(&command.words, is_whole || is_reached && !command.is_check);
             }
 
-            let added = [shell::join(arguments)];
-            let rest = match file {
-                Some(_) => [&start.options[..], &added].concat(),
-                None => [&added[..], &start.arguments].concat(),
+            // The file replaces the script's own paths.
+            let is_chosen = chosen == Some(index);
+            let rest = match is_chosen {
+                true => [&start.options[..], &added].concat(),
+                false => [&added[..], &start.arguments].concat(),
             };
-            commands.push(
-                [&start.before[..], &start.command, &rest]
-                    .concat()
-                    .join(" "),
-            );
+            let words = [&start.before[..], &start.command, &rest].concat();
+            add(&words, is_chosen || chosen.is_none());
         }
-        commands.join(" && ")
+        for command in &self.ending {
+            add(&command.words, is_whole);
+        }
+        (kept, left_out)
     }
 }
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::time::Duration;
 
 use apex_sdk::{ChildEvent, Event, ExitStatus, Result, streams, tasks};
-use runners::{Format, Invocation, Package, Setup, Test, disk};
+use runners::{Extent, Format, Invocation, Package, Setup, Test, disk};
 
 use crate::formats::{has_failfast, junit};
 use crate::output::{Batch, End, Output};
@@ -183,7 +183,7 @@ impl<'a> PackageRun<'a> {
     async fn fails_fast(&self, arguments: &[String]) -> Result<bool> {
         // Even a dry run would empty the profile.
         let dry = ["-n", "-coverprofile="].map(String::from);
-        let words = self.setup.words(&with_options(arguments, &dry), None);
+        let words = self.setup.words(&with_options(arguments, &dry), Extent::Runner);
         let process = program::start(&self.setup, &words)?;
         self.state.borrow_mut().process = Some(process);
 
@@ -203,12 +203,18 @@ impl<'a> PackageRun<'a> {
     ) -> Result<End> {
         let package = self.setup.package.clone();
         let unit = first.map(|test| test.unit.as_str());
-        let words = self.setup.words(arguments, unit);
+        // A step of the script that has failed belongs to no file.
+        let extent = match (unit.filter(|it| !it.is_empty()), &purpose) {
+            (Some(file), _) => Extent::File(file),
+            (None, Purpose::Results) => Extent::Whole,
+            (None, _) => Extent::Runner,
+        };
+        let words = self.setup.words(arguments, extent);
         let old_files = ReportFiles::find(&package).await?;
         let process = program::start(&self.setup, &words)?;
         self.state.borrow_mut().process = Some(process);
 
-        let heading = format!("{}: {}\n", self.setup.directory, abridged(&words));
+        let heading = heading(&self.setup, &words, extent);
         let mut record = |batch: Batch| {
             let mut state = self.state.borrow_mut();
             if !matches!(purpose, Purpose::Missing) {
@@ -268,6 +274,15 @@ fn with_options(arguments: &[String], options: &[String]) -> Vec<String> {
     let at = arguments.iter().position(|it| it == "-args");
     let (before, after) = arguments.split_at(at.unwrap_or(arguments.len()));
     [before, &options[usize::from(has_separator)..], after].concat()
+}
+
+/// Returns the first lines of a start's output: what runs, and what does not.
+fn heading(setup: &Setup, words: &[String], extent: Extent<'_>) -> String {
+    let command = format!("{}: {}\n", setup.directory, abridged(words));
+    match setup.left_out(extent).join("`, `").as_str() {
+        "" => command,
+        left_out => format!("{command}Left out of the script `test`: `{left_out}`\n"),
+    }
 }
 
 /// Returns a command line without its reporters, which are whole programs.

@@ -101,6 +101,20 @@ pub fn mentions(text: &str) -> impl Iterator<Item = (&str, usize)> {
     })
 }
 
+/// Removes the tracebacks of the exceptions that led to the one with this message. Python prints
+/// them first, but their lines have not raised it.
+pub fn without_causes<'a>(detail: &'a str, message: &str) -> &'a str {
+    const LINKS: [&str; 2] = [
+        "During handling of the above exception, another exception occurred:",
+        "The above exception was the direct cause of the following exception:",
+    ];
+
+    let first_line = message.lines().next().unwrap_or_default();
+    let before = &detail[..detail.find(first_line).unwrap_or_default()];
+    let last_link = LINKS.iter().filter_map(|link| before.rfind(link)).max();
+    &detail[last_link.unwrap_or_default()..]
+}
+
 /// Removes a `FILE:LINE:` from the start of a message, which is shown at that line.
 pub fn without_place(message: &str) -> &str {
     match message.trim_start().split_once(char::is_whitespace) {

@@ -2,7 +2,7 @@
 
 use apex_sdk::program::Program;
 use apex_sdk::{Error, Result, programs};
-use runners::Setup;
+use runners::{Extent, Setup};
 
 /// A tool's programs get `dumb`, and tests of prompts and colours then take other paths.
 const TERMINAL: &str = "xterm-256color";
@@ -13,7 +13,7 @@ mkdir -p "$folder" && cat >"$folder/$$" && mv "$folder/$$" "$folder/$0" && echo 
 
 /// Fails unless the runner, or the package manager that starts it, is installed.
 pub fn check(setup: &Setup) -> Result {
-    let words = setup.words(&[], None);
+    let words = setup.words(&[], Extent::Runner);
     let program = &words[0];
     if programs::is_installed(&words[..1], &setup.directory)? {
         return Ok(());

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use runners::{NOTE, Test, disk};
 
 use crate::output::End;
-use crate::places::{Snapshot, without_place};
+use crate::places::{Snapshot, without_causes, without_place};
 use crate::report::{
     DETAIL_LEN_MAX, Kind, RESULT_COUNT_MAX, Report, Status, append, one_line, plain,
 };
@@ -238,7 +238,8 @@ impl Recorder {
         if report.status == Status::Failed {
             if self.counts.failures() < DETAIL_COUNT_MAX {
                 append(&mut outcome.detail, &plain(&report.detail), DETAIL_LEN_MAX);
-                let text = format!("{message}\n{}", outcome.detail);
+                let detail = without_causes(&outcome.detail, &message);
+                let text = format!("{}\n{message}\n{detail}", report.origin);
                 outcome.places = self.snapshot.places(directory, &text);
             }
         } else if self.output_len < OUTPUT_LEN_MAX {

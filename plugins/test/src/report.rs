@@ -74,6 +74,8 @@ pub struct Report {
     pub error: bool,
     /// Why it has failed or was skipped.
     pub message: String,
+    /// The `FILE:LINE` that has raised the failure, if the runner knows.
+    pub origin: String,
     /// Its output, in which the place of a failure comes before other places.
     pub detail: String,
     /// Whether it counts although its names are not those that were selected.

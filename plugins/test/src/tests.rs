@@ -7,7 +7,7 @@ use runners::{Package, Runner, Runners, Test};
 
 use crate::document::Document;
 use crate::output::{End, Output};
-use crate::places::{Place, Snapshot, Tested};
+use crate::places::{Place, Snapshot, Tested, mentions, without_causes};
 use crate::recorder::Recorder;
 use crate::results::{Counts, Suite};
 use crate::tree::Tree;
@@ -205,6 +205,20 @@ fn ten_thousand_tests_and_a_flood_take_few_rows() {
     assert!(rows[2].starts_with(" ✗ z  é é"));
     assert_eq!(rows[102..], [" 9901 more"]);
     assert!(suite.outcomes[&test("", &["z"])].detail.len() <= 16 << 10);
+}
+
+#[test]
+fn a_chained_exception_is_placed_at_the_line_that_raised_it() {
+    let during = "During handling of the above exception, another exception occurred:";
+    let from = "The above exception was the direct cause of the following exception:";
+    let detail = format!(
+        "a.py:1: in f\nE IndexError\n{from}\na.py:2: in f\nE KeyError\n{during}\n\
+         a.py:3: in f\nE ValueError: last\nCaptured log:\n{during}\na.py:4: in g\n"
+    );
+    for (message, line) in [("ValueError: last\nmore", 2), ("IndexError", 0), ("", 0)] {
+        let first = mentions(without_causes(&detail, message)).next();
+        assert_eq!(first, Some(("a.py", line)), "{message}");
+    }
 }
 
 #[test]

@@ -81,13 +81,14 @@ class Reporter:
             self.report(report)
 
     def report(self, report: Any) -> None:
-        message = text = ""
+        message = text = origin = ""
         if report.failed:
             text = re.sub(r"\x1b\[[\d;]*m", "", report.longreprtext)
             text = re.sub(r'File "(.*)", line (\d+)', r"\1:\2", text)
             errors = re.findall(r"^E +(.*)", text, re.MULTILINE) or [text]
             crash = getattr(report.longrepr, "reprcrash", None)
             message = crash.message if crash else errors[-1]
+            origin = f"{crash.path}:{crash.lineno}" if crash else ""
         elif report.skipped and hasattr(report, "wasxfail"):
             message = f"expected to fail: {report.wasxfail}".rstrip(": ")
         elif report.skipped and isinstance(report.longrepr, (tuple, list)):
@@ -95,6 +96,7 @@ class Reporter:
         sections = [f"{title}:\n{body[-4000:]}" for title, body in report.sections]
         detail = "\n\n".join(it for it in [text, *sections] if it)
         result = {"status": report.outcome, "message": message[:1000], "detail": detail}
+        result["origin"] = origin
         result["error"] = report.failed and report.when != "call"
         # The test's own result has come before, and stays.
         teardown = "teardown" if report.when == "teardown" else ""

@@ -99,6 +99,8 @@ class Reporter:
             # The cause follows the loader's own words.
             message = message.splitlines()[-1]
         result = {"status": "failed", "message": message[:1000], "detail": heading + text}
+        if frames := traceback.extract_tb(error[2]):
+            result["origin"] = f"{frames[-1].filename}:{frames[-1].lineno}"
         if test is self.current and self.result["status"] == "failed":
             self.result["detail"] = f"{self.result.get('detail', '')}\n{result['detail']}"[:16000]
         else:

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::Project;
-use crate::{Runners, Setup, disk};
+use crate::{Extent, Runners, Setup, disk};
 
 impl Project {
     fn with_scripts(name: &str, scripts: &Value) -> Self {
@@ -27,8 +27,8 @@ impl Project {
 
         let mut setup = Setup::new(&package, None, None);
         setup.options.clear();
-        let unit = tests.first().map(|test| test.unit.as_str());
-        let words = setup.words(&package.arguments(&tests), unit).join(" ");
+        let extent = tests.first().map_or(Extent::Whole, |it| Extent::File(&it.unit));
+        let words = setup.words(&package.arguments(&tests), extent).join(" ");
         let line = words.replace("npm exec --offline --call ", "");
         Vec::from_iter(line.replace(&self.0, ".").split_whitespace()).join(" ")
     }
@@ -52,7 +52,7 @@ impl Project {
 }
 
 #[test]
-fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths() {
+fn a_project_runs_its_whole_script_and_a_file_only_what_it_needs() {
     for (scripts, whole, file) in [
         (
             json!({"test": "A='b c' jest --config setup.js --watch unit | cat"}),
@@ -62,13 +62,14 @@ fn a_script_keeps_its_variables_options_and_builds_but_not_its_linters_or_paths(
         (
             json!({"pretest": "tsc", "test": "xo && c8 npm run -s unit -- --bail && tsd",
                 "unit": "TZ=$Z mocha -r ./setup.js -R dot --exit test/ 'it/**'"}),
-            "npm run pretest && TZ=$Z c8 mocha -r ./setup.js --exit test/ 'it/**' --bail",
+            "npm run pretest && xo && TZ=$Z c8 mocha -r ./setup.js --exit test/ 'it/**' --bail \
+                && tsd",
             "npm run pretest && TZ=$Z c8 mocha -r ./setup.js --exit --bail ./test/a.js",
         ),
         (
             json!({"test": "run-s lint test:*", "lint": "own-linter",
                 "test:a": "vitest watch src", "test:b": "vitest run --pool forks test"}),
-            "vitest run src && vitest run --pool forks test",
+            "npm run lint && vitest run src && vitest run --pool forks test",
             "vitest run --pool forks ./test/a.js",
         ),
         (
@@ -143,7 +144,7 @@ fn a_debugger_gets_the_variables_and_options_of_the_script() {
     setup.absorb_script();
 
     assert_eq!(setup.environment["A"], "b c");
-    assert_eq!(setup.words(&[], None)[..3], ["jest", "-c", "x y"]);
+    assert_eq!(setup.words(&[], Extent::Runner)[..3], ["jest", "-c", "x y"]);
 }
 
 #[test]
@@ -153,7 +154,7 @@ fn the_user_s_command_beats_the_script_and_the_project_s_beats_both() {
         let user = "runner.jest.command = ['jest', '--mine', '...']";
         let runners = Runners::of_project(&project.0, "user.toml", user)?;
         let package = runners.source(&project.write("a.js", "")).unwrap().package;
-        Ok(Setup::new(&package, None, None).words(&[], None).remove(0))
+        Ok(Setup::new(&package, None, None).words(&[], Extent::Runner).remove(0))
     };
     assert_eq!(first_word().unwrap(), "jest");
 
@@ -175,7 +176,7 @@ fn a_user_s_own_runner_takes_nothing_from_a_later_built_in_one_of_its_name() {
         .source(&project.write("a.js", ""));
 
     let setup = Setup::new(&source.unwrap().package, None, None);
-    assert_eq!(setup.words(&[], None), ["m"]);
+    assert_eq!(setup.words(&[], Extent::Runner), ["m"]);
 }
 
 #[test]

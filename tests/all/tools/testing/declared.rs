@@ -30,6 +30,28 @@ class A(unittest.TestCase):
 }
 
 #[test]
+fn an_exception_is_marked_where_it_was_raised_and_not_at_its_cause() {
+    let library = "def get():
+    try:
+        return [][9]
+    except IndexError:
+        raise ValueError(str(40 + 1))
+";
+    let test = "import unittest, library
+class A(unittest.TestCase):
+    def test_a(self): library.get()
+";
+    for config in [
+        ("setup.py", ""),
+        ("pytest.ini", "[pytest]\naddopts = --tb=short\n"),
+    ] {
+        let project = Project::new(&[("library.py", library), ("test_a.py", test), config]);
+        assert!(project.fail("Test package").contains("1 failed"));
+        project.see(&["raise ValueError", "ValueError: 41"]);
+    }
+}
+
+#[test]
 fn unittest_s_broken_files_and_classes_each_fail_again() {
     let class = "import unittest
 class A(unittest.TestCase):
@@ -87,7 +109,7 @@ describe('a', () => {
 })
 ";
     let script = "npm run lint && A='b c' node -r ./setup.js --test t/*.js";
-    let manifest = format!(r#"{{"scripts": {{"lint": "false", "test": "{script}"}}}}"#);
+    let manifest = format!(r#"{{"scripts": {{"lint": "test -e clean", "test": "{script}"}}}}"#);
     let files = [
         ("t/a.js", text),
         ("t/b.js", "require('node:test')('b', () => {})"),
@@ -99,8 +121,28 @@ describe('a', () => {
     project.editor.window(&["select", "3"]);
     assert_eq!(project.pass("Test cursor"), "1 passed");
     assert!(project.fail("Test file").contains("1 failed, 1 passed"));
+    assert!(!project.fail("Test project").contains("passed"));
+    project.editor.home.file("clean", b"");
     assert!(project.fail("Test project").contains("1 failed, 2 passed"));
     project.see(&["throw Error", "wrong41"]);
+}
+
+#[test]
+fn a_step_after_the_runner_fails_the_project_and_is_named_in_a_narrower_run() {
+    let manifest = r#"{"scripts": {"test": "node --test a.test.js && node more.js"}}"#;
+    let project = Project::new(&[
+        ("a.test.js", "require('node:test')('a', () => {})"),
+        ("more.js", "throw Error('broken')"),
+        ("package.json", manifest),
+    ]);
+
+    assert!(project.fail("Test project").contains("1 error, 1 passed"));
+    assert!(project.fail("Test failed").contains("1 error"));
+    assert_eq!(project.pass("Test file"), "1 passed");
+    project.pass("Test output");
+    project.wait_text("+TestOutput", |it| {
+        it.contains("Left out of the script `test`: `node more.js`")
+    });
 }
 
 #[test]
