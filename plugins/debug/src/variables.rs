@@ -40,7 +40,7 @@ pub struct Node {
     elements: Range<usize>,
     /// The first child to request if their number is unknown, as for lldb's watches.
     uncounted_from: Option<usize>,
-    has_fields: bool,
+    field_count: usize,
     is_range: bool,
 }
 
@@ -129,10 +129,7 @@ impl Variables {
         self.insert(id, scopes.map(|(index, it)| Node::scope(index, it)));
         let variables = &body.variables;
         if variables.len() <= BATCH_COUNT {
-            let rest = self
-                .find(id)
-                .and_then(Node::rest)
-                .filter(|_| variables.len() == BATCH_COUNT);
+            let rest = self.find(id).and_then(|it| it.rest(variables.len()));
             // pytest adds these to a function that asserts.
             let nodes = variables.iter().map(Node::new);
             let own = nodes.filter(|it| !it.name.starts_with("@py_"));
@@ -246,7 +243,7 @@ impl Node {
             reference: variable.variables_reference,
             elements: 0..element_count,
             uncounted_from: is_uncounted.then_some(0),
-            has_fields: field_count > 0,
+            field_count,
             ..Self::named(&variable.name)
         }
     }
@@ -297,7 +294,7 @@ impl Node {
 
         if self.elements.len() > PAGE_COUNT {
             let fields = request(Some(VariableFilter::Named), None);
-            return self.has_fields.then_some(fields);
+            return (self.field_count > 0).then_some(fields);
         }
 
         if self.is_range {
@@ -315,10 +312,18 @@ impl Node {
         Some(request(None, batch))
     }
 
-    /// Returns the node for the children after a full batch.
-    fn rest(&self) -> Option<Self> {
-        let start = self.uncounted_from? + BATCH_COUNT;
-        Some(Self {
+    /// Returns the node for the children that come after the received ones, if there can be any.
+    fn rest(&self, received_count: usize) -> Option<Self> {
+        let Some(from) = self.uncounted_from else {
+            // delve sends only 64 elements, unless it is asked for a range.
+            let is_whole_requested = !self.is_range && self.elements.len() <= PAGE_COUNT;
+            let missing = received_count.saturating_sub(self.field_count)..self.elements.end;
+            return (is_whole_requested && !missing.is_empty())
+                .then(|| Self::range(self.reference, missing));
+        };
+
+        let start = from + BATCH_COUNT;
+        (received_count == BATCH_COUNT).then(|| Self {
             reference: self.reference,
             uncounted_from: Some(start),
             ..Self::named(&format!("[{start}..]"))
@@ -380,6 +385,20 @@ mod tests {
         assert_eq!(json!(queries[0].0)["arguments"]["count"], 100);
         stop(&mut tree, &locals);
         assert_eq!(tree.queries(1, &[]), queries);
+    }
+
+    #[test]
+    fn elements_that_the_adapter_has_withheld_get_a_range() {
+        for (field_count, sent_count, last) in [(0, 64, "[64..79]"), (1, 65, "[64..79]"), (0, 80, "x")] {
+            let mut tree = Variables::default();
+            let slice = json!({"name": "s", "variablesReference": 7,
+                "indexedVariables": 80, "namedVariables": field_count});
+            stop(&mut tree, &json!([slice]));
+            let id = expand_last(&mut tree)[0].1;
+            let sent = vec![json!({"name": "x"}); sent_count];
+            tree.receive(id, &Ok(read(&json!({"variables": sent}))));
+            assert_eq!(tree.visible().last().unwrap().1.name, last);
+        }
     }
 
     #[test]
