@@ -151,6 +151,8 @@ impl Picker {
     pub(super) fn failure(&self) -> String {
         let why = match &self.status {
             Status::Abandoned(why) => why,
+            // A tool that has listed nothing says here whether it has failed.
+            Status::Text(why) if self.list.items.is_empty() && !why.is_empty() => why,
             Status::Empty | Status::Text(_) => "nothing matches",
         };
         format!("{}: {why}", self.options.title)
@@ -376,5 +378,26 @@ impl Picker {
         let path = ws.relative(excerpt.map_or("", |excerpt| &excerpt.location.path));
         let styles = &self.preview.colours.lines;
         dialog::preview(grid, areas.preview, &path, excerpt, styles);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_that_has_failed_is_not_said_to_have_no_match() {
+        let options = overlay::Picker {
+            title: "Symbols".into(),
+            ..overlay::Picker::default()
+        };
+        let mut picker = Picker::new(options, Shape::List, Millis::default());
+        picker.set_status("the server is overloaded".into());
+        picker.add(0, Vec::new(), true);
+        assert_eq!(picker.failure(), "Symbols: the server is overloaded");
+
+        picker.add(0, vec![Item::default()], true);
+        picker.set_status("the cursor is in main".into());
+        assert_eq!(picker.failure(), "Symbols: nothing matches");
     }
 }
