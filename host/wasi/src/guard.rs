@@ -11,7 +11,7 @@ use apex_sys::file::is_process_memory;
 /// Returns whether an existing file is protected. Its path may lead through links.
 pub type IsProtected = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
 
-/// What a guest is about to do with a path.
+/// A guest's intended use of a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Use {
     /// Reads, writes, links or removes the entry itself.

@@ -1,4 +1,4 @@
-//! What it costs to erase closed files from the journal: in CPU time, and in the delay of keys.
+//! Measures the CPU time and the delay of keys while closed files are erased from the journal.
 
 use std::fs;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! What a search needs to know of a session's buffers.
+//! A session's buffers, as a search sees them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

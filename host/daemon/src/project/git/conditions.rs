@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use apex_sys::project::{home, resolve};
 use globset::GlobBuilder;
 
-/// What conditions can ask about a repository.
+/// The facts about a repository that conditions can test.
 #[derive(Debug)]
 pub(super) struct Facts {
     pub(super) git_directory: PathBuf,
