@@ -81,7 +81,10 @@ pub struct Apply {
     plan: Plan,
     /// The request that has begun the timeline's operation.
     begun: Option<u64>,
-    /// The edits of each file, by request.
+    /// The edits of each file, by path. Nothing is loaded during the question, so that cancelling
+    /// it ends the command at once.
+    unloaded: BTreeMap<String, Vec<Edit>>,
+    /// The same by request.
     loading: BTreeMap<u64, Vec<Edit>>,
     loaded: BTreeMap<BufferId, Vec<Edit>>,
     guards: BTreeMap<String, Guard>,
@@ -123,13 +126,15 @@ impl Apply {
             )));
         }
 
-        let mut apply = Self {
+        let in_root = |(path, edits)| (format!("{}/{path}", request.root), edits);
+        Ok(Self {
             call,
             source: request.source,
             stage,
             plan,
             on_disk,
             begun: None,
+            unloaded: by_file.into_iter().map(in_root).collect(),
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
             guards: request.guards,
@@ -137,16 +142,18 @@ impl Apply {
             starts: Vec::new(),
             skipped: partial.iter().map(|edit| report(edit, &why)).collect(),
             omission: request.omission,
-        };
-        for (path, edits) in by_file {
-            match files::load(&format!("{}/{path}", request.root)) {
-                Ok(request) => drop(apply.loading.insert(request, edits)),
-                Err(error) => apply
+        })
+    }
+
+    fn load(&mut self) {
+        for (path, edits) in std::mem::take(&mut self.unloaded) {
+            match files::load(&path) {
+                Ok(request) => drop(self.loading.insert(request, edits)),
+                Err(error) => self
                     .skipped
                     .extend(edits.iter().map(|edit| report(edit, &error))),
             }
         }
-        Ok(apply)
     }
 
     pub fn handle(&mut self, event: &Event) {
@@ -193,6 +200,9 @@ impl Apply {
 
     /// Returns the decision once there is one.
     pub fn advance(&mut self) -> Option<Result> {
+        if matches!(self.stage, Stage::Loading) {
+            self.load();
+        }
         if matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
             self.stage = match timeline::begin(&self.plan) {
                 Ok(request) => Stage::Beginning(request),
@@ -209,7 +219,7 @@ impl Apply {
         }
         match &self.stage {
             Stage::Decided(result) => Some(result.clone()),
-            Stage::Cancelled if self.loading.is_empty() => Some(Ok(())),
+            Stage::Cancelled => Some(Ok(())),
             _ => None,
         }
     }
