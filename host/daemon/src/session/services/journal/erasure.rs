@@ -187,8 +187,8 @@ mod tests {
     fn closes_share_a_rewrite_but_a_secret_does_not_wait() {
         let mut session = Session::new();
         let [a, b, c] = ["/a", "/b", "/.env"].map(|name| session.open(name, 1));
-        session.append(SECRET_BUFFER.at(c).set("yes").into(), 0);
         let empty = session.open("/empty", 0);
+        session.append(SECRET_BUFFER.at(c).set("yes").into(), 0);
         session.close(empty, 0);
         assert!(!session.is_due(9_000));
 
