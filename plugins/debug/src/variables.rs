@@ -389,7 +389,9 @@ mod tests {
 
     #[test]
     fn elements_that_the_adapter_has_withheld_get_a_range() {
-        for (field_count, sent_count, last) in [(0, 64, "[64..79]"), (1, 65, "[64..79]"), (0, 80, "x")] {
+        for (field_count, sent_count, last) in
+            [(0, 64, "[64..79]"), (1, 65, "[64..79]"), (0, 80, "x")]
+        {
             let mut tree = Variables::default();
             let slice = json!({"name": "s", "variablesReference": 7,
                 "indexedVariables": 80, "namedVariables": field_count});

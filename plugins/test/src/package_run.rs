@@ -183,7 +183,9 @@ impl<'a> PackageRun<'a> {
     async fn fails_fast(&self, arguments: &[String]) -> Result<bool> {
         // Even a dry run would empty the profile.
         let dry = ["-n", "-coverprofile="].map(String::from);
-        let words = self.setup.words(&with_options(arguments, &dry), Extent::Runner);
+        let words = self
+            .setup
+            .words(&with_options(arguments, &dry), Extent::Runner);
         let process = program::start(&self.setup, &words)?;
         self.state.borrow_mut().process = Some(process);
 

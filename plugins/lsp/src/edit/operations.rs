@@ -139,7 +139,9 @@ impl Operations {
                     Origin::Disk(original) if files::kind(&original)? == REGULAR_FILE => {
                         Some(Operation::Delete { path, original })
                     }
-                    Origin::Disk(original) if is_vacated && files::kind(&original)? == DIRECTORY => {
+                    Origin::Disk(original)
+                        if is_vacated && files::kind(&original)? == DIRECTORY =>
+                    {
                         Some(Operation::DeleteIfEmpty { path })
                     }
                     _ => return Err(Error::failed(format!("cannot delete {path}: not a file"))),

@@ -27,7 +27,9 @@ impl Project {
 
         let mut setup = Setup::new(&package, None, None);
         setup.options.clear();
-        let extent = tests.first().map_or(Extent::Whole, |it| Extent::File(&it.unit));
+        let extent = tests
+            .first()
+            .map_or(Extent::Whole, |it| Extent::File(&it.unit));
         let words = setup.words(&package.arguments(&tests), extent).join(" ");
         let line = words.replace("npm exec --offline --call ", "");
         Vec::from_iter(line.replace(&self.0, ".").split_whitespace()).join(" ")
@@ -154,7 +156,9 @@ fn the_user_s_command_beats_the_script_and_the_project_s_beats_both() {
         let user = "runner.jest.command = ['jest', '--mine', '...']";
         let runners = Runners::of_project(&project.0, "user.toml", user)?;
         let package = runners.source(&project.write("a.js", "")).unwrap().package;
-        Ok(Setup::new(&package, None, None).words(&[], Extent::Runner).remove(0))
+        Ok(Setup::new(&package, None, None)
+            .words(&[], Extent::Runner)
+            .remove(0))
     };
     assert_eq!(first_word().unwrap(), "jest");
 
