@@ -179,7 +179,7 @@ pub(crate) fn sync_file_system(_: &File) -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
-pub(crate) fn path_of_file(file: &File) -> io::Result<std::path::PathBuf> {
+pub(crate) fn path_of_file(file: &File) -> io::Result<PathBuf> {
     let path = rustix::fs::getpath(file)?.into_bytes();
     Ok(<std::ffi::OsString as std::os::unix::ffi::OsStringExt>::from_vec(path).into())
 }
