@@ -8,6 +8,7 @@ mod editorconfig;
 pub(crate) mod file_watch;
 mod filter;
 pub mod git;
+mod gitignore;
 pub mod path_filter;
 pub mod protection;
 pub mod search;

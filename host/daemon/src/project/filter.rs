@@ -19,7 +19,7 @@ use apex_sys::project::{VCS_MARKERS, home, is_shared};
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 
 use super::git::{Config, INDEX_LEN_MAX, Index, Repository};
-use super::{CONFIG_LEN_MAX, read_bounded};
+use super::{CONFIG_LEN_MAX, gitignore, read_bounded};
 use crate::lock::lock;
 
 /// Reads each ignore file and index at most once, so it serves one walk.
@@ -185,9 +185,11 @@ impl Filter {
         let mut builder = GitignoreBuilder::new(base);
         builder.allow_unclosed_class(false);
         builder.case_insensitive(ignores_case).ok()?;
-        for line in encoding_rs::UTF_8.decode(&bytes).0.lines() {
+        // Git knows no UTF-16, and ends the last line itself, so that a CR there is dropped.
+        let text = encoding_rs::UTF_8.decode_with_bom_removal(&bytes).0 + "\n";
+        for glob in text.lines().filter_map(gitignore::translate) {
             // As in git, an invalid pattern matches nothing.
-            builder.add_line(None, &escape_braces(line)).ok();
+            builder.add_line(None, &glob).ok();
         }
         let patterns = builder
             .build()
@@ -259,17 +261,4 @@ fn hash(value: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()
-}
-
-/// Git reads braces literally, but the matcher would expand them.
-fn escape_braces(pattern: &str) -> String {
-    let (mut escaped, mut follows_backslash) = (String::new(), false);
-    for c in pattern.chars() {
-        if matches!(c, '{' | '}') && !follows_backslash {
-            escaped.push('\\');
-        }
-        escaped.push(c);
-        follows_backslash = c == '\\' && !follows_backslash;
-    }
-    escaped
 }

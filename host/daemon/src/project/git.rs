@@ -58,6 +58,7 @@ impl Repository {
             }));
             config.read(&common_directory.join("config"));
         }
+        config.read(&git_directory.join("config.worktree"));
         Some(Self {
             git_directory,
             common_directory,
@@ -121,7 +122,6 @@ pub fn state_files(directory: &Path) -> Vec<PathBuf> {
         });
         if let Some(mut repository) = Repository::open(directory, &user_config) {
             let own = &repository.git_directory;
-            repository.config.read(&own.join("config.worktree"));
             paths.extend([
                 own.join("index"),
                 own.join("HEAD"),

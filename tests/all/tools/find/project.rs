@@ -1,5 +1,6 @@
 //! Which files `find` covers, and how its picker reads a path.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
@@ -44,6 +45,42 @@ fn tracked_files_are_found_in_conflicts_work_trees_and_sparse_checkouts() {
     let output = ws.fails("Files kept");
     assert!(output.starts_with("out/kept\n"), "{output}");
     assert!(output.contains("index is damaged"), "{output}");
+}
+
+#[test]
+fn unusual_ignore_files_mean_what_they_mean_to_git() {
+    let mut ws = Workspace::new("find", false);
+    let git = |line: &str| ws.home.git_output(&Vec::from_iter(line.split(' ')));
+    git("init r");
+    git("-C r config extensions.worktreeConfig true");
+    git("-C r config --worktree core.excludesFile excludes");
+    ws.write("r/excludes", "excluded\n");
+    ws.write("r/excluded", "");
+
+    let patterns = r"[a\-z] [\]] [\!a] [!\]] [a-Z] [z-a1] [{] {a,b} [+-9] []-a] [a-] [--1] [à-ü]?
+        [[:digit:]-a] [[:none:]a] [[:a] [a d/***/b ***/b d/*** d\/ a\ \\ [\\]";
+    let others: [&[u8]; 5] = [
+        b"a\r",
+        b"a\r\r\n",
+        b"a \nb\t\n",
+        b"\xef\xbb\xbfa\n",
+        b"\xff\xfea\0\r\0\n\0",
+    ];
+    let all = patterns.split_whitespace().map(str::as_bytes).chain(others);
+    for (index, contents) in all.enumerate() {
+        ws.write(&format!("r/{index}/.gitignore"), contents);
+        for name in r"a b z 1 - ] \ ! { é a] d/1 d/e/f/b".split(' ') {
+            ws.write(&format!("r/{index}/{name}"), "");
+        }
+    }
+
+    let expected = git("-C r ls-files -zo --exclude-standard");
+    ws.open("r/excludes");
+    let listed = ws.ok("Files");
+    let expected = BTreeSet::from_iter(expected.split_terminator('\0'));
+    let listed = BTreeSet::from_iter(listed.lines());
+    let differences = Vec::from_iter(listed.symmetric_difference(&expected));
+    assert!(differences.is_empty(), "{differences:?}");
 }
 
 #[test]
