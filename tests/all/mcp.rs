@@ -8,7 +8,7 @@ use std::process::Stdio;
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::home::{program, text, toolchains};
 use apex_tests::harness::{Home, Peer};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::e2e::{TO_END, screen};
 
@@ -45,6 +45,43 @@ fn the_official_client_edits_while_the_user_types() {
             "edit {number} is away from the cursor"
         );
     }
+}
+
+#[test]
+fn a_bad_line_gets_an_error_and_the_server_goes_on() {
+    let home = Home::new();
+    home.file("a", b"one");
+    let mut agent = Agent::start(&mut home.command(&["mcp"]));
+    let mut check = |line: &[u8], id: Value, code: i32| {
+        let reply = agent.exchange(line);
+        let found = (reply.get("id"), &reply["error"]["code"]);
+        assert_eq!(found, (Some(&id), &json!(code)), "{}", line.escape_ascii());
+    };
+
+    for line in [&b"hello"[..], br#"{"jsonrpc": "2.0", "id": 7"#, b"\"\xff\""] {
+        check(line, Value::Null, -32700);
+    }
+    for (request, id) in [
+        (json!([]), Value::Null),
+        (json!(7), Value::Null),
+        (json!({ "jsonrpc": "2.0", "method": 1 }), Value::Null),
+        (
+            json!({ "jsonrpc": "2.0", "id": {}, "method": "ping" }),
+            Value::Null,
+        ),
+        (json!({ "jsonrpc": "2.0", "id": 7 }), json!(7)),
+        (json!({ "id": "x", "method": "ping" }), json!("x")),
+    ] {
+        check(request.to_string().as_bytes(), id, -32600);
+    }
+
+    // An answer to any of the first three lines would come before that to the last.
+    let lines = r#"
+        {"method": "unknown"}
+        {"jsonrpc": "2.0", "id": null, "error": {"code": -32700, "message": "an echo"}}
+        {"jsonrpc": "2.0", "id": 8, "method": "unknown"}"#;
+    check(lines.replace('\n', "\r\n").as_bytes(), json!(8), -32601);
+    assert_eq!(agent.read("a")["text"], "one");
 }
 
 #[test]

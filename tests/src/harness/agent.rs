@@ -44,6 +44,18 @@ impl Agent {
         self.last_id += 1;
         let id = self.last_id;
         self.send(&json!({ "jsonrpc": "2.0", "id": id, "method": method, "params": params }));
+        self.reply()
+    }
+
+    /// Sends any bytes as a line, and returns the next response.
+    pub fn exchange(&mut self, line: &[u8]) -> Value {
+        let input = self.child.stdin.as_mut().expect("its input is a pipe");
+        let line = [line, b"\n"].concat();
+        input.write_all(&line).expect("the server reads");
+        self.reply()
+    }
+
+    fn reply(&mut self) -> Value {
         let mut line = String::new();
         self.replies
             .read_line(&mut line)

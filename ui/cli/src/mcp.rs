@@ -13,6 +13,7 @@ mod rename;
 mod replace;
 mod session;
 mod tools;
+mod transport;
 mod versions;
 
 use apex_replica::protocol::v2::extension::agent::Root;
@@ -27,6 +28,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use self::calls::{Call, Failure};
 use self::session::Session;
+use self::transport::Stdio;
 use crate::ask::Context;
 use crate::error::CliError;
 
@@ -67,7 +69,7 @@ pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), 
         tools: calls::describe(arguments.read_only),
         queue,
     };
-    let service = Box::pin(server.serve(rmcp::transport::io::stdio_pipes())).await;
+    let service = Box::pin(server.serve(Stdio::open())).await;
     let service = service.map_err(|error| {
         CliError::Tool(format!(
             "the MCP handshake failed: {error}; start this from an MCP client"
