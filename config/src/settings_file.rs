@@ -60,6 +60,7 @@ impl SettingsFile {
                 file.add(statement);
             }
         }
+        let text = statements::with_line_feeds(text);
         let lines: Vec<_> = text.split_inclusive('\n').collect();
         file.ignored = file
             .errors
@@ -188,8 +189,10 @@ pub fn template() -> String {
 pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
     let old = SettingsFile::parse(text);
     let body = text.trim_start_matches('\u{feff}');
-    let ending = if body.contains("\r\n") { "\r\n" } else { "\n" };
-    let mut lines: Vec<_> = body.split_inclusive('\n').map(String::from).collect();
+    let ending = ["\r\n", "\r"].into_iter().find(|end| body.contains(end));
+    let ending = ending.unwrap_or("\n");
+    let last = if ending == "\r" { '\r' } else { '\n' };
+    let mut lines: Vec<_> = body.split_inclusive(last).map(String::from).collect();
     let assignment = |name: &str| format!("{name} = {}", Value::from(value));
     match old.lines.get(key) {
         Some(number) => {
@@ -206,7 +209,7 @@ pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
         None => {
             // Below a header, the key would join that table.
             let heading = lines.iter().take_while(|line| line.starts_with('#'));
-            let index = heading.take_while(|line| line.ends_with('\n')).count();
+            let index = heading.take_while(|line| line.ends_with(last)).count();
             lines.insert(index, assignment(key) + ending);
         }
     }
@@ -234,6 +237,8 @@ mod tests {
                 "\u{feff}theme='a#' # why\nwrap = 'o",
                 Some("\u{feff}theme = \"b\" # why\nwrap = 'o"),
             ),
+            ("# mine\r[a]\r", Some("# mine\rtheme = \"b\"\r[a]\r")),
+            ("# mine\rtheme='a'\r", Some("# mine\rtheme = \"b\"\r")),
             ("theme = '''\na'''\n", None),
         ] {
             assert_eq!(with_value(old, "theme", "b").as_deref(), new, "{old:?}");

@@ -19,10 +19,8 @@ pub struct Statement {
 /// Returns the statements, and the number and cause of each line that is not TOML.
 #[must_use]
 pub fn read(text: &str) -> (Vec<Statement>, Vec<(usize, String)>) {
-    let lines: Vec<_> = text
-        .trim_start_matches('\u{feff}')
-        .split_inclusive('\n')
-        .collect();
+    let text = with_line_feeds(text.trim_start_matches('\u{feff}'));
+    let lines: Vec<_> = text.split_inclusive('\n').collect();
     let (mut statements, mut errors) = (Vec::new(), Vec::new());
     let (mut section, mut index) = (Vec::new(), 0);
     while let Some(first) = lines.get(index) {
@@ -51,6 +49,12 @@ pub fn read(text: &str) -> (Vec<Statement>, Vec<(usize, String)>) {
         index += count;
     }
     (statements, errors)
+}
+
+/// Ends every line with LF. TOML refuses a CR alone, which would cost the whole file.
+#[must_use]
+pub fn with_line_feeds(text: &str) -> String {
+    text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
 fn parse(text: &str) -> Result<Table, String> {

@@ -4,7 +4,7 @@ use std::fs;
 
 use apex_tests::harness::{Home, Pty};
 
-fn configure(home: &Home, name: &str, text: &str) {
+fn configure(home: &Home, name: &str, text: impl AsRef<[u8]>) {
     let path = home.path().join("config/apex").join(name);
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     fs::write(path, text).unwrap();
@@ -138,6 +138,37 @@ fn actions_are_bound_by_name_and_mistakes_are_located() {
     ui.wait_for("# pass");
     configure(&home, "keys.toml", "[actions]\nCtrl-T = 'sav'");
     Pty::apex(&home, &["a.py"]).wait_for("keys.toml: line 2: unknown action sav");
+}
+
+#[test]
+fn configuration_files_work_with_any_line_ending_and_in_utf_16() {
+    let utf16: fn(&str) -> Vec<u8> = |text| {
+        let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+    };
+    let with_cr: fn(&str) -> Vec<u8> = |text| text.replace('\n', "\r").into();
+
+    for encode in [with_cr, utf16] {
+        let home = Home::new();
+        let keys = "# Mine\n[actions]\nCtrl-T = 'toggle-comment'\n";
+        configure(&home, "keys.toml", encode(keys));
+        let settings = "# Mine\nbuild.command = 'echo mine'\ntab = [\n";
+        configure(&home, "settings.toml", encode(settings));
+        let snippets = "// Mine\n{ \"a\": { \"prefix\": \"im\", \"body\": \"import\" } }\n";
+        configure(&home, "snippets/python.json", encode(snippets));
+        home.file("a.py", b"pass\n");
+
+        let _daemon = home.daemon();
+        let mut ui = Pty::apex(&home, &["a.py"]);
+        ui.wait_for("pass");
+        ui.keys("im\t \x14");
+        ui.wait_for("# import pass");
+        ui.keys("\x1bb");
+        ui.wait_for("$ echo mine");
+
+        let report = home.run(&["doctor"]).text();
+        assert!(report.contains(" settings.toml: line 3: "), "{report}");
+    }
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::path::{self, PathBuf};
 use std::{env, fs, io};
 
+use apex_config::statements::with_line_feeds;
 use apex_sys::xdg::Base;
 pub use apex_ui_model::config::from_toml;
 
@@ -10,6 +11,12 @@ pub use apex_ui_model::config::from_toml;
 pub(crate) fn directory() -> Option<PathBuf> {
     // Unlike the daemon, the UI accepts a path relative to its working directory.
     Base::Config.apex(|name| Some(path::absolute(env::var_os(name)?).ok()?.into()))
+}
+
+/// Decodes a file as the daemon does: as UTF-8, unless a byte order mark says otherwise. A comment
+/// in another encoding does no harm. Every line ends with LF afterwards.
+pub fn decode(bytes: &[u8]) -> String {
+    with_line_feeds(&encoding_rs::UTF_8.decode(bytes).0)
 }
 
 /// Reads a file in the configuration directory. A missing file gives the default.
@@ -20,8 +27,8 @@ pub fn load<T: Default>(
     let Some(path) = directory().map(|directory| directory.join(name)) else {
         return Ok(T::default());
     };
-    let parsed = match fs::read_to_string(&path) {
-        Ok(text) => parse(&text),
+    let parsed = match fs::read(&path) {
+        Ok(bytes) => parse(&decode(&bytes)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(T::default()),
         Err(error) => Err(error.to_string()),
     };
@@ -29,11 +36,11 @@ pub fn load<T: Default>(
     parsed.map_err(|error| format!("{name}: {error} (ignoring {})", path.display()))
 }
 
-/// Returns the text of a file whose mistakes are found line by line, so a comment in another
-/// encoding does no harm. A missing file is empty, and so is one that adds to `errors`.
+/// Returns the text of a file whose mistakes are found line by line. A missing file is empty, and
+/// so is one that adds to `errors`.
 pub fn read(name: &str, errors: &mut Vec<String>) -> String {
     match directory().map(|directory| fs::read(directory.join(name))) {
-        Some(Ok(bytes)) => return String::from_utf8_lossy(&bytes).into_owned(),
+        Some(Ok(bytes)) => return decode(&bytes),
         Some(Err(error)) if error.kind() != io::ErrorKind::NotFound => {
             errors.push(format!("{name}: {error}"));
         }

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::Path;
 
+use apex_client::config;
 use apex_config::settings_file::{NAME, PROJECT_PATH, SettingsFile};
 
 use super::programs::Programs;
@@ -34,6 +35,6 @@ pub(super) fn check(programs: &Programs) -> Vec<Finding> {
 
 pub(super) fn read_project_file(root: &Path, is_trusted: bool) -> io::Result<SettingsFile> {
     let bytes = apex_sys::file::read_bounded(&root.join(PROJECT_PATH), PROJECT_FILE_LEN_MAX)?;
-    let text = String::from_utf8_lossy(&bytes);
+    let text = config::decode(&bytes);
     Ok(SettingsFile::parse_for_project(&text, is_trusted))
 }

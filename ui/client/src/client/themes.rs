@@ -66,6 +66,5 @@ fn read(path: &str) -> io::Result<String> {
             "it must be a regular file of at most 1 MiB",
         ));
     }
-    // A comment in another encoding does no harm.
-    Ok(String::from_utf8_lossy(&fs::read(path)?).into_owned())
+    Ok(config::decode(&fs::read(path)?))
 }
