@@ -118,6 +118,20 @@ fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
 }
 
 #[test]
+fn a_name_that_exists_is_refused_for_that_reason_even_if_its_file_is_open() {
+    let editor = project(true);
+    editor.home.ok(&["open", "src/next.txt"]);
+    for command in ["NewFile", "NewFolder", "RenameFile"] {
+        let error = editor
+            .window(&["exec", &format!("{command} next.txt")])
+            .stderr;
+        let cause = "src/next.txt already exists; choose another name";
+        assert!(error.contains(cause), "{command}: {error}");
+    }
+    assert_eq!(editor.home.ok(&["cat", "src/next.txt"]), "the next file\n");
+}
+
+#[test]
 fn a_closed_recent_file_follows_a_renamed_directory_with_its_cursor() {
     let mut editor = project(true);
     editor.command("New next.txt:1:5");

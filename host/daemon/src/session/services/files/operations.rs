@@ -64,7 +64,9 @@ enum OperationError {
     Exposed(PathBuf),
     #[error("it has unsaved changes; save or discard them first")]
     Unsaved,
-    #[error("a file at the new path is open; close it first")]
+    #[error("{0} already exists; choose another name")]
+    Exists(PathBuf),
+    #[error("a file that is not on disk is open at the new path; close it first")]
     Open,
     #[error("the trash cannot take it ({0}); delete it in a shell instead")]
     Trash(String),
@@ -141,7 +143,9 @@ fn run(session: &Session, state: &State, operation: &Operation) -> Result<Names,
             OperationError::System(why) if why.kind() == io::ErrorKind::NotFound => {
                 ErrorCode::NotFound
             }
-            OperationError::System(_) | OperationError::Trash(_) => ErrorCode::System,
+            OperationError::System(_) | OperationError::Exists(_) | OperationError::Trash(_) => {
+                ErrorCode::System
+            }
             _ => ErrorCode::Denied,
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
@@ -229,6 +233,10 @@ fn check_saved(state: &State, path: &Path) -> Result<(), OperationError> {
 
 /// Creates the directory of a new entry, and returns the umask for that entry.
 fn prepare_target(state: &State, umasks: &Umasks, path: &Path) -> Result<Umask, OperationError> {
+    // This comes first, because closing the file would not help.
+    if path.symlink_metadata().is_ok() {
+        return Err(OperationError::Exists(path.to_owned()));
+    }
     if buffers_under(state, path).next().is_some() {
         return Err(OperationError::Open);
     }

@@ -1,7 +1,7 @@
 //! Copies a file or a tree, whole or not at all.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::Path;
 
@@ -12,11 +12,6 @@ use crate::storage::disk::umask::Umask;
 
 /// Builds the copy under another name, so that `to` never holds half of it.
 pub(super) fn copy_new(from: &Path, to: &Path, umask: Umask) -> io::Result<()> {
-    if to.symlink_metadata().is_ok() {
-        let message = format!("{} exists; choose another name", to.display());
-        return Err(io::Error::new(ErrorKind::AlreadyExists, message));
-    }
-
     let partial = to.with_file_name(format!(".apex-copy-{}", uuid::Uuid::new_v4().simple()));
     let result = copy_tree(from, &partial, umask).and_then(|()| rename_new(&partial, to));
     if result.is_err() {
@@ -81,7 +76,7 @@ mod tests {
         assert_eq!(to.join("link").read_link().unwrap(), Path::new("nowhere"));
 
         let error = copy_new(&from.join("link"), &copy, Umask::default()).unwrap_err();
-        assert_eq!(error.kind(), ErrorKind::AlreadyExists);
+        assert_eq!(error.kind(), io::ErrorKind::AlreadyExists);
     }
 
     #[test]
