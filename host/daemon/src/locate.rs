@@ -21,11 +21,17 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 /// The most files that are returned for an ambiguous name.
 const MATCH_COUNT_MAX: usize = 256;
 
-/// Returns a directory's project root, then the label of that project's session. Blocks.
+/// Returns a directory's project root, the same with its links resolved, and the label of that
+/// project's session. Released clients read the first and the last. Blocks.
 pub(crate) fn project(directory: &str) -> Vec<String> {
     let root = root(&path_of(directory));
-    let label = session_name(&project::resolve(&root));
-    vec![join(&name_of(&root), ""), label]
+    let real = project::resolve(&root);
+    let as_directory = |path: &Path| join(&name_of(path), "");
+    vec![
+        as_directory(&root),
+        as_directory(&real),
+        session_name(&real),
+    ]
 }
 
 /// Returns the project root of a path, spelled with the same symbolic links if possible.

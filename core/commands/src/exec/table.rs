@@ -146,7 +146,7 @@ const RESERVED: &str = "\
 
 const COMMANDS: &[Command] = &[
     Command::new("Build", build::build)
-        .help("run COMMAND, or the last one, at the project root")
+        .help("save the project, and run COMMAND, or the last one, at its root")
         .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell),
     Command::new("Changes", changes::list)

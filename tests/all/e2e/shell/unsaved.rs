@@ -1,4 +1,6 @@
-//! A warning about unsaved files covers all of them.
+//! A warning about unsaved files covers all of them, and so do the saves before a build.
+
+use std::fs;
 
 use apex_tests::harness::Home;
 
@@ -18,12 +20,34 @@ fn three_modified_files() -> Home {
 }
 
 #[test]
+fn a_build_saves_the_files_of_its_project_and_no_others() {
+    for window in ["p/a", "link/c"] {
+        let home = three_modified_files();
+        write(&home, "p2/d", "");
+        home.ok(&["open", "p2/d"]);
+        in_window(&home, "p2/d", &["exec", "Edit a/x/"]);
+
+        in_window(&home, window, &["exec", "--wait", "Build cat a b c >built"]);
+        let read = |name| fs::read_to_string(home.files().join(name)).unwrap();
+        assert_eq!([read("p/built"), read("p2/d")], ["xxx", ""], "{window}");
+    }
+}
+
+#[test]
+fn a_build_does_not_start_if_a_file_cannot_be_saved() {
+    let home = three_modified_files();
+    write(&home, "p/b", "theirs");
+
+    let refused = try_in_window(&home, "p/a", &["exec", "--wait", "Build touch built"]);
+    assert_eq!(refused.code, Some(4), "{refused:?}");
+    assert!(refused.stderr.contains("p/b"), "{refused:?}");
+    assert_eq!(fs::read(home.files().join("p/b")).unwrap(), b"theirs");
+    assert!(!home.files().join("p/built").exists());
+}
+
+#[test]
 fn commands_name_every_file_in_one_warning() {
     let home = three_modified_files();
-    for window in ["p/a", "link/c"] {
-        let build = try_in_window(&home, window, &["exec", "Build true"]);
-        assert!(build.stderr.contains("3 files (a, b, c)"), "{build:?}");
-    }
     let close = ["exec", "Edit X/'/D"];
     let refused = try_in_window(&home, "p/a", &close);
     assert!(refused.stderr.contains("3 files ("), "{refused:?}");
@@ -52,7 +76,7 @@ fn a_script_closes_the_only_copy_of_a_deleted_file_only_by_force() {
     for close in [&["del"][..], &["exec", "Del"], &["exec", "Edit D"]] {
         write(&home, "a", "the only copy\n");
         home.ok(&["open", "a"]);
-        std::fs::remove_file(home.files().join("a")).unwrap();
+        fs::remove_file(home.files().join("a")).unwrap();
 
         let refused = try_in_window(&home, "a", close);
         assert!(

@@ -50,7 +50,7 @@ fn break_build_fix_and_commit_a_cargo_project() {
     );
     ui.wait_for("println");
 
-    ui.keys(&[DOWN, DOWN, "x", TO_START, PUT, BUILD].concat());
+    ui.keys(&[DOWN, DOWN, "x", TO_START, BUILD].concat());
     ui.wait_for("Build failed: exit status 101");
     ui.keys(NEXT_ERROR);
     wait_cursor(&home, "src/main.rs:3:1");

@@ -1,19 +1,17 @@
-//! `Build`: runs a command at the project root, with its output in `+Build`.
+//! `Build`: saves the project and runs a command at its root, with the output in `+Build`.
 
-use alloc::format;
 use alloc::vec::Vec;
 
+use apex_replica::ids::BufferId;
 use apex_replica::model::buffer::Buffer;
-use apex_replica::model::entry::BufferKind;
 use apex_replica::model::records::OPENED_PATH;
-use apex_replica::model::state::State;
 use apex_replica::protocol::v2::Run;
 use apex_replica::protocol::v2::extension::shell::{BUILD_WINDOW, ShellRequest};
 use apex_replica::protocol::v2::extension::typed::{Lines, Typed};
 use apex_replica::protocol::v2::extension::{Request, unsupported};
-use apex_replica::text::name;
+use apex_replica::replica::node::Node;
 
-use super::shell;
+use super::{files, shell};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
@@ -34,43 +32,42 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
         let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
             return Err(unsupported().into());
         };
-        run.directory = lines.into_iter().next().ok_or_else(unsupported)?;
-        cx.after_saves(|cx| start(cx, run))
+        let (root, real_root) = match &lines[..] {
+            [root, real_root, _session] => (root.clone(), real_root.clone()),
+            // An older daemon does not resolve the root.
+            [root, ..] => (root.clone(), root.clone()),
+            [] => return Err(unsupported().into()),
+        };
+        run.directory = root;
+
+        cx.after_saves(move |cx| {
+            let modified = modified_files(cx.env.node(), &run.directory, &real_root);
+            files::save_buffers(cx, modified, |cx| start(cx, run))
+        })
     })
 }
 
 fn start(cx: &mut Context<'_>, run: Run) -> Result {
-    let root = run.directory.clone();
-    cx.runtime.output.expect(&cx.env, join(&root, BUILD_WINDOW));
+    let window = join(&run.directory, BUILD_WINDOW);
+    cx.runtime.output.expect(&cx.env, window);
+
     let request = Request::Shell(ShellRequest::Build(run));
-    cx.ask_extension(Purpose::Other, request, move |cx, reply| {
+    cx.ask_extension(Purpose::Other, request, |_, reply| {
         reply.answer.map_err(|error| Error::alert(error.message))?;
-        let names = unsaved_files(cx.env.state(), &root);
-        if !names.is_empty() {
-            let names = name::list(&names);
-            cx.warn(Error::hint(format!(
-                "building without the unsaved changes in {names}"
-            )));
-        }
         Ok(())
     })
 }
 
-/// Returns the modified files of a project, relative to its root, through whichever symbolic links
-/// they were opened.
-fn unsaved_files<'a>(state: &'a State, root: &str) -> Vec<&'a str> {
-    let buffers = || state.buffers().map(|(_, buffer)| buffer);
-    let real_root = buffers().find_map(|buffer| {
-        let relative = buffer.name().strip_prefix(root)?;
-        OPENED_PATH.get(buffer)?.strip_suffix(relative)
-    });
-    let relative = |buffer: &'a Buffer| {
+/// Returns the modified files of a project, through whichever symbolic links they were opened.
+/// The roots end in a slash.
+fn modified_files(node: &Node, root: &str, real_root: &str) -> Vec<BufferId> {
+    let is_inside = |buffer: &Buffer| {
         let real = OPENED_PATH.get(buffer).unwrap_or(buffer.name());
-        let spelled = buffer.name().strip_prefix(root);
-        spelled.or(real.strip_prefix(real_root.unwrap_or(root)))
+        buffer.name().starts_with(root) || real.starts_with(real_root)
     };
-    buffers()
-        .filter(|buffer| buffer.kind() == BufferKind::File && buffer.is_unsaved())
-        .filter_map(relative)
+    let is_wanted = |buffer: &Buffer| buffer.is_modified() && is_inside(buffer);
+
+    let all = node.state().buffers().map(|(id, _)| id);
+    all.filter(|id| node.shown(*id).is_some_and(is_wanted))
         .collect()
 }

@@ -112,6 +112,20 @@ pub(crate) fn save_each(cx: &mut Context<'_>, saves: Vec<Saving>, then: impl The
     })
 }
 
+/// Saves some buffers as `Putall` does, and continues once all have been saved.
+pub(super) fn save_buffers(cx: &mut Context<'_>, files: Vec<BufferId>, then: impl Then) -> Result {
+    if files.is_empty() {
+        return then(cx);
+    }
+
+    exit::save_first(cx, Kind::SaveAll, then);
+    let shards = files.iter().copied().map(Shard::Buffer).collect();
+    cx.with_lead(shards, |cx| {
+        write_each(cx, files);
+        Ok(())
+    })
+}
+
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     exit::guard(cx);
     write_all(cx)
@@ -138,12 +152,16 @@ fn write_all(cx: &mut Context<'_>) -> Result {
     } else if files.is_empty() {
         cx.status("no file needs saving");
     }
+    write_each(cx, files);
+    Ok(())
+}
+
+fn write_each(cx: &mut Context<'_>, files: Vec<BufferId>) {
     for id in files {
         let save = Save::new(cx.env.state(), id, SaveCause::PutAll);
         let body = windows::window_of_buffer(cx.env.node(), id).map(ViewId::Body);
         cx.attempt(|cx| write_with_lease(cx, body, save));
     }
-    Ok(())
 }
 
 /// Returns whether a save waits for the connection. A script is told that its save has failed.

@@ -101,8 +101,8 @@ pub enum ShellRequest {
     /// Before `Hello`: the client is a UI that the user started in this directory, so programs
     /// should get its environment.
     Interactive(String),
-    /// Replies with the project root of a directory, then the name of that project's session.
-    /// Needs no session.
+    /// Replies with the project root of a directory, the same with its links resolved, and the name
+    /// of that project's session. Older daemons omit the second. Needs no session.
     Project(String),
     /// Finds the first mention that names something. Replies with its index and then the
     /// matching paths, or with no lines.
