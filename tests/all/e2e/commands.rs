@@ -15,7 +15,8 @@ use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
 use self::changes::{
-    compare_conflict, merge, merge_formats, merge_undone, reapply, reapply_private, revert,
+    compare_conflict, merge, merge_formats, merge_undone, old_changes, reapply, reapply_private,
+    revert,
 };
 use self::comparing::{compare_change, compare_directories, compare_files, compare_with_disk};
 use super::screen;
@@ -145,6 +146,7 @@ in_both_modes! {
     compare_with_disk,
     compare_files,
     compare_directories,
+    old_changes,
     compare_change,
     compare_conflict,
 }

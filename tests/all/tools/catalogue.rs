@@ -81,6 +81,10 @@ fn the_list_installs_grants_updates_disables_and_removes() {
     let home = user();
     let mut ui = Pty::apex(&home, &["hello.js"]);
     ui.wait_for("apex-tool");
+    let window = home.wait_window_id("hello.js");
+    let listing = ["window", "-w", &window, "exec", "Tools greets"];
+    fails(&home, &listing, "the list of tools is incomplete");
+
     ui.keys("\x1bxTools greets\r");
     let row = ui.wait_for("hello  available");
     ui.click(Button::B1, row);

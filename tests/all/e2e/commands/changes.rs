@@ -53,6 +53,22 @@ pub(super) fn revert(s: &mut Session) {
     s.fails("Revert 99999999999999.1", "needs the id");
 }
 
+pub(super) fn old_changes(s: &mut Session) {
+    const REMARK: &str = "(only the last 50 changes are shown)\n";
+    let mut agent = Agent::start(&mut s.home.command(&["mcp"]));
+    let mut edit = || {
+        let edit = agent.prepare("a", "two", "two!");
+        agent.edit(&[edit]);
+    };
+    (0..50).for_each(|_| edit());
+    assert!(!s.exec("Changes agent").contains(REMARK));
+
+    edit();
+    assert!(s.exec("Changes agent").ends_with(REMARK));
+    s.switch("+Changes");
+    assert!(s.body().ends_with(REMARK), "{}", s.body());
+}
+
 pub(super) fn merge(s: &mut Session) {
     s.exec("Edit ,s/one/mine/");
     s.fails("Merge", "has not changed on disk");

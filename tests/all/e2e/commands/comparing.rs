@@ -122,3 +122,27 @@ pub(super) fn compare_change(s: &mut Session) {
     s.exec("Del");
     assert_eq!([s.windows("+Diff").len(), s.windows("/a").len()], [0, 1]);
 }
+
+#[test]
+fn a_list_that_cannot_be_made_again_says_so_until_it_can() {
+    let s = Session::new(true);
+    let [old, new, moved] = ["old", "new", "moved"].map(|name| s.home.files().join(name));
+    fs::create_dir(&old).unwrap();
+    fs::create_dir(&new).unwrap();
+    s.home.file("new/z", b"");
+    s.exec("Compare old new");
+    let list = s.home.files().join("new+Compare");
+    let mut peer = Peer::follow(&s.home);
+
+    // A change to the history has the open lists made again.
+    fs::rename(&old, &moved).unwrap();
+    s.exec("History mark one");
+    peer.wait_buffer(&list, |buffer| {
+        let text = buffer.text().to_string();
+        text.starts_with(" ! not up to date: cannot compare ") && text.ends_with("\n A z\n")
+    });
+
+    fs::rename(&moved, &old).unwrap();
+    s.exec("History mark two");
+    peer.wait_buffer(&list, |buffer| buffer.text().to_string() == " A z\n");
+}

@@ -143,7 +143,13 @@ pub(super) fn list(
         if current.is_empty() {
             lists::capture(cx, &rows);
         }
-        if cx.task().script.is_some() {
+        if cx.is_script() {
+            // After a change to one tool, the script has not asked for the list.
+            if current.is_empty() && !listing.problems.is_empty() {
+                return Err(Error::alert(
+                    "the list of tools is incomplete; its rows that start with ! say why",
+                ));
+            }
             return then(cx);
         }
         let current = rows

@@ -28,6 +28,8 @@ pub(super) const FOLLOW_COMPARISON: &str = "Compare -row";
 pub(super) const ROWS_MAX: u16 = 8;
 /// Ends each column but the last. A page aligns its columns by the tabs.
 pub(super) const COLUMN_GAP: &str = " \t";
+/// The id of the row which says that the other rows may be wrong.
+const OUTDATED: &str = "-outdated";
 
 #[derive(Default)]
 pub(crate) struct List {
@@ -196,8 +198,7 @@ fn update(cx: &mut Context<'_>, mut list: List) -> Result {
     let state = cx.env.state();
     let source = state.buffer(id).and_then(|buffer| LIST_SOURCE.get(buffer));
     let is_same_list = state.buffer_named(&list.name) == Some(id) && source == Some(&list.source);
-    let may_write = cx.env.is_leading() && cx.env.node().leads(Shard::Buffer(id));
-    let Some(old) = rows_of(&cx.env, id).filter(|_| is_same_list && may_write) else {
+    let Some(old) = rows_of(&cx.env, id).filter(|_| is_same_list && may_write(&cx.env, id)) else {
         return Ok(());
     };
 
@@ -228,6 +229,34 @@ fn update(cx: &mut Context<'_>, mut list: List) -> Result {
     fill(cx, list).map(drop)
 }
 
+/// Says in the first row of a list why it could not be made again. Its next update removes that.
+pub(super) fn mark_outdated(cx: &mut Context<'_>, id: BufferId, why: &str) -> Result {
+    let Some(mut rows) = rows_of(&cx.env, id).filter(|_| may_write(&cx.env, id)) else {
+        return Ok(());
+    };
+    let notice = Row {
+        id: OUTDATED.into(),
+        text: format!("! not up to date: {why}"),
+    };
+    if rows.first().map(line) == Some(line(&notice)) {
+        return Ok(());
+    }
+
+    let current = current_id(&cx.env, id);
+    rows.retain(|row| row.id != OUTDATED);
+    rows.insert(0, notice);
+    set_rows(cx, id, &rows)?;
+
+    let window = windows::window_of_buffer(cx.env.node(), id);
+    window.map_or(Ok(()), |window| {
+        select_row(cx, ViewId::Body(window), &rows, current.as_deref())
+    })
+}
+
+fn may_write(env: &Env<'_>, list: BufferId) -> bool {
+    env.is_leading() && env.node().leads(Shard::Buffer(list))
+}
+
 /// Returns the part of a row's id that outlasts a refresh: the path that ends it, or else all.
 fn subject(id: &str) -> &str {
     let last = id.rsplit('\t').next().filter(|last| !last.is_empty());
@@ -244,15 +273,12 @@ fn current_id(env: &Env<'_>, list: BufferId) -> Option<String> {
 fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
     let id = buffer_for(cx, &list)?;
     let current = list.current.or_else(|| current_id(&cx.env, id));
-    let ids: Vec<&str> = list.rows.iter().map(|row| row.id.as_str()).collect();
-    let row = ids.iter().position(|id| Some(*id) == current.as_deref());
     let mut dock = Dock::new("", list.side.unwrap_or(Side::Bottom));
     dock.size = list.size;
     dock.activate = list.activate;
     dock.on_check = list.on_check;
     let node = cx.env.node_mut();
     for setting in [
-        LIST_ROWS.set(ids),
         LIST_FOLLOW.set(list.follow),
         LIST_KEYS.set(list.keys.into()),
         LIST_BUTTON.set(list.button),
@@ -261,12 +287,28 @@ fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
     ] {
         node.append_buffer(id, setting.into())?;
     }
-    buffers::set_fixed_text(node, id, &list.rows.iter().map(line).collect::<String>())?;
+    set_rows(cx, id, &list.rows)?;
+
+    let node = cx.env.node_mut();
     let (_, window) = windows::scratch_window(node, &list.name, Placement::LastColumn)?;
     let view = ViewId::Body(window);
-    let at = panel::cursor(cx.env.buffer(view)?.1.text(), row.unwrap_or(0) as u64);
-    cx.select(view, Span::at(at))?;
+    select_row(cx, view, &list.rows, current.as_deref())?;
     Ok(view)
+}
+
+fn set_rows(cx: &mut Context<'_>, list: BufferId, rows: &[Row]) -> Result {
+    let ids: Vec<&str> = rows.iter().map(|row| row.id.as_str()).collect();
+    let node = cx.env.node_mut();
+    node.append_buffer(list, LIST_ROWS.set(ids).into())?;
+    buffers::set_fixed_text(node, list, &rows.iter().map(line).collect::<String>())?;
+    Ok(())
+}
+
+/// Makes the row with an id the current one, or else the first.
+fn select_row(cx: &mut Context<'_>, view: ViewId, rows: &[Row], id: Option<&str>) -> Result {
+    let row = rows.iter().position(|row| Some(row.id.as_str()) == id);
+    let at = panel::cursor(cx.env.buffer(view)?.1.text(), row.unwrap_or(0) as u64);
+    cx.select(view, Span::at(at))
 }
 
 /// Returns a list's buffer. It replaces an output window of that name, as older UIs make them.

@@ -7,7 +7,7 @@ use apex_replica::ids::{BufferId, ViewId};
 use apex_replica::model::records::LIST_SOURCE;
 use apex_replica::replica::windows;
 
-use super::{catalogue, changes, compare, versions};
+use super::{catalogue, changes, compare, lists, versions};
 use crate::exec::context::Context;
 use crate::exec::error::Result;
 
@@ -35,6 +35,11 @@ pub(crate) fn keep_current(cx: &mut Context<'_>) {
         let view = ViewId::Body(window);
         cx.spawn_unwatched(view, |cx| {
             cx.task().refreshes = Some(list);
+            // Nobody has asked for this, so only the list itself tells of a failure.
+            cx.join(move |cx| match cx.task().report.error.take() {
+                Some(error) => lists::mark_outdated(cx, list, &error.message),
+                None => Ok(()),
+            });
             make_again(cx, view, &source)
         });
     }

@@ -149,13 +149,16 @@ impl Picker {
 
     /// Says why there was nothing to choose.
     pub(super) fn failure(&self) -> String {
-        let why = match &self.status {
-            Status::Abandoned(why) => why,
-            // A tool that has listed nothing says here whether it has failed.
-            Status::Text(why) if self.list.items.is_empty() && !why.is_empty() => why,
-            Status::Empty | Status::Text(_) => "nothing matches",
-        };
-        format!("{}: {why}", self.options.title)
+        let title = &self.options.title;
+        match &self.status {
+            Status::Abandoned(why) => format!("{title}: {why}"),
+            // A tool says here whether it has failed, or has left out what might have matched.
+            Status::Text(why) if !why.is_empty() => match self.list.items.is_empty() {
+                true => format!("{title}: {why}"),
+                false => format!("{title}: nothing matches ({why})"),
+            },
+            Status::Empty | Status::Text(_) => format!("{title}: nothing matches"),
+        }
     }
 
     pub(super) const fn is_waiting(&self) -> bool {
@@ -397,7 +400,11 @@ mod tests {
         assert_eq!(picker.failure(), "Symbols: the server is overloaded");
 
         picker.add(0, vec![Item::default()], true);
-        picker.set_status("the cursor is in main".into());
+        picker.set_status("some are left out".into());
+        let expected = "Symbols: nothing matches (some are left out)";
+        assert_eq!(picker.failure(), expected);
+
+        picker.set_status(String::new());
         assert_eq!(picker.failure(), "Symbols: nothing matches");
     }
 }

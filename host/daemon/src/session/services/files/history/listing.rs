@@ -29,6 +29,13 @@ struct Change {
     steps: Vec<(BufferId, Step)>,
 }
 
+/// The newest changes.
+struct Recent {
+    changes: Vec<Change>,
+    /// Says that there are older ones.
+    omission: Option<String>,
+}
+
 /// Returns a row for each file of each change.
 pub(in crate::session) fn rows(
     state: &State,
@@ -36,8 +43,9 @@ pub(in crate::session) fn rows(
     filter: &str,
     now: Millis,
 ) -> Vec<Row> {
+    let Recent { changes, omission } = recent(state, authors, filter, now);
     let mut rows = Vec::new();
-    for mut change in recent(state, authors, filter, now) {
+    for mut change in changes {
         change.steps.dedup_by_key(|(buffer, _)| *buffer);
         for (buffer, step) in &change.steps {
             let path = name_of(state, *buffer);
@@ -49,12 +57,12 @@ pub(in crate::session) fn rows(
             });
         }
     }
-    if rows.is_empty() {
-        rows.push(Row {
-            id: String::new(),
-            text: nothing(filter),
-        });
-    }
+
+    let remark = omission.or_else(|| rows.is_empty().then(|| nothing(filter)));
+    rows.extend(remark.map(|text| Row {
+        id: String::new(),
+        text,
+    }));
     rows
 }
 
@@ -76,8 +84,9 @@ pub(in crate::session) fn list(
         let title = format!("Revert {}  {}", change.id, change.author_and_age);
         (!lines.is_empty()).then(|| format!("{title}\n{}\n", lines.join("\n")))
     };
-    let changes = recent(state, authors, filter, now);
-    let entries: Vec<String> = changes.into_iter().filter_map(entry).collect();
+    let Recent { changes, omission } = recent(state, authors, filter, now);
+    let mut entries: Vec<String> = changes.into_iter().filter_map(entry).collect();
+    entries.extend(omission.map(|remark| remark + "\n"));
     if entries.is_empty() {
         return nothing(filter) + "\n";
     }
@@ -95,7 +104,7 @@ fn name_of(state: &State, id: BufferId) -> &str {
     state.buffer(id).map_or("", |buffer| buffer.name())
 }
 
-fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Change> {
+fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Recent {
     let buffers: Vec<_> = state
         .buffers()
         .filter(|(_, it)| steps::is_tracked(it))
@@ -111,6 +120,8 @@ fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Ch
     let mut groups: Vec<GroupId> = depths.keys().copied().collect();
     groups.retain(|id| authors.of(state, *id).contains(filter));
     groups.order_by_key(|id| (Reverse(times.get(id)), depths[id]));
+    let omission = (groups.len() > CHANGE_COUNT_MAX)
+        .then(|| format!("(only the last {CHANGE_COUNT_MAX} changes are shown)"));
     groups.truncate(CHANGE_COUNT_MAX);
 
     let mut found: BTreeMap<GroupId, Vec<(BufferId, Step)>> = BTreeMap::new();
@@ -131,7 +142,10 @@ fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Ch
             steps: found.remove(&group)?,
         })
     };
-    groups.into_iter().filter_map(change).collect()
+    Recent {
+        changes: groups.into_iter().filter_map(change).collect(),
+        omission,
+    }
 }
 
 fn age(at: Millis, now: Millis) -> String {
