@@ -132,6 +132,7 @@ pub fn check_complete(response: &Response) -> Result {
 }
 
 pub fn finish_picker(id: u64, generation: u64, result: Result) -> Result {
-    overlays::add_items(id, generation, &[], true)?;
-    result.or_else(|error| overlays::set_status(id, &error.message))
+    // An Enter that was typed ahead acts as soon as the list ends, so the reason comes first.
+    result.or_else(|error| overlays::set_status(id, &error.message))?;
+    overlays::add_items(id, generation, &[], true)
 }

@@ -311,7 +311,15 @@ impl Search {
                 // The user may have added a folder's name to the pattern.
                 let has_status = self.notice.is_some() || self.filters.describe().is_some();
                 if !has_status {
-                    overlays::set_status(*id, if self.has_match { PANEL_HINT } else { USAGE })?;
+                    let no_match = format!("no match; {USAGE}");
+                    overlays::set_status(
+                        *id,
+                        if self.has_match {
+                            PANEL_HINT
+                        } else {
+                            &no_match
+                        },
+                    )?;
                 }
             }
             _ if matches.is_empty() => {

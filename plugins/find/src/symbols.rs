@@ -32,8 +32,8 @@ struct Found {
     root: String,
     name: String,
     lines: Vec<LineMatch>,
-    /// Says that the search has left something out, or is empty.
-    omission: String,
+    /// An error if the search has left something out.
+    completeness: Result,
 }
 
 /// Runs `GrepDefinition`.
@@ -42,7 +42,7 @@ pub fn go_to_definition(call: Call, root: String) -> Progress {
         let found = Found::search(root, name_at_cursor(call)?, definition).await?;
 
         match &found.lines[..] {
-            [only] if call.is_interactive() && found.omission.is_empty() => {
+            [only] if call.is_interactive() && found.completeness.is_ok() => {
                 let Location { path, line, column } = found.location(only);
                 let address = format!("{path}:{line}:{column}");
                 tasks::propose(&[Change::Open(address)]).await.map(drop)
@@ -90,28 +90,31 @@ impl Found {
         let request = filters.search(&root, &pattern::query(&source(&name), true, &filters))?;
         let (lines, response) = collect_matches(request).await?;
 
-        let omission = match check_complete(&response) {
-            Ok(()) => String::new(),
-            Err(error) => format!(" ({})", error.message),
-        };
         Ok(Self {
             root,
             name,
             lines,
-            omission,
+            completeness: check_complete(&response),
         })
     }
 
     async fn present(&self, call: &Call, kind: &str) -> Result {
-        let subject = format!("{kind} {}{}", self.name, self.omission);
+        let subject = match &self.completeness {
+            Ok(()) => format!("{kind} {}", self.name),
+            Err(error) => format!("{kind} {} ({})", self.name, error.message),
+        };
         if self.lines.is_empty() {
+            let message = match self.completeness {
+                Ok(()) => format!("the project has no {subject}"),
+                Err(_) => format!("an incomplete search found no {subject}"),
+            };
             // The UI then adds the reason why no language server has answered.
-            let message = format!("the project has no {subject}");
             return Err(Error::new(ErrorKind::Unsupported, message));
         }
         if !call.is_interactive() {
             let line = |found: &LineMatch| format!("{}{}\n", label(found), found.text);
-            return call.print(&String::from_iter(self.lines.iter().map(line)));
+            call.print(&String::from_iter(self.lines.iter().map(line)))?;
+            return self.completeness.clone();
         }
 
         let item = |found: &LineMatch| Item {

@@ -33,8 +33,13 @@ pub enum Kind {
 
 pub struct Catalogue {
     pub tasks: Vec<Task>,
-    /// Why `tasks.json` or a `package.json` could not be read. The other tasks do not depend on it.
+    /// Why a file's tasks are missing. The other tasks do not depend on it.
     pub problem: Option<Error>,
+}
+
+/// Reads the files that define tasks, and keeps the first failure.
+struct Reader {
+    problem: Option<Error>,
 }
 
 impl Catalogue {
@@ -51,17 +56,22 @@ impl Catalogue {
         }));
 
         let inner = disk::ancestors(start).filter(|above| disk::inside(root, above).is_some());
-        let mut problem = file.err();
+        let mut reader = Reader {
+            problem: file.err(),
+        };
         for directory in inner.chain([root]) {
-            problem = problem.or_else(|| managers::read_manifest(directory)?.err());
-            for task in in_directory(root, directory) {
+            reader.check_manifest(directory);
+            for task in in_directory(&mut reader, root, directory) {
                 // `tasks.json` can define a package's script again, with further options.
                 if tasks.iter().all(|known| known.label != task.label) {
                     tasks.push(task);
                 }
             }
         }
-        Self { tasks, problem }
+        Self {
+            tasks,
+            problem: reader.problem,
+        }
     }
 
     /// Finds a task by its label, or by its own name if the nearest directory has it only once.
@@ -86,7 +96,7 @@ impl Catalogue {
     }
 }
 
-fn in_directory(root: &str, directory: &str) -> Vec<Task> {
+fn in_directory(reader: &mut Reader, root: &str, directory: &str) -> Vec<Task> {
     let place = disk::inside(root, directory).map(|inner| format!(" ({inner})"));
     let task = |program: &str, target: Target, words: Vec<String>| Task {
         label: format!(
@@ -99,7 +109,7 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
         directory: directory.into(),
         kind: Kind::Command(words, target.parameters),
     };
-    let read = |name: &str| read_text(&disk::join(directory, name));
+    let mut read = |name: &str| reader.text(&disk::join(directory, name));
 
     let mut tasks = Vec::new();
     let scripts = Scripts::of(directory).0.into_iter();
@@ -118,12 +128,15 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
         }
     }
 
-    let mut makefile = MAKEFILES.into_iter().find_map(read).unwrap_or_default();
-    let included = Vec::from_iter(targets::includes(&makefile).filter_map(read));
+    let mut makefile = MAKEFILES
+        .into_iter()
+        .find_map(&mut read)
+        .unwrap_or_default();
+    let included = Vec::from_iter(targets::includes(&makefile).filter_map(&mut read));
     makefile.extend(included.iter().flat_map(|text| ["\n", text]));
     let justfile = JUSTFILES.into_iter().find_map(read).unwrap_or_default();
     let mut recipes = Vec::new();
-    add_recipes(directory, &justfile, &mut BTreeSet::new(), &mut recipes);
+    reader.add_recipes(directory, &justfile, &mut BTreeSet::new(), &mut recipes);
 
     for (program, targets) in [("make", targets::of_makefile(&makefile)), ("just", recipes)] {
         for target in targets {
@@ -134,26 +147,53 @@ fn in_directory(root: &str, directory: &str) -> Vec<Task> {
     tasks
 }
 
-/// Adds the recipes of a justfile, and of the files that it imports unless they have been `seen`.
-fn add_recipes(directory: &str, text: &str, seen: &mut BTreeSet<String>, all: &mut Vec<Target>) {
-    // A recipe overrides an imported one of the same name.
-    for recipe in targets::of_justfile(text) {
-        if all.iter().all(|known| known.name != recipe.name) {
-            all.push(recipe);
+impl Reader {
+    /// Returns none if the file is missing or cannot be read.
+    fn text(&mut self, path: &str) -> Option<String> {
+        if !disk::is_file(path) {
+            return None;
+        }
+
+        match disk::try_read(path) {
+            Ok(text) => Some(text.trim_start_matches('\u{feff}').to_owned()),
+            Err(error) => {
+                let message = format!("the tasks of {path} are missing: {}", error.message);
+                self.problem.get_or_insert(Error::failed(message));
+                None
+            }
         }
     }
 
-    for name in targets::imports(text) {
-        let path = disk::join(directory, name);
-        if seen.insert(path.clone())
-            && let Some(imported) = read_text(&path)
+    fn check_manifest(&mut self, directory: &str) {
+        if self.text(&disk::join(directory, "package.json")).is_some()
+            && let Some(Err(error)) = managers::read_manifest(directory)
         {
-            add_recipes(disk::parent(&path), &imported, seen, all);
+            self.problem.get_or_insert(error);
         }
     }
-}
 
-fn read_text(path: &str) -> Option<String> {
-    let text = disk::read(path)?;
-    Some(text.trim_start_matches('\u{feff}').to_owned())
+    /// Adds the recipes of a justfile, and of the files that it imports unless they were `seen`.
+    fn add_recipes(
+        &mut self,
+        directory: &str,
+        text: &str,
+        seen: &mut BTreeSet<String>,
+        all: &mut Vec<Target>,
+    ) {
+        // A recipe overrides an imported one of the same name.
+        for recipe in targets::of_justfile(text) {
+            if all.iter().all(|known| known.name != recipe.name) {
+                all.push(recipe);
+            }
+        }
+
+        for name in targets::imports(text) {
+            let path = disk::join(directory, name);
+            if seen.insert(path.clone())
+                && let Some(imported) = self.text(&path)
+            {
+                self.add_recipes(disk::parent(&path), &imported, seen, all);
+            }
+        }
+    }
 }

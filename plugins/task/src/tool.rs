@@ -131,13 +131,14 @@ async fn choose(call: &Call, root: &str) -> Result<Option<Task>> {
         };
         return Err(problem.unwrap_or_else(none));
     }
-    if let Some(error) = problem {
-        desk::notify(Level::Warning as u32, &error.message)?;
-    }
 
     if !call.is_interactive() {
         let lines = tasks.iter().map(|task| format!("{}\n", task.label));
-        return call.print(&String::from_iter(lines)).map(|()| None);
+        call.print(&String::from_iter(lines))?;
+        return problem.map_or(Ok(None), Err);
+    }
+    if let Some(error) = problem {
+        desk::notify(Level::Warning as u32, &error.message)?;
     }
 
     let last = load(root, LAST_LABEL)?;

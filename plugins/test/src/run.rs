@@ -69,7 +69,7 @@ async fn steps(
 ) -> Result {
     let selections = match request {
         Request::Exact(selections) | Request::Again(selections) => selections.clone(),
-        Request::Project(runners) => whole_project(runners, root).await?,
+        Request::Project(runners) => whole_project(state, runners, root).await?,
     };
 
     let is_project = matches!(request, Request::Project(_));
@@ -129,10 +129,14 @@ async fn steps(
     Ok(())
 }
 
-async fn whole_project(runners: &Runners, root: &str) -> Result<Vec<Selection>> {
+async fn whole_project(
+    state: &RefCell<State>,
+    runners: &Runners,
+    root: &str,
+) -> Result<Vec<Selection>> {
     let request = files::list_files(root)?;
     let mut found = Vec::new();
-    tasks::until(|event| match event {
+    let listing = tasks::until(|event| match event {
         Event::Request(id, RequestEvent::Listed(paths)) if *id == request => {
             let paths = paths.iter().map(|it| disk::join(root, it));
             found.extend(runners.sample(root, paths.collect()));
@@ -144,6 +148,18 @@ async fn whole_project(runners: &Runners, root: &str) -> Result<Vec<Selection>> 
         _ => None,
     })
     .await?;
+
+    let omission = match listing.output.as_str() {
+        _ if listing.truncated => Some("the project has too many files to list".into()),
+        "" => None,
+        problem => Some(format!("skipped {problem}")),
+    };
+    if let Some(why) = omission {
+        let latest = &mut state.borrow_mut().latest;
+        latest.is_incomplete = true;
+        latest.note(&format!("some tests may not have been found: {why}"));
+    }
+
     let mut packages = Vec::new();
     for paths in runners.sample(root, found).chunks(SAMPLE_COUNT_MAX) {
         packages.extend(paths.iter().flat_map(|path| runners.packages_with(path)));

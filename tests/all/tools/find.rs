@@ -173,6 +173,21 @@ fn apply_mentions_every_match_that_it_leaves() {
 }
 
 #[test]
+fn an_incomplete_search_for_a_name_fails_a_script() {
+    let ws = Workspace::new("find", false);
+    assert_eq!(ws.ok("GrepUses"), "a.txt:1:one\n");
+
+    ws.write("tail", format!("one\n{}\0\none\n", "\n".repeat(200_000)));
+    let output = ws.fails("GrepUses");
+    assert!(output.starts_with("a.txt:1:one\ntail:1:one\n"), "{output}");
+    assert!(output.contains("tail: the rest"), "{output}");
+
+    ws.write(".ignore", "#".repeat(2 << 20));
+    let output = ws.fails("GrepDefinition");
+    assert!(output.contains("an incomplete search found no"), "{output}");
+}
+
+#[test]
 fn an_invalid_pattern_is_searched_literally_with_a_notice() {
     const NOTICE: &str = "searched literally, as plain text (invalid pattern: unclosed group)";
     let mut ws = Workspace::new("find", true);

@@ -97,6 +97,23 @@ fn a_script_lists_and_runs_the_tasks_of_each_kind_and_gets_their_status() {
 }
 
 #[test]
+fn a_list_that_lacks_the_tasks_of_a_file_fails_a_script() {
+    let (editor, _daemon) = open(&[("a.txt", ""), ("justfile", "a:\n")]);
+    let too_large = vec![b'#'; 9 << 20];
+    for (name, contents) in [
+        ("package.json", &b"{,}"[..]),
+        ("package.json", &too_large),
+        ("Makefile", &too_large),
+    ] {
+        let path = editor.home.file(name, contents);
+        let listed = editor.window(&["exec", "--wait", "Task"]);
+        assert_eq!((listed.code, &*listed.text()), (Some(1), "just: a\n"));
+        assert!(listed.stderr.contains(name), "{}", listed.stderr);
+        fs::remove_file(path).unwrap();
+    }
+}
+
+#[test]
 fn the_recipes_that_a_justfile_imports_are_listed_once() {
     let (editor, _daemon) = open(&[
         (

@@ -30,6 +30,18 @@ class A(unittest.TestCase):
 }
 
 #[test]
+fn a_project_whose_files_are_not_all_known_does_not_pass() {
+    let text = "import unittest\nclass A(unittest.TestCase):\n    def test_a(self): pass\n";
+    let project = Project::new(&[("test_a.py", text), ("setup.py", "")]);
+    project.editor.home.file(".ignore", &vec![b'#'; 2 << 20]);
+
+    let error = project.fail("Test project");
+    let summary = "incomplete, 1 passed; some tests may not have been found: skipped ";
+    assert!(error.contains(summary), "{error}");
+    project.see(&["some tests may not have been found"]);
+}
+
+#[test]
 fn an_exception_is_marked_where_it_was_raised_and_not_at_its_cause() {
     let library = "def get():
     try:
