@@ -145,7 +145,7 @@ impl Watcher {
                 self.settle();
             }
             Event::Trust => self.invalidate(),
-            // The watch may have failed, and leaves out the directories that `.ignore` hides.
+            // The watch may have failed.
             Event::Saved(saved) => {
                 let file = file_of(saved.buffer);
                 if file.is_some_and(|file| self.invalidate_path(&file)) {

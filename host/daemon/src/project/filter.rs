@@ -42,16 +42,17 @@ pub(super) struct Rules {
     work_tree: Option<Arc<WorkTree>>,
     /// Whether git ignores the directory, and so everything in it that is not tracked.
     is_ignored: bool,
+    /// Whether `.ignore` excludes the directory, and so everything in it.
+    is_hidden: bool,
 }
 
 /// What the rules say about an entry, without the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Membership {
-    Included,
-    Excluded,
-    /// Only `.ignore` excludes it, so it still matters to git.
-    Hidden,
-    IfTracked,
+pub(super) struct Membership {
+    /// Whether `.ignore` excludes it from the project. It can still matter to git.
+    pub(super) is_hidden: bool,
+    /// Whether it counts only while git tracks it.
+    pub(super) is_ignored: bool,
 }
 
 /// Differs between two readings of a directory's rules if those have changed.
@@ -95,11 +96,9 @@ impl Filter {
 
     /// Returns whether an entry belongs to the project, given the rules of its parent.
     pub(super) fn includes(&self, rules: &Rules, path: &Path, is_directory: bool) -> bool {
-        match rules.membership(path, is_directory) {
-            Membership::Included => true,
-            Membership::Excluded | Membership::Hidden => false,
-            Membership::IfTracked => self.is_tracked(rules, path, is_directory),
-        }
+        rules.membership(path, is_directory).is_some_and(|entry| {
+            !entry.is_hidden && (!entry.is_ignored || self.is_tracked(rules, path, is_directory))
+        })
     }
 
     pub(super) fn take_problems(&self) -> Vec<String> {
@@ -137,7 +136,11 @@ impl Filter {
         let parent = directory.parent().map(|parent| self.rules(parent));
         let mut rules = parent.map(Arc::unwrap_or_clone).unwrap_or_default();
         let is_above = directory != self.top && self.top.starts_with(directory);
-        rules.is_ignored = !is_above && directory != self.top && rules.ignores(directory, true);
+        if !is_above && directory != self.top {
+            let own = rules.judge(directory, true);
+            rules.is_ignored = own.is_ignored;
+            rules.is_hidden = own.is_hidden;
+        }
         let own = self.patterns(directory, &directory.join(".ignore"), false);
         rules.search_patterns.extend(own);
         if is_above && (self.home.starts_with(directory) || is_shared(directory)) {
@@ -212,42 +215,33 @@ impl Rules {
         work_tree.is_some_and(|work_tree| work_tree.root == directory)
     }
 
-    pub(super) fn membership(&self, path: &Path, is_directory: bool) -> Membership {
+    /// Returns none for the files of version control itself.
+    pub(super) fn membership(&self, path: &Path, is_directory: bool) -> Option<Membership> {
         let name = path.file_name().unwrap_or_default();
         let is_marker = VCS_MARKERS.iter().any(|marker| name == *marker);
-        if is_marker {
-            Membership::Excluded
-        } else if verdict(&self.search_patterns, path, is_directory) == Some(true) {
-            let is_ignored_by_git =
-                self.is_ignored || verdict(&self.git_patterns, path, is_directory) == Some(true);
-            if is_ignored_by_git {
-                Membership::Excluded
-            } else {
-                Membership::Hidden
-            }
-        } else if self.ignores(path, is_directory) {
-            Membership::IfTracked
-        } else {
-            Membership::Included
-        }
+        (!is_marker).then(|| self.judge(path, is_directory))
     }
 
     /// Covers the patterns and which repository applies, but not the contents of its index.
     pub(super) fn fingerprint(&self) -> Fingerprint {
         let sources = [&self.search_patterns, &self.git_patterns]
             .map(|files| Vec::from_iter(files.iter().map(|patterns| patterns.source_hash)));
-        Fingerprint(hash((sources, self.git_directory(), self.is_ignored)))
+        let exclusions = [self.is_ignored, self.is_hidden];
+        Fingerprint(hash((sources, self.git_directory(), exclusions)))
     }
 
     fn leave_repository(&mut self) {
         (self.git_patterns, self.work_tree, self.is_ignored) = (Vec::new(), None, false);
     }
 
-    fn ignores(&self, path: &Path, is_directory: bool) -> bool {
-        self.is_ignored
-            || verdict(&self.search_patterns, path, is_directory)
-                .or_else(|| verdict(&self.git_patterns, path, is_directory))
-                .unwrap_or(false)
+    fn judge(&self, path: &Path, is_directory: bool) -> Membership {
+        let for_search = verdict(&self.search_patterns, path, is_directory);
+        let is_exception = for_search == Some(false);
+        let matches_git = || verdict(&self.git_patterns, path, is_directory) == Some(true);
+        Membership {
+            is_hidden: self.is_hidden || for_search == Some(true),
+            is_ignored: self.is_ignored || !is_exception && matches_git(),
+        }
     }
 }
 

@@ -24,7 +24,7 @@ use std::{fs, io};
 
 use apex_sys::watch::{self, Watch};
 
-use super::filter::{Filter, Fingerprint, Membership, Rules};
+use super::filter::{Filter, Fingerprint, Rules};
 
 const DIRECTORY_COUNT_MAX: usize = 20_000;
 /// How long events are collected before their directories are read.
@@ -59,6 +59,8 @@ pub struct Scan {
 enum Entry {
     Directory {
         inode: u64,
+        /// Whether `.ignore` hides it.
+        is_hidden: bool,
     },
     File {
         inode: u64,
@@ -97,8 +99,7 @@ struct Directory {
     watches: Vec<Watch>,
     entries: BTreeMap<PathBuf, Entry>,
     ignored: BTreeMap<PathBuf, IgnoredEntry>,
-    /// Whether `.ignore` hides a directory in it, whose changes are therefore unknown.
-    has_hidden_directory: bool,
+    is_hidden: bool,
     is_work_tree_root: bool,
     /// The rules by which it was listed.
     rules: Option<Fingerprint>,
@@ -109,6 +110,11 @@ pub struct Watcher {
     root: PathBuf,
     events: watch::Watcher<Scope>,
     directories: BTreeMap<PathBuf, Directory>,
+    /// How many of those are hidden. They have a limit of their own, so that listing a large tree
+    /// in `.ignore` always makes room for the rest.
+    hidden_count: usize,
+    /// Whether a hidden directory has had no room, so that its changes are unknown.
+    lacks_hidden: bool,
     /// The directories to read. Parents sort before their children.
     dirty: BTreeSet<PathBuf>,
     #[cfg(test)]
@@ -121,6 +127,8 @@ impl Watcher {
         Self {
             events: watch::Watcher::default(),
             directories: BTreeMap::new(),
+            hidden_count: 0,
+            lacks_hidden: false,
             dirty: BTreeSet::from([root.clone()]),
             root,
             #[cfg(test)]
@@ -158,6 +166,7 @@ impl Watcher {
         };
         while let Some(path) = self.dirty.pop_first() {
             let mut old = self.directories.remove(&path).unwrap_or_default();
+            self.hidden_count -= usize::from(old.is_hidden);
             if with_new_index.contains(&path) {
                 old.ignored.clear();
             }
@@ -179,21 +188,19 @@ impl Watcher {
 
             self.compare(&old, &new, &mut scan);
             if !new.watches.is_empty() {
+                self.hidden_count += usize::from(new.is_hidden);
                 self.directories.insert(path, new);
             }
         }
 
-        // The program that has changed these files may have changed hidden ones too.
-        let mut directories = self.directories.values();
-        scan.is_incomplete |=
-            !scan.changes.is_empty() && directories.any(|directory| directory.has_hidden_directory);
+        // The program that has changed these files may have changed unwatched ones too.
+        scan.is_incomplete |= self.lacks_hidden && !scan.changes.is_empty();
         Ok(scan)
     }
 
     /// Adds the differences between two listings to a scan, and marks the directories among them.
     fn compare(&mut self, old: &Directory, new: &Directory, scan: &mut Scan) {
-        scan.is_incomplete |= old.is_work_tree_root != new.is_work_tree_root
-            || old.has_hidden_directory != new.has_hidden_directory;
+        scan.is_incomplete |= old.is_work_tree_root != new.is_work_tree_root;
 
         let added = new
             .entries
@@ -237,7 +244,7 @@ impl Watcher {
 
     /// Watches and then lists a directory. One that has left the project is empty.
     fn read_directory(
-        &self,
+        &mut self,
         path: &Path,
         old: &Directory,
         filter: &Filter,
@@ -246,12 +253,20 @@ impl Watcher {
             .parent()
             .and_then(|parent| self.directories.get(parent));
         let entry = parent.and_then(|parent| parent.entries.get(path));
-        if path != self.root && !matches!(entry, Some(Entry::Directory { .. })) {
+        let is_hidden = match entry {
+            Some(Entry::Directory { is_hidden, .. }) => *is_hidden,
+            None if path == self.root => false,
+            _ => return Ok(Directory::default()),
+        };
+
+        if is_hidden && self.hidden_count >= DIRECTORY_COUNT_MAX {
+            self.lacks_hidden = true;
             return Ok(Directory::default());
         }
-        if self.directories.len() >= DIRECTORY_COUNT_MAX {
+        if !is_hidden && self.directories.len() - self.hidden_count >= DIRECTORY_COUNT_MAX {
             return Err(WatchError::TooLarge);
         }
+
         let scopes = [
             (None, Scope::Directory(path.to_owned())),
             (Some(".gitignore"), Scope::Everything),
@@ -261,6 +276,10 @@ impl Watcher {
         if let Err(error) = watch.check() {
             return match error.kind() {
                 NotFound | NotADirectory | PermissionDenied => Ok(Directory::default()),
+                _ if is_hidden => {
+                    self.lacks_hidden = true;
+                    Ok(Directory::default())
+                }
                 _ => Err(error.into()),
             };
         }
@@ -277,6 +296,7 @@ impl Watcher {
 
         let mut directory = Directory {
             watches,
+            is_hidden,
             is_work_tree_root,
             rules: Some(rules.fingerprint()),
             ..Directory::default()
@@ -295,28 +315,25 @@ impl Directory {
     fn add(&mut self, entry: &fs::DirEntry, known: Option<&Self>, filter: &Filter, rules: &Rules) {
         let path = entry.path();
         let is_directory = entry.file_type().is_ok_and(|kind| kind.is_dir());
-        let membership = rules.membership(&path, is_directory);
-        let is_watched = match membership {
-            Membership::Included => true,
-            Membership::Excluded => false,
-            Membership::Hidden => {
-                self.has_hidden_directory |= is_directory;
-                !is_directory
-            }
-            Membership::IfTracked => {
-                let ignored = match known.and_then(|known| known.ignored.get(&path)) {
-                    Some(ignored) if ignored.is_directory == is_directory => *ignored,
-                    _ => IgnoredEntry {
-                        is_directory,
-                        is_tracked: filter.is_tracked(rules, &path, is_directory),
-                    },
-                };
-                self.ignored.insert(path.clone(), ignored);
-                ignored.is_tracked
-            }
+        let Some(membership) = rules.membership(&path, is_directory) else {
+            return;
         };
 
-        if is_watched && let Some(entry) = Entry::read(entry, membership) {
+        if membership.is_ignored {
+            let ignored = match known.and_then(|known| known.ignored.get(&path)) {
+                Some(ignored) if ignored.is_directory == is_directory => *ignored,
+                _ => IgnoredEntry {
+                    is_directory,
+                    is_tracked: filter.is_tracked(rules, &path, is_directory),
+                },
+            };
+            self.ignored.insert(path.clone(), ignored);
+            if !ignored.is_tracked {
+                return;
+            }
+        }
+
+        if let Some(entry) = Entry::read(entry, membership.is_hidden) {
             self.entries.insert(path, entry);
         }
     }
@@ -331,16 +348,16 @@ impl Directory {
 
 impl Entry {
     /// Returns `None` for a special file or one that has gone.
-    fn read(entry: &fs::DirEntry, membership: Membership) -> Option<Self> {
+    fn read(entry: &fs::DirEntry, is_hidden: bool) -> Option<Self> {
         let data = entry.metadata().ok()?;
         let inode = data.ino();
         if data.is_dir() {
-            return Some(Self::Directory { inode });
+            return Some(Self::Directory { inode, is_hidden });
         }
 
         let len = data.len();
         let changed = (data.ctime(), data.ctime_nsec());
-        if data.is_symlink() || membership == Membership::Hidden {
+        if data.is_symlink() || is_hidden {
             return Some(Self::Unlisted {
                 inode,
                 len,

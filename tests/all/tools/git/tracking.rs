@@ -285,3 +285,18 @@ fn the_panel_says_that_it_polls_if_the_files_cannot_be_watched() {
     ui.keys(&format!("{COMMAND_LINE}New a.txt\r1{PUT}"));
     ui.wait_for("Changed 1");
 }
+
+#[test]
+fn the_panel_lists_changes_in_a_directory_that_searches_leave_out() {
+    let mut editor = super::workflow::start(&[
+        "mkdir -p vendor/deep out; echo | tee vendor/deep/library out/kept; echo out >.gitignore
+        printf 'vendor\nout\n' >.ignore; git add -f .; git commit -m more",
+    ]);
+    editor.command("Status");
+    editor.ui.wait_for("No changes");
+
+    for name in ["vendor/deep/library", "vendor/deep/fresh", "out/kept"] {
+        editor.home.file(name, b"changed\n");
+        editor.ui.wait_for(name.rsplit('/').next().unwrap());
+    }
+}

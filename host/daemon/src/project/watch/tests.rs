@@ -143,7 +143,14 @@ fn a_scan_is_incomplete_if_more_than_listed_files_may_have_changed() {
     check(true, &write("a/a.lock", ""));
     check(false, &write("out/x", ""));
     check(true, &write("vendor/x", ""));
-    check(true, &write("a/a.c", "changed again"));
+    check(true, &write("vendor/deep/x", ""));
+    check(true, &write("vendor/deep/x", "changed"));
+    check(false, &write("vendor/deep/x.o", ""));
+    check(false, &write("a/a.c", "changed again"));
+
+    check(true, &|project| project.track(".", &["out/x"]));
+    check(true, &write("out/x", "changed"));
+    check(false, &write("out/y", ""));
 }
 
 #[test]
