@@ -1,10 +1,15 @@
 //! Passes the questions of a tool's program to the user, and the answers back.
+//!
+//! A command may connect twice, as a pull does after it has looked at what it would get. So when it
+//! starts a program again, that gets each earlier answer once without asking.
 
 use std::collections::BTreeMap;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use std::{fmt, io};
 
 use apex_daemon::channels::tool_channel::Channel;
+use apex_daemon::lock::lock;
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{AttachmentId, RequestId};
 use apex_replica::protocol::features::Feature;
@@ -18,9 +23,23 @@ use tokio::task::JoinHandle;
 
 use super::overlays::next_id;
 
-/// An instance's programs that may ask, by their ids.
 #[derive(Debug, Default)]
-pub(super) struct Askpass(BTreeMap<u64, Handle>);
+pub(super) struct Askpass {
+    /// An instance's programs that may ask, by their ids.
+    handles: BTreeMap<u64, Handle>,
+    /// The answers for each running command and the name of its program.
+    given: BTreeMap<(u64, String), Arc<Mutex<Answers>>>,
+}
+
+/// The latest answer to each question.
+#[derive(Clone, Default)]
+struct Answers(BTreeMap<String, Bytes>);
+
+impl fmt::Debug for Answers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Answers").finish_non_exhaustive()
+    }
+}
 
 /// A program, and the way to the user who ran its command.
 pub(super) struct Asker {
@@ -47,6 +66,9 @@ struct Server {
     overlay: u64,
     _askpass: askpass::Askpass,
     answers: mpsc::Receiver<Option<Bytes>>,
+    /// Those for earlier runs of the program that this one has yet to get.
+    unused: Answers,
+    given: Arc<Mutex<Answers>>,
 }
 
 impl Askpass {
@@ -61,11 +83,14 @@ impl Askpass {
         let (sender, answers) = mpsc::channel(1);
         let (askpass, listener) = askpass::Askpass::create(parent)?;
         let (link, listener) = (askpass.program(), UnixListener::from_std(listener)?);
+        let given = self.given.entry((call, asker.program.clone())).or_default();
         let server = Server {
             asker,
             overlay: next_id(),
             _askpass: askpass,
             answers,
+            unused: lock(given).clone(),
+            given: Arc::clone(given),
         };
         let handle = Handle {
             call,
@@ -74,25 +99,26 @@ impl Askpass {
             answers: sender,
             task: tokio::spawn(server.run(listener)),
         };
-        self.0.insert(process, handle);
+        self.handles.insert(process, handle);
         Ok(link)
     }
 
     pub(super) fn serves(&self, process: u64) -> bool {
-        self.0.contains_key(&process)
+        self.handles.contains_key(&process)
     }
 
     pub(super) fn end_program(&mut self, process: u64) {
-        self.0.remove(&process);
+        self.handles.remove(&process);
     }
 
     pub(super) fn end_command(&mut self, call: u64) {
-        self.0.retain(|_, handle| handle.call != call);
+        self.handles.retain(|_, handle| handle.call != call);
+        self.given.retain(|(other, _), _| *other != call);
     }
 
     /// Passes a UI's message on if it answers or cancels a question.
     pub(super) fn receive(&self, ui: AttachmentId, message: &ToTool) {
-        for handle in self.0.values().filter(|it| it.ui == Some(ui)) {
+        for handle in self.handles.values().filter(|it| it.ui == Some(ui)) {
             let answer = match message {
                 ToTool::Secret(_, id, answer) if *id == handle.overlay => Some(answer.clone()),
                 ToTool::Overlay(_, Event::Cancelled(id)) if *id == handle.overlay => None,
@@ -129,6 +155,10 @@ impl Server {
     }
 
     async fn ask(&mut self, text: &str) -> Option<Bytes> {
+        if let Some(answer) = self.unused.0.remove(text) {
+            return Some(answer);
+        }
+
         // The UI may have reconnected since the last question.
         drop(self.answers.try_recv());
         let features = self.asker.channel.features(self.asker.ui?)?;
@@ -142,7 +172,9 @@ impl Server {
             text: text.into(),
             is_echoed: is_echoed(text),
         }));
-        self.answers.recv().await?
+        let answer = self.answers.recv().await??;
+        lock(&self.given).0.insert(text.into(), answer.clone());
+        Some(answer)
     }
 
     fn send(&self, update: Update) {
