@@ -118,6 +118,12 @@ pub(crate) const NEEDS: &[Need] = &[
         install: || Ok(()),
     },
     Need {
+        what: "the newest git",
+        tests: &["tools::git::newest::"],
+        programs: "",
+        install: || toolchain::of("running").arg("git").run_quietly(),
+    },
+    Need {
         what: "jj",
         tests: &["tools::jj::"],
         programs: "",

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs test runners, debug adapters, coding agents, jj, and WASI programs and compilers,
+# Installs test runners, debug adapters, coding agents, jj, git, and WASI programs and compilers,
 # each in FOLDER/running/NAME: running.sh FOLDER NAME...
 set -eu
 here=$(dirname "$0")
@@ -28,6 +28,13 @@ from_npm() {
   echo "$stamp" >"$prefix/installed"
 }
 
+from_go() {
+  if is_current "$@"; then return; fi
+  rm -rf "$prefix"
+  PATH=$tools/bin:$PATH GOBIN=$prefix/bin go install "$@"
+  echo "$stamp" >"$prefix/installed"
+}
+
 install_lldb() {
   program=lldb-dap
   if command -v apt-get >/dev/null; then program=lldb-dap-19; fi
@@ -36,12 +43,13 @@ install_lldb() {
   ln -sf "$(command -v "$program")" "$prefix/bin/lldb-dap"
 }
 
-install_jj() {
-  if ! command -v micromamba >/dev/null && installed=$(command -v jj); then
+# from_conda_or_path PACKAGE=VERSION PROGRAM
+from_conda_or_path() {
+  if ! command -v micromamba >/dev/null && installed=$(command -v "$2"); then
     mkdir -p "$prefix/bin"
-    ln -sf "$installed" "$prefix/bin/jj"
+    ln -sf "$installed" "$prefix/bin/$2"
   else
-    sh "$here/conda.sh" "$prefix" jujutsu=0.40.0 jj
+    sh "$here/conda.sh" "$prefix" "$1" "$2"
   fi
 }
 
@@ -61,11 +69,12 @@ for name; do
   django) from_pypi django==5.1.15 ;;
   node) from_npm vitest@3.2.4 jest@30.2.0 mocha@11.7.5 ava@6.4.1 ;;
   go-cache) fill_go_cache ;;
-  dlv) sh "$here/conda.sh" "$prefix" delve=1.26 dlv ;;
+  dlv) from_go github.com/go-delve/delve/cmd/dlv@v1.28.0 ;;
   # Debian 12's gdb has no debug adapter.
   gdb) sh "$here/conda.sh" "$prefix" gdb=18.1 gdb ;;
   lldb-dap) install_lldb ;;
-  jj) install_jj ;;
+  jj) from_conda_or_path jujutsu=0.40.0 jj ;;
+  git) from_conda_or_path git=2.56.0 git ;;
   agents)
     sh "$here/conda.sh" "$prefix" nodejs=22 node
     from_npm @agentclientprotocol/claude-agent-acp@0.117.1 @google/gemini-cli@0.72.0

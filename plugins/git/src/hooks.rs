@@ -1,13 +1,14 @@
-//! Finds the user's hooks, which can take any time, and runs those that no git command runs.
+//! Finds the user's hooks, which can take any time, and runs the one that prepares a message.
 
 use apex_sdk::Result;
 
 use crate::program::{self, Program};
+use crate::tasks;
 
 /// The manifest lists them in this order.
-const NAMES: [&str; 9] = [
+const NAMES: [&str; 11] = [
     "pre-commit",
-    "prepare-commit-msg",
+    PREPARE,
     "commit-msg",
     "post-commit",
     "pre-merge-commit",
@@ -15,36 +16,41 @@ const NAMES: [&str; 9] = [
     "pre-rebase",
     "post-rewrite",
     "post-checkout",
+    "pre-push",
+    MOVES_REFS,
 ];
+pub const PREPARE: &str = "prepare-commit-msg";
+const MOVES_REFS: &str = "reference-transaction";
+const LIST_CONFIGURED: &str = "config --get-regexp ^hook[.].+[.]event$";
 
 /// The alias under which git runs a single hook.
 const ALIAS: &str = "run-hook";
 
-/// Returns the command that runs one hook, if the repository has it. A hook for messages reads the
-/// message from standard input, and the command prints the result.
-pub async fn direct(root: &str, name: &str) -> Option<Program> {
-    if !installed(root).await.ok()?.contains(&name) {
+/// Returns the command that runs [`PREPARE`], if the repository has it. The command reads a message
+/// from standard input, and prints the result.
+pub async fn preparing(root: &str) -> Option<Program> {
+    if !installed(root).await.ok()?.contains(&PREPARE) {
         return None;
     }
 
     let script = include_str!("run-hook.sh");
     let alias = format!("alias.{ALIAS}=!run() {{\n{script}}}; run");
-    Some(program::with_editor(":", root).arguments(&["-c", &alias, ALIAS, name]))
+    Some(program::with_editor(":", root).arguments(&["-c", &alias, ALIAS, PREPARE]))
 }
 
-/// Returns whether a command is a result of [`direct`].
+/// Returns whether a command is a result of [`preparing`].
 pub fn is_direct(git: &Program) -> bool {
-    program::essence(git).get(1) == Some(&ALIAS)
+    program::subcommand(git) == ALIAS
 }
 
 /// Returns whether the repository has a hook that a command may run.
 pub async fn may_run(git: &Program) -> bool {
-    let applies: fn(&str) -> bool = match program::essence(git)[..] {
-        [_, "switch", ..] => |hook| hook == "post-checkout",
-        [_, "commit", ..] => |hook| hook.contains("commit") || hook == "post-rewrite",
-        [_, "merge" | "rebase" | "cherry-pick" | "revert" | "am", ..] => |_| true,
-        [_, "push", ..] => return find_pre_push(&git.directory).await.is_ok(),
-        [_, ALIAS, ..] => return true,
+    let applies: fn(&str) -> bool = match program::subcommand(git) {
+        "switch" => |hook| matches!(hook, "post-checkout" | MOVES_REFS),
+        "commit" => |hook| hook.contains("commit") || matches!(hook, "post-rewrite" | MOVES_REFS),
+        "merge" | "rebase" | "cherry-pick" | "revert" | "am" => |hook| hook != "pre-push",
+        "push" => |hook| hook == "pre-push",
+        ALIAS => return true,
         _ => return false,
     };
 
@@ -52,25 +58,24 @@ pub async fn may_run(git: &Program) -> bool {
     hooks.is_ok_and(|hooks| hooks.into_iter().any(applies))
 }
 
-/// Fails unless the hook `pre-push` exists, which is not among [`NAMES`].
-async fn find_pre_push(root: &str) -> Result {
-    let directory = program::git("rev-parse --git-path hooks", root);
-    let path = format!("{}/pre-push", directory.text().await?);
-    let hash = program::git("hash-object --", root).arguments(&[path]);
-    hash.read().await.map(drop)
-}
-
-/// Lists a repository's hooks. Their directory may be outside the project, where the tool cannot
-/// read files itself.
+/// Lists the hooks that are files or in git's configuration. Their directory may be outside the
+/// project, where the tool cannot read files itself.
 async fn installed(root: &str) -> Result<Vec<&'static str>> {
-    let directory = program::git("rev-parse --git-path hooks", root);
-    let directory = directory.text().await?;
+    let directory = program::git("rev-parse --git-path hooks", root).text();
+    // Git fails if there is no such setting.
+    let settings = program::git(LIST_CONFIGURED, root).text();
+    let (directory, settings) = tasks::join(directory, settings).await;
+    let settings = settings.unwrap_or_default();
+
+    let directory = directory?;
     let path = |name: &str| format!("{directory}/{name}");
-
     let grep = Program::new(&["grep", "-ls", "^", "--"], root).arguments(&NAMES.map(path));
-    let found = grep.output().await?.stdout;
-    let found = String::from_utf8_lossy(&found);
+    let files = grep.output().await?.stdout;
+    let files = String::from_utf8_lossy(&files);
 
-    let is_installed = |name: &&str| found.lines().any(|line| line == path(name));
+    let is_installed = |name: &&str| {
+        let mut events = settings.lines().filter_map(|line| line.rsplit(' ').next());
+        events.any(|event| event == *name) || files.lines().any(|line| line == path(name))
+    };
     Ok(NAMES.into_iter().filter(is_installed).collect())
 }

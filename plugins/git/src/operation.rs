@@ -64,6 +64,8 @@ pub struct Operation {
     pub is_committed: bool,
     /// Whether only git can commit this step, because it squashes or applies a patch.
     pub commits_itself: bool,
+    /// Whether the next commit is a merge, as it can be in a rebase too.
+    pub has_merge_head: bool,
     /// The commit to which an aborted rebase returns.
     pub start: Option<String>,
     /// The commit on which a rebase builds.
@@ -94,6 +96,7 @@ impl Operation {
         heads: Vec<Option<String>>,
     ) -> Result<Option<Self>> {
         let [merged, picked, reverted, rebased] = heads.try_into().unwrap_or_default();
+        let has_merge_head = merged.is_some();
         let todo = state.value("todo").unwrap_or_default();
         let is_squashing = state.value("current-fixups").is_some();
         let (kind, hash) = if state.value("head-name").is_some() {
@@ -145,6 +148,7 @@ impl Operation {
             is_committed,
             has_stash: state.value("autostash").is_some(),
             commits_itself,
+            has_merge_head,
             onto: state.value("onto").map(String::from),
             start: state.value("orig-head").map(String::from),
         }))
@@ -156,6 +160,11 @@ impl Operation {
             return None;
         }
         self.commit.as_ref()
+    }
+
+    /// Returns the 2 of "rebase 2/5".
+    pub fn step_number(&self) -> &str {
+        self.step.split('/').next().unwrap_or_default()
     }
 
     /// Returns a text such as "rebase 2/5".

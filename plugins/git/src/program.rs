@@ -23,11 +23,16 @@ pub fn essence(program: &Program) -> Vec<&str> {
     words
 }
 
-/// Returns whether a command can create commits, which git may sign.
+/// Returns a word such as `commit`.
+pub fn subcommand(program: &Program) -> &str {
+    essence(program).get(1).copied().unwrap_or_default()
+}
+
+/// Returns whether a command can create commits, which git may sign. A pull knows that itself.
 pub fn can_commit(program: &Program) -> bool {
     match essence(program)[..] {
-        [_, _, "--abort" | "--quit", ..] | [_, "merge", _, "--ff-only", ..] => false,
-        [_, "commit" | "commit-tree" | "merge" | "rebase", ..] => true,
+        [_, _, "--abort" | "--quit", ..] => false,
+        [_, "commit" | "merge" | "rebase", ..] => true,
         [_, "cherry-pick" | "revert" | "am", ..] => true,
         _ => false,
     }
@@ -43,7 +48,6 @@ mod tests {
             ("-c a=b commit --file=-", true),
             ("rebase --continue", true),
             ("rebase --abort", false),
-            ("merge --no-edit --ff-only FETCH_HEAD", false),
             ("switch -- commit", false),
         ] {
             let program = with_editor(":", "/").arguments(&Vec::from_iter(options.split(' ')));

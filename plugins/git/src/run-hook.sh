@@ -1,16 +1,15 @@
 #!/bin/sh
-# Runs the hook $1 with the other arguments, as `git hook run` does since git 2.36.
-# A hook for messages gets standard input as its file, which is then printed.
+# Runs the hook $1 on the message in standard input, with the other arguments. Prints the result.
 name=$1
 shift
-hook=$(git rev-parse --git-path "hooks/$name") || exit
-[ -x "$hook" ] || hook=true
+file=$(git rev-parse --git-path COMMIT_EDITMSG) && cat >"$file" || exit
+GIT_INDEX_FILE=$(git rev-parse --git-path index) || exit
+export GIT_INDEX_FILE
 
-case $name in
-*-msg)
-    file=$(git rev-parse --git-path COMMIT_EDITMSG) || exit
-    index=$(git rev-parse --git-path index) || exit
-    cat >"$file" && GIT_INDEX_FILE=$index "$hook" "$file" "$@" >&2 && cat -- "$file"
-    ;;
-*) "$hook" "$@" >&2 ;;
-esac
+# Git has had this command since 2.36. Only it knows the hooks in the configuration.
+if git --list-cmds=builtins | grep -qx hook; then
+    git hook run --ignore-missing "$name" -- "$file" "$@" || exit
+elif hook=$(git rev-parse --git-path "hooks/$name") && [ -x "$hook" ]; then
+    "$hook" "$file" "$@" >&2 || exit
+fi
+cat -- "$file"

@@ -233,7 +233,7 @@ impl State {
 
         let Some(row) = row.filter(|_| !line.is_empty()) else {
             let outcome = match line {
-                "" => workflow::commit(ctx).await,
+                "" => workflow::run_commit(ctx).await,
                 _ => workflow::run(ctx, line).await,
             };
             return self.conclude(ctx, outcome).await;

@@ -26,7 +26,13 @@ mod rewrite;
 
 mod range;
 
-mod copies;
+mod todo;
+
+mod rebasing;
+
+mod regrouping;
+
+mod step_message;
 
 mod commit;
 
@@ -48,16 +54,13 @@ mod steps;
 
 mod undo;
 
-mod todo;
-
 mod replay;
 
 mod subcommands;
 
-pub use commit::command as commit;
 pub use context::{Context, Outcome, Stop, Workflow};
 pub use drafts::MessageWindow;
 pub use sides::take_side;
-pub use subcommands::{run, takes_commit};
+pub use subcommands::{run, run_commit, takes_commit};
 pub use undo::repository_in;
 pub use work_tree::reload;

@@ -133,5 +133,9 @@ pub async fn commit(ctx: Context<'_>, argument: &str, title: &str, range: &str) 
     let commits = Commit::list(&ctx.at.root, range, COMMIT_COUNT_MAX).await?;
     let missing = "the current branch already has all those commits";
     let item = |it: &Commit| ask::item(&it.to_string(), &format!("{:.10} {}", it.date, it.author));
-    ctx.pick(title, missing, commits, item).await
+    let title = match commits.len() {
+        COMMIT_COUNT_MAX => format!("{title} (only the newest {COMMIT_COUNT_MAX} commits)"),
+        _ => title.into(),
+    };
+    ctx.pick(&title, missing, commits, item).await
 }

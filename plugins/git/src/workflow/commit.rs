@@ -9,7 +9,7 @@ use super::drafts::{HASH_LEN, MessageWindow, Purpose};
 use super::message::{self, Start};
 use super::prepared::Prepared;
 use super::settings::Settings;
-use super::{copies, rewrite, work_tree};
+use super::{regrouping, rewrite, step_message, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::question;
 use crate::refs::Commit;
@@ -37,6 +37,11 @@ pub async fn again(ctx: Context<'_>, message: &str) -> Outcome {
         Some((window, buffer)) => commit_window(ctx, &window, &buffer).await,
         None => fail("there is no message; run `Commit` and write one first"),
     }
+}
+
+/// Returns whether [`command`] would finish a step of a rebase.
+pub fn is_for_step(ctx: Context<'_>) -> bool {
+    window_of(ctx).is_some_and(|(window, _)| matches!(window.purpose, Purpose::Step(_)))
 }
 
 fn window_of(ctx: Context<'_>) -> Option<(MessageWindow, BufferInfo)> {
@@ -70,7 +75,12 @@ pub async fn reword(ctx: Context<'_>, revision: &str) -> Outcome {
 }
 
 /// Fails if the user is writing a message, which git would leave out of its own commit.
-pub fn check_no_message(ctx: Context<'_>) -> Outcome<()> {
+pub async fn check_no_message(ctx: Context<'_>, operation: &Operation) -> Outcome<()> {
+    let is_rebase = operation.kind == OperationKind::Rebase;
+    if is_rebase && (step_message::window(ctx, operation).await?.buffer()).is_some() {
+        return fail("the message for this step is open; commit it or close that window first");
+    }
+
     if let Some(buffer) = window(ctx, Purpose::New).buffer()
         && message::is_edited(ctx.at, &buffer.text()?)
     {
@@ -254,12 +264,16 @@ async fn commit(
                 .await?
         }
         Purpose::Reword(hash) => {
+            let git = git.arguments(&["--amend", "--only", "--allow-empty"]);
             if is_last(ctx, hash).await? {
-                let git = git.arguments(&["--amend", "--only", "--allow-empty"]);
                 ctx.commit("rewording", git, "commit").await?
             } else {
-                copies::reword(ctx, settings, hash, text).await?
+                regrouping::reword(ctx, hash, git).await?
             }
+        }
+        Purpose::Step(_) => {
+            let git = step_message::committing(ctx, purpose, git).await?;
+            ctx.commit("committing", git, "commit").await?
         }
     };
     let summary = output.lines().next().unwrap_or_default();

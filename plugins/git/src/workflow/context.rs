@@ -272,24 +272,19 @@ impl Context<'_> {
         Ok(ended.success()?)
     }
 
-    /// Runs one hook, and returns none if the repository lacks it. See [`hooks::direct`].
-    pub async fn run_hook(
-        self,
-        name: &str,
-        arguments: &[&str],
-        input: &str,
-    ) -> Outcome<Option<String>> {
-        let Some(hook) = hooks::direct(&self.at.root, name).await else {
+    /// Returns a message as the hook `prepare-commit-msg` leaves it, or none without that hook.
+    pub async fn prepare_message(self, source: &[&str], message: &str) -> Outcome<Option<String>> {
+        let Some(hook) = hooks::preparing(&self.at.root).await else {
             return Ok(None);
         };
-        let hook = hook.arguments(arguments).input(input.as_bytes());
+        let hook = hook.arguments(source).input(message.as_bytes());
 
         self.lock()?;
         let running = Running::new(&hook, hook.start_conversation()?);
-        let ended = self.supervise(name, hook.into(), running).await;
+        let ended = self.supervise(hooks::PREPARE, hook.into(), running).await;
         // No operation has recorded the files, so `Git undo` would take back an earlier one.
         if ended.as_ref().is_err_and(Stop::is_interruption) {
-            return fail(format!("git was stopped in the hook {name}"));
+            return fail(format!("git was stopped in the hook {}", hooks::PREPARE));
         }
         Ok(Some(ended?.success()?))
     }
@@ -307,17 +302,17 @@ impl Context<'_> {
         self.begin(activity, &Risk::default()).await?;
         let signs =
             program::can_commit(&change.git) && signing::prepare(self.call, self.at).await?;
-        let has_hooks = hooks::may_run(&change.git).await;
+        let may_take_long = is_pull(&change.git) || hooks::may_run(&change.git).await;
 
         let running = Running::new(&change.git, change.git.start_conversation()?);
         let authenticate = || prompts::authenticate(running.process.id(), self.call.call);
         if signs {
             authenticate()?;
-        } else if has_hooks {
+        } else if may_take_long {
             // Only then does `Git cancel` send SIGTERM, on which git removes its lock files.
             tasks::logged(authenticate());
         }
-        if has_hooks {
+        if may_take_long {
             self.release_keys();
             return self.supervise(activity, change, running).await;
         }
@@ -328,7 +323,7 @@ impl Context<'_> {
         Ok(ended)
     }
 
-    /// Waits for a command that runs hooks. The user sees their output, and can stop them.
+    /// Waits for a command that runs hooks or pulls. The user sees its output, and can stop it.
     async fn supervise(
         self,
         activity: &str,
@@ -341,8 +336,11 @@ impl Context<'_> {
         let process = running.process.id();
         hooked.borrow_mut().insert(self.at.clone(), Some(process));
         self.shared.turn.notify();
-        // The manifest offers `Git cancel` by this text.
-        let progress = format!("{activity} (hooks)");
+        // The manifest offers `Git cancel` by these texts.
+        let progress = match is_pull(&change.git) {
+            true => activity.into(),
+            false => format!("{activity} (hooks)"),
+        };
         top_row.borrow_mut().set_progress(self.at, Some(progress));
         self.notify(Some("k in the git menu stops it"));
 
@@ -415,4 +413,8 @@ impl Context<'_> {
         let chosen = question::warn(self.call, warning, &[step]).await?;
         chosen.map(drop).ok_or(Stop::Cancelled)
     }
+}
+
+fn is_pull(git: &Program) -> bool {
+    program::subcommand(git) == "pull"
 }

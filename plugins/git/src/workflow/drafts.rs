@@ -26,6 +26,8 @@ pub enum Purpose {
     New,
     Amend(String),
     Reword(String),
+    /// A step of a rebase, by its number and the commit at which git has stopped.
+    Step(String),
 }
 
 /// A window whose name says all of this, so that a new instance can take it over.
@@ -50,6 +52,7 @@ impl MessageWindow {
             None if name == "Commit" => Purpose::New,
             Some(("Amend", hash)) => Purpose::Amend(hash.into()),
             Some(("Reword", hash)) => Purpose::Reword(hash.into()),
+            Some(("Message", step)) => Purpose::Step(step.into()),
             _ => return None,
         };
         let at = Repository { root: root.into() };
@@ -93,6 +96,7 @@ impl MessageWindow {
             Purpose::New => "Ctrl-S commits",
             Purpose::Amend(_) => "Ctrl-S amends",
             Purpose::Reword(_) => "Ctrl-S rewords",
+            Purpose::Step(_) => "Ctrl-S commits and continues",
         });
         if settings.cleanup() == Some("strip") {
             hint += ", without comments";
@@ -115,6 +119,7 @@ impl MessageWindow {
             Purpose::New => format!("{root}/+Commit"),
             Purpose::Amend(hash) => format!("{root}/+Amend-{hash}"),
             Purpose::Reword(hash) => format!("{root}/+Reword-{hash}"),
+            Purpose::Step(step) => format!("{root}/+Message-{step}"),
         }
     }
 
@@ -122,6 +127,7 @@ impl MessageWindow {
         match &self.purpose {
             Purpose::New => "message".into(),
             Purpose::Amend(hash) | Purpose::Reword(hash) => format!("message {hash}"),
+            Purpose::Step(step) => format!("message {step}"),
         }
     }
 

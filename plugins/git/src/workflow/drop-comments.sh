@@ -10,4 +10,4 @@ SIGN=$(echo | git stripspace --comment-lines) LC_ALL=C awk '
         line = $0
         sub(/[ \t\r]+$/, "", line)
         if ($1 != ENVIRON["SIGN"] || index(line, $1) != 1 || line in kept) print
-    }' "$1" >"$1.apex" && mv -- "$1.apex" "$1"
+    }' "$1" >"$1.apex" && mv -- "$1.apex" "$1" || exit

@@ -43,11 +43,15 @@ pub async fn ask_to_rebase(
 /// Returns the first merge that may have changes of its own.
 pub async fn find_edited<'a>(at: &Repository, commits: &'a [Commit]) -> Result<Option<&'a Commit>> {
     for commit in commits {
-        if commit.is_merge() && !is_trivial(at, commit).await? {
+        if may_be_edited(at, commit).await? {
             return Ok(Some(commit));
         }
     }
     Ok(None)
+}
+
+pub async fn may_be_edited(at: &Repository, commit: &Commit) -> Result<bool> {
+    Ok(commit.is_merge() && !is_trivial(at, commit).await?)
 }
 
 /// Returns whether the sides changed different files, and the merge has exactly their changes.

@@ -26,6 +26,25 @@ const PRINT_TEMPLATE: &str = "-c core.hooksPath=/dev/null -c core.editor=cat<\"$
                               commit --allow-empty --no-status --cleanup=verbatim";
 const SCISSORS: &str = "------------------------ >8 ------------------------";
 
+/// Who writes the message for a step such as `squash`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Author {
+    /// Its proposal is accepted.
+    Git,
+    /// Git stops at the step. See `step_message`.
+    User,
+}
+
+impl Author {
+    /// A script is asked nothing.
+    pub fn of(ctx: Context<'_>) -> Self {
+        match ctx.call.is_interactive() {
+            true => Self::User,
+            false => Self::Git,
+        }
+    }
+}
+
 /// What git offers for the next message.
 pub struct Start {
     prepared: Option<String>,
@@ -108,7 +127,7 @@ pub async fn prepare(
     }
 
     let input = terminated(start);
-    let Some(text) = ctx.run_hook("prepare-commit-msg", source, &input).await? else {
+    let Some(text) = ctx.prepare_message(source, &input).await? else {
         return Ok(());
     };
     // Some hooks act only on a message that has been written.
@@ -139,7 +158,7 @@ pub fn without_hints(prepared: &Prepared, message: &str) -> String {
 }
 
 /// Adds the line break that hooks expect at the end of a message.
-pub fn terminated(message: &str) -> String {
+fn terminated(message: &str) -> String {
     format!("{}\n", message.strip_suffix('\n').unwrap_or(message))
 }
 
@@ -148,7 +167,10 @@ pub async fn committing(at: &Repository, settings: &Settings, text: &str) -> Res
     let git = match settings.cleanup() {
         Some(_) => at.hooked("commit --file=-"),
         // The hook may add comments.
-        None => (keeping(at, settings, text).await?).arguments(&["commit", "--edit", "--file=-"]),
+        None => {
+            let git = keeping(at, settings, text, Author::Git).await?;
+            git.arguments(&["commit", "--edit", "--file=-"])
+        }
     };
     Ok(git.input(text.as_bytes()))
 }
@@ -199,14 +221,21 @@ pub fn before_scissors(message: &str) -> String {
 }
 
 /// Prepares git for a command that edits messages. Of the lines that look like comments, only those
-/// of `written` stay, unless `commit.cleanup` has git cut them.
-async fn keeping(at: &Repository, settings: &Settings, written: &str) -> Result<Program> {
-    let cleanup = settings.cleanup().unwrap_or("whitespace");
-    if matches!(cleanup, "strip" | "scissors") {
-        return Ok(program::with_editor(":", &at.root));
+/// of `written` stay, unless `commit.cleanup` has git strip them.
+async fn keeping(
+    at: &Repository,
+    settings: &Settings,
+    written: &str,
+    author: Author,
+) -> Result<Program> {
+    let mut script = String::from(include_str!("drop-comments.sh"));
+    if author == Author::User {
+        script += include_str!("need-message.sh");
     }
+    let editor = format!("edit() {{\n{script}}}; edit");
+
     let kept = BTreeSet::from_iter(comments(at, written).await?);
-    let editor = format!("edit() {{\n{}}}; edit", include_str!("drop-comments.sh"));
+    let cleanup = settings.cleanup().unwrap_or("whitespace");
     let cleanup = format!("commit.cleanup={cleanup}");
     Ok(program::with_editor(&editor, &at.root)
         .arguments(&["-c", "commit.status=false", "-c", &cleanup])
@@ -214,9 +243,13 @@ async fn keeping(at: &Repository, settings: &Settings, written: &str) -> Result<
 }
 
 /// The same for a command that applies some commits again.
-pub async fn keeping_commits(at: &Repository, commits: &[Commit]) -> Result<Program> {
-    let messages = commits.iter().flat_map(|commit| [&commit.message, "\n"]);
-    keeping(at, &Settings::read(at).await?, &String::from_iter(messages)).await
+pub async fn keeping_commits(
+    at: &Repository,
+    commits: &[Commit],
+    author: Author,
+) -> Result<Program> {
+    let messages = String::from_iter(commits.iter().flat_map(|commit| [&commit.message, "\n"]));
+    keeping(at, &Settings::read(at).await?, &messages, author).await
 }
 
 /// Returns the message that git has prepared for a merge, a squash or a commit that it applies,

@@ -1,8 +1,9 @@
 //! Starts, continues and aborts a merge, rebase, cherry-pick or revert.
 
 use super::context::{Context, Outcome, fail};
+use super::message::{self, Author};
 use super::rewrite::{self, LATER_COUNT_MAX};
-use super::{branches, commit, merges, message, work_tree};
+use super::{branches, commit, merges, step_message, work_tree};
 use crate::operation::{Operation, OperationKind};
 use crate::recording::Risk;
 use crate::refs::Commit;
@@ -64,7 +65,7 @@ pub async fn proceed(ctx: Context<'_>) -> Outcome {
     if operation.is_committed && !status.section(Section::Staged).is_empty() {
         return fail("more changes are staged; run `Commit` or `Git amend` first");
     }
-    commit::check_no_message(ctx)?;
+    commit::check_no_message(ctx, &operation).await?;
     work_tree::save(ctx, None).await?;
     step(
         ctx,
@@ -124,7 +125,8 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str, risk: Risk)
         ));
     }
     let activity = format!("{name} {option}");
-    let git = message::keeping_commits(ctx.at, &commits_of(ctx, operation).await?).await?;
+    let commits = commits_of(ctx, operation).await?;
+    let git = message::keeping_commits(ctx.at, &commits, Author::of(ctx)).await?;
     // Without a terminal, git's own commit would ignore the editor and drop all comments.
     let commits_first = option == "--continue"
         && operation.kind == OperationKind::CherryPick
@@ -134,7 +136,11 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str, risk: Risk)
         work_tree::change_saved(ctx, &activity, risk.clone(), commit).await?;
     }
     if !commits_first || Operation::read(&ctx.at.root).await?.is_some() {
-        work_tree::change_saved(ctx, &activity, risk, git.arguments(&[name, option])).await?;
+        let git = git.arguments(&[name, option]);
+        let outcome = work_tree::change_saved(ctx, &activity, risk, git).await;
+        if outcome.is_err() {
+            return step_message::open_if_needed(ctx, outcome).await;
+        }
     }
     Ok(match Operation::read(&ctx.at.root).await? {
         Some(next) => format!("paused at {}", next.title()),

@@ -1,16 +1,14 @@
 //! Moves, drops and stops at commits, and squashes fixups, each with one interactive rebase.
 
 use super::context::{Change, Context, Outcome, fail};
+use super::message::{self, Author};
 use super::range::Range;
+use super::rebasing::{self, Rebase};
 use super::todo::{self, Edit};
-use super::{merges, message, restaging, rewrite, work_tree};
+use super::{merges, rewrite, step_message, work_tree};
+use crate::program;
 use crate::refs::Commit;
-use crate::state::State;
 
-/// Prints git's steps between two NULs, and replaces them with its input. Git cancels the rebase if
-/// that is empty, as it is if the tool has stopped.
-const EDITOR: &str = r#"sequence.editor=printf '\0'; cat "$1"; printf '\0'; cat >"#;
-const REBASE: [&str; 4] = ["rebase", "--interactive", "--no-autosquash", "--autostash"];
 const AUTOSQUASH: [&str; 7] = [
     "-c",
     "sequence.editor=:",
@@ -29,9 +27,9 @@ pub async fn autosquash(ctx: Context<'_>, revision: &str) -> Outcome {
         merges::ask_to_remake(ctx, merge).await?;
     }
 
-    let git = message::keeping_commits(ctx.at, &commits).await?;
-    rebase(ctx, &commits, git.arguments(&AUTOSQUASH).into()).await?;
-    Ok("squashed the fixups".into())
+    let git = message::keeping_commits(ctx.at, &commits, Author::of(ctx)).await?;
+    let outcome = rebase(ctx, &commits, git.arguments(&AUTOSQUASH).into()).await;
+    step_message::open_if_needed(ctx, outcome.map(|()| "squashed the fixups".into())).await
 }
 
 pub async fn move_down(ctx: Context<'_>, revision: &str) -> Outcome {
@@ -110,40 +108,18 @@ async fn target(ctx: Context<'_>, revision: &str, title: &str) -> Outcome<(Commi
 
 /// Rebases the result of [`rewrite::since`] with a change to git's steps.
 async fn run(ctx: Context<'_>, commits: &[Commit], edit: Edit) -> Outcome<()> {
-    let mut git = ctx.at.hooked("-c").arguments(&[EDITOR]).arguments(&REBASE);
     if let Some(merge) = commits.iter().find(|commit| commit.is_merge()) {
         merges::ask_to_remake(ctx, merge).await?;
-        git = git.arguments(&["--rebase-merges"]);
     }
 
-    let respond = move |steps: &str| todo::edit(steps, &edit).unwrap_or_default();
-    let change = Change {
-        git,
-        respond: Some(Box::new(respond)),
-    };
+    let git = program::with_editor(":", &ctx.at.root);
+    let change = rebasing::with_steps(git, commits, move |steps| todo::edit(steps, &edit));
     rebase(ctx, commits, change).await
 }
 
-/// Runs a rebase that lacks only its base. Uncommitted changes are stashed until it ends.
-async fn rebase(ctx: Context<'_>, commits: &[Commit], mut change: Change) -> Outcome<()> {
-    work_tree::save(ctx, None).await?;
-    let (base, risk) = rewrite::start_at(ctx, &commits[commits.len() - 1]).await?;
-    let before = State::read(&ctx.at.root).await?;
-    if before.commit.as_ref() != Some(&commits[0].hash) {
-        return fail("the branch moved meanwhile; check the log and try again");
-    }
-
-    if !before.staged.is_empty() {
-        let status = ctx.at.status().await?;
-        // The stash has them too, so this is not worth a question.
-        ctx.at
-            .store_staged(&status, None, "before rebase")
-            .await
-            .ok();
-    }
-
-    change.git = change.git.arguments(&[base]);
-    let outcome = work_tree::change_saved(ctx, "rebasing", risk, change).await;
-    restaging::run(ctx.at, &before).await?;
+async fn rebase(ctx: Context<'_>, commits: &[Commit], change: Change) -> Outcome<()> {
+    let rebase = Rebase::prepare(ctx, commits).await?;
+    let outcome = rebase.start(ctx, change).await;
+    rebase.restage(ctx).await?;
     outcome.map(drop)
 }

@@ -8,7 +8,7 @@ use crate::repository::Repository;
 
 /// This leaves out the remotes' URLs, which can contain passwords.
 const LIST: &str = "config -z --get-regexp \
-                    ^(branch|commit|gpg|notes|pull|push|rebase)|\
+                    ^(branch|commit|gpg|merge.ff|pull|push|rebase|submodule.recurse)|\
                     ^remote.+push(default)?$|^user.signingkey";
 
 pub struct Settings(BTreeMap<String, String>);

@@ -3,8 +3,8 @@
 use super::context::{Context, Outcome, fail};
 use super::range::Range;
 use super::{
-    branches, commit, copies, operations, pull, push, remotes, replay, rewrite, stashes, transfer,
-    undo,
+    branches, commit, operations, pull, push, regrouping, remotes, replay, rewrite, stashes,
+    transfer, undo,
 };
 use crate::ask;
 use crate::operation::{Operation, OperationKind};
@@ -67,6 +67,19 @@ pub fn takes_commit(line: &str) -> bool {
     line == "commits" || COMMITS[1..].iter().any(|(name, _)| *name == line)
 }
 
+/// Runs `Commit`. After the message for a step of a rebase, the rebase goes on.
+pub async fn run_commit(ctx: Context<'_>) -> Outcome {
+    let is_for_step = commit::is_for_step(ctx);
+    let outcome = commit::command(ctx).await;
+    if outcome.is_err() || !is_for_step {
+        return outcome;
+    }
+
+    // The next steps put other files at risk, so they are an operation of their own.
+    ctx.end(&outcome).await;
+    operations::proceed(ctx).await
+}
+
 /// Runs the text after `Git`.
 pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
     let (name, argument) = split(line)?;
@@ -97,14 +110,14 @@ async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
         ("reword", revision) => commit::reword(ctx, revision).await,
         ("fixup", revision) => rewrite::fixup(ctx, revision).await,
         ("autosquash", revision) => replay::autosquash(ctx, revision).await,
-        ("squash", revision) => copies::squash(ctx, revision, true).await,
-        ("fold", revision) => copies::squash(ctx, revision, false).await,
+        ("squash", revision) => regrouping::squash(ctx, revision, true).await,
+        ("fold", revision) => regrouping::squash(ctx, revision, false).await,
         ("move-up", revision) => replay::move_up(ctx, revision).await,
         ("move-down", revision) => replay::move_down(ctx, revision).await,
         ("edit", revision) => replay::stop_at(ctx, revision).await,
         ("drop", revision) => replay::drop_commits(ctx, revision).await,
         ("squash-range", revision) => {
-            copies::squash_range(ctx, Range::pick(ctx, revision, "Squash").await?, true).await
+            regrouping::squash_range(ctx, Range::pick(ctx, revision, "Squash").await?, true).await
         }
         ("drop-range", revision) => {
             replay::drop_range(ctx, Range::pick(ctx, revision, "Drop").await?).await

@@ -40,10 +40,10 @@ pub async fn change_saved(
     ctx.begin(activity, &Risk { reach, ..risk }).await?;
     let before = ctx.at.status().await?;
     let change = git.into();
-    let is_rebase = program::essence(&change.git)[1] == "rebase";
+    let may_rebase = matches!(program::subcommand(&change.git), "rebase" | "pull");
     let outcome = ctx.change(activity, change).await;
     let is_unfinished = |stop: &Stop| stop.is_refusal() || stop.is_interruption();
-    if is_rebase && outcome.as_ref().is_err_and(is_unfinished) {
+    if may_rebase && outcome.as_ref().is_err_and(is_unfinished) {
         recover_autostash(ctx.at).await?;
     }
     reload(ctx.at).await;

@@ -10,7 +10,7 @@ use crate::e2e::PUT;
 
 const DIRTY: &str = "echo staged >a; git add a; echo changed >a";
 /// Prints an unfinished line, and waits for the test.
-const SLOW: &str = "printf linting; until [ -e ../go ]; do sleep 0.1; done";
+pub(super) const SLOW: &str = "printf linting; until [ -e ../go ]; do sleep 0.1; done";
 
 pub(super) fn install(editor: &Editor, name: &str, script: &str) {
     let path = format!(".git/hooks/{name}");
@@ -113,15 +113,22 @@ fn rewording_and_squashing_run_the_hooks_of_a_rebase() {
         r#"grep -q good "$1" && sed -i s/good/better/ "$1""#,
     );
     install(&editor, "post-rewrite", "(echo $1; cat) >../rewritten");
+    let state = "git for-each-ref; git status";
+    let before = sh(&editor.home, state);
 
     run(&editor, "0", "Git reword HEAD~");
     assert_eq!(exec_in(&editor, "+Reword", "Commit bad").code, Some(1));
+    assert_eq!(sh(&editor.home, state), before);
     assert_eq!(exec_in(&editor, "+Reword", "Commit good").code, Some(0));
     assert_eq!(sh(&editor.home, SUBJECTS), "# z better # x base");
 
     run(&editor, "0", "Git squash HEAD");
-    let pairs = sh(&editor.home, "git rev-parse @{1}~ @ @{1} @ | xargs -n2");
-    wait_output(&editor, "cat ../rewritten", &format!("rebase\n{pairs}"));
+    let pair = sh(&editor.home, "git rev-parse main@{1} @ | xargs");
+    wait_output(
+        &editor,
+        "sed -n '1p;$p' ../rewritten",
+        &format!("rebase\n{pair}"),
+    );
 
     install(&editor, "pre-rebase", "echo not today; exit 1");
     refuse(&editor, "0", "Git squash HEAD", "not today");

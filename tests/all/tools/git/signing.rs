@@ -16,7 +16,7 @@ fn ssh_asks_for_each_commit() {
     assert_eq!(sh(&editor.home, COUNT_SIGNED), "1");
     editor.command("Git squash HEAD");
     answer(&mut editor, "assphrase", "two words\r");
-    wait_output(&editor, "git rev-list --count HEAD", "1");
+    wait_output(&editor, "git rev-list --count main", "1");
     assert_eq!(sh(&editor.home, COUNT_SIGNED), "1");
 }
 

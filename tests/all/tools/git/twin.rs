@@ -1,8 +1,9 @@
 //! Random operations have the same effect in the tool as on git's command line in a twin.
 
-use std::thread;
+use std::collections::BTreeMap;
+use std::ops::Range;
 
-use apex_tests::harness::{Editor, Ended, Home};
+use apex_tests::harness::{Editor, Ended, Home, of_run};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt, SeedableRng};
@@ -20,7 +21,8 @@ for name in one two; do
     git checkout -qb $name main; sed -i 1s/^/$name/ a; git commit -qam a --author='Al <al@a.org>'
     echo $name >>image; git commit -qam image --author='Cy <cy@a.org>'
 done
-git push -qu origin --all; git clone -q ../remote ../peer; cd ../peer; git checkout -q two
+git branch spare main~; git push -qu origin --all
+git clone -q ../remote ../peer; cd ../peer; git checkout -q two
 echo peer >>b; git commit -qam peer; git push -q";
 /// Each twin has one line of each list.
 const SET_UPS: &[&[&str]] = &[
@@ -38,6 +40,30 @@ const SET_UPS: &[&[&str]] = &[
         "git config rebase.autoSquash true",
         "git config merge.ff false",
         "git config commit.verbose true",
+        "git config rebase.missingCommitsCheck error",
+        "git config rebase.rebaseMerges true",
+        "git config merge.log true",
+    ],
+    &[
+        "",
+        "git config pull.rebase false",
+        "git config pull.rebase true",
+        "git config pull.rebase merges",
+        "git config pull.ff only",
+        "git config pull.ff false; git config pull.rebase false",
+        "git config branch.two.rebase true; git config branch.one.mergeOptions --no-ff",
+    ],
+    &[
+        "",
+        "git config rebase.autoStash true; git config merge.autoStash true",
+        "git config fetch.prune true; git config rerere.enabled true",
+        "git config notes.rewriteRef refs/notes/commits; git notes add -m note two
+        git config notes.rewriteMode overwrite",
+    ],
+    &[
+        "",
+        "mkdir -p .git/hooks; cp $(command -v sign) .git/hooks/commit-msg",
+        "git config hook.sign.event commit-msg; git config hook.sign.command sign",
     ],
     &[
         "",
@@ -53,8 +79,8 @@ git stash list --format=%H
 git ls-files --stage; cksum *; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
 /// Equal hashes mean equal messages, authors and contents.
 const STATE: &str = "
-git for-each-ref --format='%(refname) %(objectname) %(upstream)'; git -C ../remote for-each-ref
-git -C ../fork for-each-ref
+git for-each-ref --format='%(refname) %(objectname) %(upstream)' refs/heads refs/remotes refs/tags
+git -C ../remote for-each-ref; git -C ../fork for-each-ref; git notes list
 [ $(git log -3 --format=%P | grep -cx '[0-9a-f]\\+') = 3 ] && echo linear
 git log -3 --format='%H %an %B'; git stash list --format=%H; git ls-files --stage; cksum *
 git --no-optional-locks status -sb; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
@@ -74,7 +100,14 @@ const CHANGES: &[Step] = &[
     ("Git stash", "git stash"),
     ("Git stash all NUMBER", "git stash push -u -m NUMBER"),
     ("Git switch NAME", "git switch NAME"),
+    (
+        "Git no-verify commit NUMBER",
+        "git commit --no-verify -m NUMBER",
+    ),
+    ("Git reset hard HEAD", "git reset --hard"),
+    ("Git pull", PULL),
 ];
+const PULL: &str = "git config branch.BRANCH.merge; git pull --no-edit";
 const CLEAN: &[Step] = &[
     ("", "sed -i 1s/^/NUMBER/ FILE"),
     ("", "echo NUMBER >>FILE; git add ."),
@@ -93,7 +126,22 @@ const CLEAN: &[Step] = &[
     ),
     ("Git stash pop", "git stash pop"),
     ("Git stash apply 1", "git stash apply 1"),
+    ("Git stash drop", "git stash drop"),
+    (
+        "Git keep HEAD~ keptNUMBER",
+        "git branch --no-track keptNUMBER HEAD~",
+    ),
+    (
+        "Git delete-branch spare",
+        "git merge-base --is-ancestor spare HEAD; git branch -D spare",
+    ),
     ("Git fetch", "git fetch --all"),
+    ("Git pull", PULL),
+    (
+        "",
+        "cd ../peer; git fetch; git checkout -B BRANCH origin/BRANCH; echo NUMBER >>image; \
+         git commit --amend -am NUMBER; git push --force origin BRANCH",
+    ),
     (
         "Git pull merge",
         "git config branch.BRANCH.merge; git pull --no-rebase --no-edit",
@@ -138,15 +186,31 @@ const EDITS: &[Step] = &[
         "Git fold HEAD",
         "git diff --quiet HEAD~2 HEAD || rebase '1!s/^p[a-z]*/fixup/'",
     ),
+    (
+        "Git squash HEAD~3..",
+        "git diff --quiet HEAD~3 HEAD || BASE=HEAD~3 GIT_EDITOR=: rebase '1!s/^p[a-z]*/squash/'",
+    ),
+    (
+        "Git drop HEAD~3..HEAD~",
+        "BASE=HEAD~3 rebase -e '0,/^p[a-z]*/s//drop/' -e '0,/^p[a-z]*/s//drop/'",
+    ),
+    (
+        "Git autosquash HEAD~2",
+        "GIT_EDITOR=: git rebase --interactive --autosquash --rebase-merges HEAD~3",
+    ),
     ("Git reset HEAD~", "git reset HEAD~"),
+    ("Git reset soft HEAD~", "git reset --soft HEAD~"),
 ];
 /// A commit whose subject is not unique is named by its hash.
 const FIXUP: &str = r#"if [ $(git log --format=%s | grep -cxF -- "$(git log -1 --format=%s)") = 1 ]
 then git commit --fixup=HEAD; else git commit -m "fixup! $(git rev-parse HEAD)"; fi"#;
-/// Edits the steps for the last two commits with sed.
+/// Edits the steps for the last two commits, or those after `$BASE`, with sed.
 const REBASE: &str = r#"#!/bin/sh
 export GIT_SEQUENCE_EDITOR="sed -i $(printf "'%s' " "$@")"
-exec git rebase --interactive --no-autosquash --autostash HEAD~2"#;
+exec git -c rebase.rebaseMerges=false rebase -i --no-autosquash --autostash "${BASE:-HEAD~2}""#;
+/// A hook that leaves its mark in each message.
+const SIGN: &str = r#"#!/bin/sh
+git interpret-trailers --in-place --if-exists doNothing --trailer 'Hook: ran' "$1""#;
 const STARTS: &[Step] = &[
     ("Git merge NAME", "git merge --no-edit NAME"),
     ("Git rebase NAME", "git rebase NAME"),
@@ -187,42 +251,65 @@ const OPERATIONS: [(&str, &str); 4] = [
     ("REVERT_HEAD", "revert"),
 ];
 
-#[test]
-fn random_operations_agree_with_the_command_line() {
-    // A seed takes minutes, so on one thread this would run long after all other tests.
-    let counts = thread::scope(|scope| {
-        let halves = [0, 1].map(|first| {
-            let half = seeds((2, 30)).skip(first).step_by(2);
-            scope.spawn(|| Vec::from_iter(half.map(compare_twins)))
-        });
-        halves.map(|half| half.join().unwrap()).concat()
-    });
-    assert!(counts.iter().any(|&(conflicts, _)| conflicts > 0));
-    assert!(counts.iter().any(|&(_, undos)| undos > 0));
+/// What the seeds so far have exercised.
+#[derive(Default)]
+struct Tally {
+    conflict_count: usize,
+    undo_count: usize,
+    steps: BTreeMap<Step, usize>,
 }
 
-/// Runs a seed's operations, and returns how many conflicts and undos there were.
+#[test]
+fn random_operations_agree_with_the_command_line() {
+    compare_seeds(Home::new, seeds((1, 15)));
+}
+
+/// `new_home` decides which git is on the `PATH`.
+pub(super) fn compare_seeds(new_home: fn() -> Home, seeds: Range<u64>) {
+    let mut tally = Tally::default();
+    for seed in seeds {
+        compare_twins(new_home, seed, &mut tally);
+    }
+    assert!(tally.conflict_count > 0 && tally.undo_count > 0);
+
+    let all = [
+        CHANGES,
+        CLEAN,
+        EDITS,
+        STARTS,
+        LINES,
+        CONFLICTS,
+        BINARY_CONFLICTS,
+        STOPPED,
+    ];
+    let required = of_run((Vec::new(), all.concat()));
+    let missed = Vec::from_iter(
+        required
+            .iter()
+            .filter(|step| !tally.steps.contains_key(step)),
+    );
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
 #[expect(
     clippy::print_stdout,
     reason = "a failure shows the operations that led to it"
 )]
-fn compare_twins(seed: u64) -> (usize, usize) {
-    let mut conflict_count = 0;
-    let mut undo_count = 0;
+fn compare_twins(new_home: fn() -> Home, seed: u64, tally: &mut Tally) {
     let random = &mut StdRng::seed_from_u64(seed);
     let set_up = SET_UPS.iter().map(|lines| *lines.choose(random).unwrap());
     let set_up = Vec::from_iter(set_up).join("\n");
     println!("seed {seed}: {set_up}");
-    let twin = repository(&set_up);
+    let twin = repository(new_home(), &set_up);
     // This is how git itself keeps a subject that starts with `#`.
     sh(&twin, "git config core.commentChar ';'");
-    let home = repository(&set_up);
+    let home = repository(new_home(), &set_up);
     home.ok(&["trust"]);
     let path = home.files().join("fixed");
     let mut editor = Editor::open(home, "git", &path);
     let mut state = sh(&twin, STATE);
     for number in 0..50 {
-        let (file, [command, script]) = choose(random, &state, number);
+        let (file, [command, script]) = choose(random, &state, number, tally);
         println!("seed {seed}: {command} | {script}");
         let expected = try_sh(&twin, &script);
         if let Some((preparation, _)) = script.split_once("&&") {
@@ -234,7 +321,7 @@ fn compare_twins(seed: u64) -> (usize, usize) {
             if sh(&editor.home, LOCAL) != before {
                 run(&editor, "0", "Git undo");
                 assert_eq!(sh(&editor.home, LOCAL), before, "seed {seed}");
-                undo_count += 1;
+                tally.undo_count += 1;
             }
         }
         let actual = match command.as_str() {
@@ -249,9 +336,8 @@ fn compare_twins(seed: u64) -> (usize, usize) {
             actual.stderr,
             expected.stderr
         );
-        conflict_count += state.matches("\nUU ").count();
+        tally.conflict_count += state.matches("\nUU ").count();
     }
-    (conflict_count, undo_count)
 }
 
 /// Git cannot return to the middle of an operation, and a push is never taken back.
@@ -265,9 +351,8 @@ fn is_undoable(command: &str, state: &str) -> bool {
 }
 
 /// Returns a repository in which time stands still.
-fn repository(set_up: &str) -> Home {
-    let home = Home::new();
-    let git = sh(&home, "command -v git");
+fn repository(home: Home, set_up: &str) -> Home {
+    let git = format!("{}/git", sh(&home, "git --exec-path"));
     let date = "2020-01-01T00:00:00Z";
     let dates = format!("GIT_AUTHOR_DATE={date} GIT_COMMITTER_DATE={date}");
     home.add_program(
@@ -276,13 +361,19 @@ fn repository(set_up: &str) -> Home {
     );
     set_identity(&home);
     home.add_program("rebase", REBASE);
+    home.add_program("sign", SIGN);
     sh(&home, SETUP);
     sh(&home, set_up);
     home
 }
 
 /// Returns a file, and a step that makes sense in a [`STATE`].
-fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]) {
+fn choose(
+    random: &mut StdRng,
+    state: &str,
+    number: u32,
+    tally: &mut Tally,
+) -> (String, [String; 2]) {
     let file_with = |mark| state.lines().find_map(|line| line.strip_prefix(mark));
     let conflict = file_with("UU ");
     let changed = [" M ", "MM ", "M  "].into_iter().find_map(file_with);
@@ -298,7 +389,14 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
         None if random.random_bool(0.25) => LINES,
         None => CLEAN,
     };
-    let (command, script) = *steps.choose(random).unwrap();
+    // Of two steps, the rarer one is taken.
+    let candidates = [(); 2].map(|()| *steps.choose(random).unwrap());
+    let step = candidates
+        .into_iter()
+        .min_by_key(|step| tally.steps.get(step));
+    let (command, script) = step.unwrap();
+    *tally.steps.entry((command, script)).or_default() += 1;
+
     let file = conflict
         .or(changed)
         .unwrap_or(["a", "b"].choose(random).unwrap());

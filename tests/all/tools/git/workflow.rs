@@ -41,7 +41,10 @@ pub(super) fn exec_in(editor: &Editor, name: &str, command: &str) -> Ended {
 }
 
 pub(super) fn start(scripts: &[&str]) -> Editor {
-    let home = Home::new();
+    start_in(Home::new(), scripts)
+}
+
+pub(super) fn start_in(home: Home, scripts: &[&str]) -> Editor {
     set_identity(&home);
     sh(&home, &format!("{BASE}\n{}", scripts.join("\n")));
     home.ok(&["trust"]);
@@ -423,4 +426,37 @@ fn a_pull_follows_the_settings_and_a_remote_branch_can_be_checked_out() {
             "switched to other\n"
         );
     }
+}
+
+#[test]
+fn a_pull_updates_submodules_if_git_is_set_to() {
+    let editor = start(&[
+        "git config --global protocol.file.allow always; git clone . ../library
+        git submodule add \"$PWD/../library\" sub; git commit -m sub",
+        REMOTE,
+        "git config submodule.recurse true
+        cd ../library; echo newer >a; git commit -am newer
+        cd ../peer; git submodule update --init --remote; git commit -am newer; git push",
+    ]);
+
+    run(&editor, "0", "Git pull");
+
+    assert_eq!(sh(&editor.home, "cat sub/a; git status -s"), "newer");
+}
+
+#[test]
+fn a_pull_asks_for_a_passphrase_only_once_and_the_next_command_asks_again() {
+    let mut editor = start(&[
+        REMOTE,
+        r#"git config remote.origin.uploadpack \
+        '"$SSH_ASKPASS" Passphrase: >>~/answers </dev/null; git upload-pack'
+        cd ../peer; echo new >a; git commit -am new; git push"#,
+    ]);
+    menu(&mut editor, "p");
+    answer(&mut editor, "Passphrase:", "sesame\r");
+    editor.ui.wait_for("pulled main");
+
+    menu(&mut editor, "f");
+    answer(&mut editor, "Passphrase:", "other\r");
+    wait_output(&editor, "cat ~/answers", "sesame\nsesame\nother");
 }
