@@ -96,6 +96,7 @@ fn pytest_has_parameters_teardowns_and_collection_errors() {
 fn go_has_subtests_logs_and_panics() {
     let rows = [
         "2 failed, 1 passed, 1 skipped",
+        "✗ . (p)  2 failed, 1 passed, 1 skipped",
         "  ✗ a_b  wrong",
         " ✗ TestP  panic: boom [recovered, repanicked]",
     ];

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use apex_sdk::panels::Row;
-use runners::{NOTE, Test, disk};
+use runners::{NOTE, Naming, Test, disk};
 
 use crate::report::{Status, one_line};
 use crate::results::{Counts, Outcome, Suite};
@@ -160,10 +160,20 @@ impl Tree {
 
 impl Context<'_> {
     fn label(&self, test: &Test) -> String {
+        if let Some(name) = test.names.last() {
+            return one_line(&name.replace(NOTE, ""));
+        }
+
         let package = &self.suite.package;
         let path = disk::join(&package.directory, &test.unit);
-        let unit = disk::inside(self.root, &path).unwrap_or(&package.runner.name);
-        one_line(&test.names.last().map_or(unit, |it| it).replace(NOTE, ""))
+        let label = match disk::inside(self.root, &path) {
+            Some(relative) => relative.into(),
+            // Go's packages are directories. The name alone could be that of a subdirectory too.
+            None if package.runner.naming == Naming::Go => format!(". ({})", disk::name(&path)),
+            // The result is that of the runner's whole command.
+            None => package.runner.name.clone(),
+        };
+        one_line(&label.replace(NOTE, ""))
     }
 }
 

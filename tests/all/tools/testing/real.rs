@@ -47,6 +47,7 @@ func TestB(t *testing.T) { t.Run("a", TestA); t.Run("b", TestA) }
     fs::write(settings.join("env"), "GOFLAGS=-failfast\n").unwrap();
     let error = project.fail("Test package");
     assert!(error.contains("incomplete, 1 failed, 1 not run"), "{error}");
+    project.see(&["✗ . (files)"]);
 
     project.editor.window(&["select", "4"]);
     let error = project.fail("Test cursor");
