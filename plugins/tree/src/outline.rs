@@ -19,12 +19,18 @@ pub struct Outline {
     root: String,
     /// Sorted listings by path. The parent of each, up to the root, is here too.
     expanded: BTreeMap<String, Listing>,
+    /// Why an expanded directory could not be read again, so that its listing may be wrong.
+    failures: BTreeMap<String, String>,
 }
 
 impl Outline {
     pub fn new(root: String, listing: Listing) -> Self {
         let expanded = BTreeMap::from([(root.clone(), sorted(listing))]);
-        Self { root, expanded }
+        Self {
+            root,
+            expanded,
+            failures: BTreeMap::new(),
+        }
     }
 
     pub fn root(&self) -> &str {
@@ -74,16 +80,25 @@ impl Outline {
             )));
         }
         self.expanded.insert(path.into(), sorted(listing));
+        self.failures.remove(path);
         let is_gone = |it: &&String| paths::split(it).0 == path && !self.is_directory(it);
         let gone: Vec<String> = self.expanded.keys().filter(is_gone).cloned().collect();
         gone.iter().for_each(|path| self.collapse(path));
         Ok(())
     }
 
+    /// Notes why a directory cannot be read, if it is expanded.
+    pub fn fail(&mut self, path: &str, why: String) {
+        if self.is_expanded(path) {
+            self.failures.insert(path.into(), why);
+        }
+    }
+
     /// Collapses a directory and all that it contains. The root itself stays expanded.
     pub fn collapse(&mut self, path: &str) {
         let keeps = |other: &String| *other == self.root || !paths::is_within(other, path);
         self.expanded.retain(|other, _| keeps(other));
+        self.failures.retain(|other, _| keeps(other));
     }
 
     pub fn rows(&self, marks: &Marks) -> Vec<TableRow> {
@@ -97,6 +112,15 @@ impl Outline {
         let Some(listing) = self.expanded.get(directory) else {
             return;
         };
+        if let Some(why) = self.failures.get(directory) {
+            let failure = Row::new(format!("failure in {directory}"), depth);
+            rows.push(
+                failure
+                    .text(format!("not up to date: {why}"), "error")
+                    .into(),
+            );
+        }
+
         // Leaving half of the room lets the rows after a huge directory appear.
         let room = ROW_COUNT_MAX.saturating_sub(rows.len()) / 2;
         let mut shown_count = 0;
@@ -213,6 +237,17 @@ mod tests {
         assert_eq!(outline.expanded(), ["/p", "/p/ab"]);
         outline.collapse("/p");
         assert_eq!(outline.expanded(), ["/p"]);
+    }
+
+    #[test]
+    fn a_directory_that_cannot_be_read_again_says_so_until_it_can() {
+        let mut outline = Outline::new("/p".into(), listing("a/"));
+        outline.expand("/p/a", listing("")).unwrap();
+        outline.fail("/p/a", "denied".into());
+        assert_eq!(lines(&outline, ""), ["p", " a", "  not up to date: denied"]);
+
+        outline.expand("/p/a", listing("b")).unwrap();
+        assert_eq!(lines(&outline, ""), ["p", " a", "  b"]);
     }
 
     #[test]

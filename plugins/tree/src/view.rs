@@ -248,12 +248,20 @@ impl View {
         }
     }
 
-    /// Leaves the directory as it is if it cannot be read. The user sees why when expanding it.
+    /// A collapsed directory that cannot be read stays so. The user sees why when expanding it.
     fn try_expand(&mut self, path: &str) {
-        if self.outline.is_directory(path)
-            && let Ok(listing) = directories::read_directory(path)
-        {
-            self.is_changed |= self.expand(path, listing).is_ok();
+        if !self.outline.is_directory(path) {
+            return;
+        }
+
+        match directories::read_directory(path) {
+            Ok(listing) => self.is_changed |= self.expand(path, listing).is_ok(),
+            // Its parent's next listing removes it.
+            Err(error) if error.kind() == ErrorKind::NotFound && path != self.root() => {}
+            Err(error) => {
+                self.outline.fail(path, error.message);
+                self.is_changed = true;
+            }
         }
     }
 
