@@ -11,5 +11,5 @@ case $(tail -n 1 "$state/done") in
 *) exit 0 ;;
 esac
 
-cp -- "$1" "$state/apex-message-$(cat "$state/msgnum")"
+git stripspace <"$1" >"$state/apex-message-$(cat "$state/msgnum")"
 exit 1

@@ -30,7 +30,7 @@ pub async fn open_if_needed(ctx: Context<'_>, outcome: Outcome) -> Outcome {
 
     let window = window(ctx, &operation).await?;
     let draft = ctx.shared.drafts.borrow().text(&window);
-    let text = draft.unwrap_or_else(|| format!("{}\n", proposal.trim_start_matches('\n')));
+    let text = draft.unwrap_or_else(|| proposal + "\n");
     let settings = Settings::read(ctx.at).await?;
     window.show(text.clone(), &settings).await?;
 
