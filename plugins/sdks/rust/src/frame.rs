@@ -102,15 +102,25 @@ pub fn encode(body: &str) -> Vec<u8> {
     format!("Content-Length: {}\r\n\r\n{body}", body.len()).into_bytes()
 }
 
-/// Replaces the escaped surrogates in JSON that a lone one has made invalid.
+/// Replaces each escaped surrogate in JSON that lacks its other half with U+FFFD.
 pub fn without_surrogates(json: &str) -> Vec<u8> {
+    let half = |bytes: &[u8]| match bytes {
+        [b'\\', b'u', b'd' | b'D', digit, _, _, ..] => char::from(*digit).to_digit(16),
+        _ => None,
+    };
+
     let mut bytes = json.as_bytes().to_vec();
     let mut index = 0;
     while index < bytes.len() {
-        if let [b'\\', b'u', b'd' | b'D', b'8'..=b'f', _, _, ..] = bytes[index..] {
-            bytes[index + 2..index + 6].copy_from_slice(b"fffd");
-        }
-        index += if bytes[index] == b'\\' { 2 } else { 1 };
+        index += match half(&bytes[index..]) {
+            Some(0x8..=0xb) if matches!(half(&bytes[index + 6..]), Some(0xc..)) => 12,
+            Some(0x8..) => {
+                bytes[index + 2..index + 6].copy_from_slice(b"fffd");
+                6
+            }
+            _ if bytes[index] == b'\\' => 2,
+            _ => 1,
+        };
     }
     bytes
 }
@@ -118,6 +128,12 @@ pub fn without_surrogates(json: &str) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_lone_surrogates_are_replaced() {
+        let repaired = without_surrogates(r"\ud83d\ud83d\uDE00\ude00 \\ud83d \ud7ff \ud83d");
+        assert_eq!(repaired, br"\ufffd\ud83d\uDE00\ufffd \\ud83d \ud7ff \ufffd");
+    }
 
     fn decode(stream: &[u8], piece_len: usize) -> Vec<Frame> {
         let (mut decoder, mut frames) = (Decoder::default(), Vec::new());
