@@ -183,6 +183,12 @@ fn receive(
                 stack.receive(&lenient::read(&body));
             }
         }
+        (Purpose::Frames, Err(why)) => {
+            console.line(PROBLEM, &why);
+            if let Some(stack) = &mut run.stack {
+                stack.gap = Some(format!("cannot read the stack: {why}"));
+            }
+        }
         (Purpose::Source(reference), Ok(body)) => {
             let SourceContent { content } = lenient::read(&body);
             if let Err(error) = show_source(run, reference, &content) {

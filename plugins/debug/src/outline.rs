@@ -4,7 +4,7 @@ use apex_sdk::panels::{Row, TableRow};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::console::NOTE;
+use crate::console::{NOTE, PROBLEM};
 use crate::marks::{CURRENT, appearance};
 use crate::run::{Run, Workspace};
 use crate::sources::{Place, Sources};
@@ -110,5 +110,13 @@ fn frames(stack: &Stack, sources: &Sources) -> impl Iterator<Item = Row> {
     });
     // It has the id of the frame that will replace it, so that the user keeps their place.
     let more = row(stack.frames.len()).text("… more frames", NOTE);
-    known.chain(stack.has_more.then_some(more))
+    known
+        .chain(stack.has_more.then_some(more))
+        .chain(gap_row(stack, 1))
+}
+
+/// Returns the row that says why frames are missing.
+pub fn gap_row(stack: &Stack, depth: u32) -> Option<Row> {
+    let gap = stack.gap.as_ref()?;
+    Some(Row::new("gap", depth).text(brief(gap, 200), PROBLEM))
 }

@@ -30,6 +30,8 @@ pub struct Stack {
     pub thread: i64,
     pub frames: Vec<Frame>,
     pub has_more: bool,
+    /// Why frames are missing that cannot be requested.
+    pub gap: Option<String>,
     /// An index into the frames, once the first page has arrived.
     pub selected: Option<usize>,
     /// Whether the innermost frame's source has been requested.
@@ -69,6 +71,8 @@ impl Stack {
         }
         let is_full = page.len() == asked || page.len() > asked && total > page.len();
         self.frames.extend(page.iter().map(Frame::new));
+        let is_cut = self.frames.len() >= FRAME_COUNT_MAX && total != FRAME_COUNT_MAX;
+        self.gap = is_cut.then(|| format!("only {FRAME_COUNT_MAX} frames are shown"));
         self.frames.truncate(FRAME_COUNT_MAX);
         let ends = [FRAME_COUNT_MAX, total];
         self.has_more = is_full && !ends.contains(&self.frames.len());

@@ -194,9 +194,13 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
     // The old locals stay until the new ones arrive, so that the user keeps their row.
     let is_loading = run.is_some_and(|it| it.awaits(|it| matches!(it, Purpose::Children(_))));
     if !is_loading || workspace.variables.locals().next().is_some() {
-        let rows = workspace.variables.rows(selected.is_some());
+        let mut rows = workspace.variables.rows(selected.is_some());
+        let frameless = run.and_then(|run| run.stack.as_ref().filter(|it| it.frames.is_empty()));
+        rows.extend(frameless.and_then(|stack| outline::gap_row(stack, 0)));
         let rows = rows.into_iter().map(Into::into).collect();
         windows.variables.update(rows, None)?;
+    } else {
+        windows.variables.mark_outdated()?;
     }
     let current = selected.map(|it| Item::Frame(it).id());
     windows

@@ -25,6 +25,7 @@ const SCOPES: u64 = 0;
 const WATCHES: u64 = 1;
 const RESULTS: u64 = 2;
 const RESULT_COUNT_MAX: usize = 10;
+pub const LOADING: &str = "loading…";
 
 #[derive(Clone, Default)]
 pub struct Node {
@@ -42,13 +43,15 @@ pub struct Node {
     uncounted_from: Option<usize>,
     field_count: usize,
     is_range: bool,
+    /// Whether its value has been requested, and has not arrived.
+    is_loading: bool,
 }
 
 #[derive(Default)]
 pub struct Variables {
     /// The nodes that the user has expanded, or collapsed if they start expanded.
     toggled: BTreeSet<u64>,
-    /// A list is empty while it is being requested.
+    /// A list ends with a nameless node that is loading while it is being requested.
     children: BTreeMap<u64, Vec<Node>>,
 }
 
@@ -95,8 +98,9 @@ impl Variables {
     pub fn queries(&mut self, frame: i64, watches: &[String]) -> Vec<Query> {
         let mut queries = Vec::new();
         if !self.children.contains_key(&SCOPES) {
-            self.insert(SCOPES, []);
-            self.list_watches(watches);
+            self.insert(SCOPES, [Node::loading("")]);
+            self.children.remove(&WATCHES);
+            self.insert(WATCHES, watches.iter().map(|watch| Node::loading(watch)));
             queries.push((Request::Scopes { frame_id: frame }, SCOPES));
             for watch in self.below(WATCHES) {
                 let request = Request::Evaluate {
@@ -110,7 +114,10 @@ impl Variables {
 
         while let Some(node) = self.first_unrequested() {
             self.insert(node.id, node.ranges());
-            queries.extend(node.request().map(|request| (request, node.id)));
+            if let Some(request) = node.request() {
+                self.insert(node.id, [Node::loading("")]);
+                queries.push((request, node.id));
+            }
         }
         queries
     }
@@ -121,6 +128,11 @@ impl Variables {
     }
 
     pub fn receive(&mut self, id: u64, answer: &Answer<Children>) {
+        self.children
+            .entry(id)
+            .or_default()
+            .retain(|node| !node.is_loading);
+
         let body = match answer {
             Ok(body) => body,
             Err(message) => return self.insert(id, [Node::error(message)]),
@@ -166,7 +178,9 @@ impl Variables {
 
     pub fn locals(&self) -> impl Iterator<Item = &Node> {
         let scopes = self.below(SCOPES).iter().filter(|it| it.is_local);
-        scopes.flat_map(|it| self.below(it.id))
+        scopes
+            .flat_map(|it| self.below(it.id))
+            .filter(|node| !node.is_loading)
     }
 
     /// Values that are not current are dimmed.
@@ -176,7 +190,11 @@ impl Variables {
         for (depth, node) in self.visible() {
             let mut row = Row::new(node.id.to_string(), depth);
             row = row.text(brief(&node.name, 80), style("function"));
-            if node.is_error {
+            if node.is_loading {
+                row = row.text(format!(" {LOADING}"), NOTE);
+            } else if depth == DEPTH_MAX && self.is_expanded(node) {
+                row = row.text(" is nested too deeply to show; add a watch", NOTE);
+            } else if node.is_error {
                 row = row.text(format!(" {}", brief(&node.value, 200)), style(PROBLEM));
             } else if !node.value.is_empty() {
                 row = row.text(format!(" = {}", brief(&node.value, 200)), style(""));
@@ -255,6 +273,13 @@ impl Node {
         }
     }
 
+    fn loading(name: &str) -> Self {
+        Self {
+            is_loading: true,
+            ..Self::named(name)
+        }
+    }
+
     fn scope(index: usize, scope: &Variable) -> Self {
         let is_local = match scope.presentation_hint.as_str() {
             "" => index == 0 && !scope.expensive,
@@ -315,11 +340,7 @@ impl Node {
     /// Returns the node for the children that come after the received ones, if there can be any.
     fn rest(&self, received_count: usize) -> Option<Self> {
         let Some(from) = self.uncounted_from else {
-            // delve sends only 64 elements, unless it is asked for a range.
-            let is_whole_requested = !self.is_range && self.elements.len() <= PAGE_COUNT;
-            let missing = received_count.saturating_sub(self.field_count)..self.elements.end;
-            return (is_whole_requested && !missing.is_empty())
-                .then(|| Self::range(self.reference, missing));
+            return self.withheld(received_count);
         };
 
         let start = from + BATCH_COUNT;
@@ -328,6 +349,25 @@ impl Node {
             uncounted_from: Some(start),
             ..Self::named(&format!("[{start}..]"))
         })
+    }
+
+    /// delve sends only 64 elements unless it is asked for a range, and others cut ranges short.
+    fn withheld(&self, received_count: usize) -> Option<Self> {
+        // Only the fields of a longer list have been requested.
+        if self.elements.len() > PAGE_COUNT {
+            return None;
+        }
+        let element_count = received_count.saturating_sub(self.field_count);
+        let missing = self.elements.start + element_count..self.elements.end;
+        if missing.is_empty() {
+            return None;
+        }
+
+        // Asking for the same range again would not help.
+        if self.is_range && element_count == 0 {
+            return Some(Self::error("the adapter did not send these elements"));
+        }
+        Some(Self::range(self.reference, missing))
     }
 
     pub fn is_branch(&self) -> bool {
@@ -401,6 +441,26 @@ mod tests {
             tree.receive(id, &Ok(read(&json!({"variables": sent}))));
             assert_eq!(tree.visible().last().unwrap().1.name, last);
         }
+    }
+
+    #[test]
+    fn a_range_says_that_it_is_loading_cut_short_or_missing() {
+        let mut tree = Variables::default();
+        let locals = json!([{"name": "a", "variablesReference": 7, "indexedVariables": 200}]);
+        stop(&mut tree, &locals);
+        expand_last(&mut tree);
+        let last = |tree: &Variables| tree.visible().last().unwrap().1.clone();
+
+        let id = expand_last(&mut tree)[0].1;
+        assert!(last(&tree).is_loading);
+        let sent = vec![json!({"name": "x"}); 30];
+        tree.receive(id, &Ok(read(&json!({"variables": sent}))));
+        assert_eq!(last(&tree).name, "[130..199]");
+        assert!(tree.visible().all(|(_, node)| !node.is_loading));
+
+        let id = expand_last(&mut tree)[0].1;
+        tree.receive(id, &Ok(read(&json!({"variables": []}))));
+        assert!(last(&tree).is_error);
     }
 
     #[test]

@@ -3,10 +3,11 @@
 //! They outlast the program, or one F5 too many would execute the word at the cursor.
 
 use apex_sdk::keymaps::{self, Binding, Scope};
-use apex_sdk::panels::{self, Panel, Table, TableRow};
+use apex_sdk::panels::{self, Panel, Row, Table, TableRow};
 use apex_sdk::{Call, ErrorKind, Event, Result, consoles, input, session, status, tasks};
 
-use crate::console::Console;
+use crate::console::{Console, NOTE};
+use crate::variables::LOADING;
 
 const EVERYWHERE: u32 = 0;
 const LEFT: u32 = 0;
@@ -160,6 +161,16 @@ impl List {
         };
         let rows = self.rows.as_deref().unwrap_or_default();
         panels::show_table(&options, rows, None, focus.map(|it| it.call))
+    }
+
+    /// Says above the rows that newer ones are on their way.
+    pub fn mark_outdated(&mut self) -> Result {
+        let mark = TableRow::from(Row::new("loading", 0).text(LOADING, NOTE));
+        let mut rows = self.rows.clone().unwrap_or_default();
+        if rows.first() != Some(&mark) {
+            rows.insert(0, mark);
+        }
+        self.update(rows, None)
     }
 
     /// Replaces the rows. `current` applies when it changes, unless the user is in the panel.

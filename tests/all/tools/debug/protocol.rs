@@ -39,6 +39,29 @@ fn an_adapter_is_added_and_its_threads_stop_one_at_a_time() {
 }
 
 #[test]
+fn variables_that_are_late_or_unreadable_do_not_look_absent() {
+    let mut project = Project::new(&["python"], &[("a.toy", "toy\n"), ADAPTER]);
+    runnable::configure(&project.editor.home, "debug", CONFIG);
+    project.keys(&[DEBUG]);
+    project.read("+Variables", "state = old");
+
+    project.run("DebugConsole ignore variables");
+    project.read("+Variables", "loading…");
+
+    project.run("DebugConsole refuse variables");
+    let rows = project.read("+Variables", "the adapter refused `variables`");
+    assert!(
+        !rows.contains("loading") && !rows.contains("state"),
+        "{rows}"
+    );
+
+    project.run("DebugConsole refuse stackTrace");
+    for panel in ["+Variables", "+Stack"] {
+        project.read(panel, "cannot read the stack: the adapter refused");
+    }
+}
+
+#[test]
 fn an_address_is_named_and_allowed_before_anything_connects_to_it() {
     let mut project = Project::new(&["python"], &[("a.py", ""), ADAPTER]);
     let python = running::directory("python").join("bin/python");

@@ -3,6 +3,7 @@
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
+use apex_tests::harness::home::Patience;
 use apex_tests::harness::{self, running};
 
 use super::{BREAK, DEBUG, DEBUG_TEST, DOWN, PANEL, Project, STOP, scenario, tests};
@@ -50,6 +51,29 @@ fn first_too() {
 }
 "#;
 
+// Each element of these is its index plus 5000.
+
+const GO_ARRAY: &str = "package main
+func main() {
+	var big []int
+	for len(big) < 80 { big = append(big, len(big)+5000) }
+	println(len(big)) // here
+}
+";
+
+const C_ARRAY: &str = "int main(void) {
+    int big[1234];
+    for (int i = 0; i < 1234; i++) big[i] = i + 5000;
+    return *big; // here
+}
+";
+
+const PYTHON_ARRAY: &str = "def main():
+    big = list(range(5000, 6234))
+    print(len(big))  # here
+main()
+";
+
 macro_rules! long_tests {
     ($($name:ident: $body:expr;)*) => {$(
         #[test]
@@ -64,8 +88,13 @@ macro_rules! long_tests {
 long_tests! {
     delve_passes_the_scenario: scenario::run(go_project("a.go", GO));
     lldb_passes_the_scenario: scenario::run(Project::new(&["lldb-dap"], &[("a.c", C)]));
-    gdb_passes_the_scenario: scenario::run(c_with_gdb());
+    gdb_passes_the_scenario: scenario::run(c_with_gdb(C));
     delve_stops_in_a_test: go_test();
+    delve_shows_the_end_of_a_slice: show_last(go_project("a.go", GO_ARRAY), 80);
+    lldb_shows_the_end_of_an_array:
+        show_last(Project::new(&["lldb-dap"], &[("a.c", C_ARRAY)]), 1234);
+    gdb_shows_the_end_of_an_array: show_last(c_with_gdb(C_ARRAY), 1234);
+    debugpy_shows_the_end_of_a_list: show_last(Project::python(PYTHON_ARRAY), 1234);
     lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST, 1_000_000);
     // Rust's printer for gdb reads a whole vector to show any part of it.
     gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG, 20_000);
@@ -85,11 +114,11 @@ fn cppdbg(keys: &str) -> String {
     format!(r#"{{"configurations": [{{"name": "a", "type": "cppdbg", {keys}}}]}}"#)
 }
 
-fn c_with_gdb() -> Project {
+fn c_with_gdb(text: &str) -> Project {
     let launch = cppdbg(r#""request": "launch", "program": "a.out", "preLaunchTask": "cc""#);
     let tasks = r#"{"tasks": [{"label": "cc", "command": "cc", "args": ["-g", "${file}"]}]}"#;
     let files = [
-        ("a.c", C),
+        ("a.c", text),
         (".vscode/launch.json", &launch),
         (".vscode/tasks.json", tasks),
     ];
@@ -240,6 +269,40 @@ fn stop_in_test(mut project: Project, key: &str) {
     project.keys(&[PANEL]);
     project.keys_at(row + 1, &["\r", DOWN, "\r", DOWN, "\r"]);
     project.read("+Variables", " = 7\n");
+    project.keys(&[STOP]);
+    project.wait_no_process();
+}
+
+/// Opens `big`, and then its last range of elements until the last element appears.
+fn show_last(mut project: Project, count: usize) {
+    project.keys_at(project.line(" here"), &[BREAK, DEBUG]);
+    project.see_stop(" here");
+    let mut rows = project.read("+Variables", " big");
+    let mut row = rows.lines().position(|it| it.contains(" big")).unwrap();
+    project.keys(&[PANEL]);
+
+    let last = format!(" = {}\n", count - 1 + 5000);
+    while !rows.contains(&last) {
+        project.keys_at(row + 1, &["\r"]);
+        let (before, patience) = (rows.clone(), Patience::new());
+        while rows == before || rows.contains("loading…") {
+            patience.check(|| format!("row {row} does not open in {rows}"));
+            rows = project.read("+Variables", " big");
+        }
+
+        // debugpy has ranges of its own, such as `[100:1100]` below `more`.
+        let is_range = |line: &str| {
+            let name = line.split(" = ").next().unwrap();
+            name.ends_with("more") || name.contains('[') && name.contains(['.', ':'])
+        };
+        let ranges = rows.lines().enumerate().filter(|(_, line)| is_range(line));
+        let next = ranges.last().map_or(row, |(index, _)| index);
+        assert!(
+            next > row || rows.contains(&last),
+            "no further range in {rows}"
+        );
+        row = next;
+    }
     project.keys(&[STOP]);
     project.wait_no_process();
 }

@@ -11,6 +11,8 @@ if sys.argv[1:]:
     reader = writer = server.accept()[0].makefile("rwb")
 threads = {1: "First", 2: "Second"}
 value = "old"
+# The console's `ignore COMMAND` and `refuse COMMAND` decide what happens to later requests.
+treatments = {}
 
 
 def send(**message):
@@ -48,7 +50,10 @@ while header := reader.readline():
     request = json.loads(reader.read(int(header.split()[1])))
     command, arguments = request["command"], request.get("arguments", {})
     body = answer(command, arguments)
-    send(type="response", request_seq=request["seq"], command=command, success=True, body=body)
+    if treatments.get(command) == "ignore":
+        continue
+    success = treatments.get(command) != "refuse"
+    send(type="response", request_seq=request["seq"], command=command, success=success, body=body)
     if command in ("launch", "attach"):
         event("output", output=f"{command} {arguments.get('greeting')}\n")
         names = ["Completions", "ExceptionInfo", "Terminate"]
@@ -63,6 +68,10 @@ while header := reader.readline():
     elif arguments.get("expression") == "later":
         # The client reads the variables again after an evaluation, and must then do so once more.
         value = "pending"
+    elif arguments.get("expression", "").startswith(("ignore ", "refuse ")):
+        treatment, later = arguments["expression"].split()
+        treatments[later] = treatment
+        event("stopped", reason="step", threadId=1)
     elif command == "variables" and value == "pending":
         value = "new"
         event("invalidated", areas=["variables"])
