@@ -23,33 +23,64 @@ rust_analyzer() {
   ln -sf /usr/bin/rust-analyzer /usr/bin/cargo /usr/bin/rustc "$folder/bin"
 }
 
+# is_current PACKAGE... also compares the path, which a virtual environment's scripts contain.
+is_current() {
+  stamp="$folder/$server $*"
+  [ "$(cat "$folder/$server/installed" 2>/dev/null)" = "$stamp" ]
+}
+
 # from_npm PROGRAM PACKAGE...
 from_npm() {
   program=$1
   shift
-  if [ ! -x "$folder/$server/node_modules/.bin/$program" ]; then
+  if ! is_current "$@"; then
     sh "$here/js.sh"
     npm install --prefix "$folder/$server" --no-audit --no-fund --silent "$@"
+    echo "$stamp" >"$folder/$server/installed"
   fi
   link "node_modules/.bin/$program"
+}
+
+# Like from_npm, for a server that needs a later Node.js than Debian's.
+with_node_22() {
+  sh "$here/conda.sh" "$folder/node" nodejs=22 node
+  from_npm "$@"
+  rm "$links/$1"
+  cat >"$links/$1" <<END
+#!/bin/sh
+exec '$folder/node/bin/node' '$folder/$server/node_modules/.bin/$1' "\$@"
+END
+  chmod +x "$links/$1"
 }
 
 # from_pypi PROGRAM PACKAGE...
 from_pypi() {
   program=$1
   shift
-  # The scripts of a virtual environment contain its path, so a moved one does not run.
-  if ! "$folder/$server/bin/$program" --version >/dev/null 2>&1; then
+  if ! is_current "$@"; then
     python3 -c 'import ensurepip' 2>/dev/null || sh "$here/packages.sh" --missing python3
     python3 -m venv --clear "$folder/$server"
     "$folder/$server/bin/python" -m pip install -q --disable-pip-version-check "$@"
+    echo "$stamp" >"$folder/$server/installed"
   fi
   link "bin/$program"
 }
 
-# from_conda PROGRAM VERSION
+# from_go PROGRAM PACKAGE
+from_go() {
+  if ! is_current "$2"; then
+    sh "$here/packages.sh" go
+    rm -rf "${folder:?}/$server"
+    # A release may need a later Go, which is then downloaded as a module.
+    GOTOOLCHAIN=auto GOBIN=$folder/$server/bin go install "$2"
+    echo "$stamp" >"$folder/$server/installed"
+  fi
+  link "bin/$1"
+}
+
+# from_conda PROGRAM PACKAGE=VERSION
 from_conda() {
-  sh "$here/conda.sh" "$folder/$server" "$1=$2" "$1"
+  sh "$here/conda.sh" "$folder/$server" "$2" "$1"
   link "bin/$1"
 }
 
@@ -71,49 +102,46 @@ EOF
   chmod +x "$links/marksman"
 }
 
-install_gopls() {
-  if command -v micromamba >/dev/null; then
-    micromamba create -q -y -p "$folder/gopls" -c conda-forge --no-deps gopls
-    ln -sf ../gopls/bin/gopls "$folder/bin/gopls"
-  else
-    GOBIN=$folder/bin go install golang.org/x/tools/gopls@v0.20.0
-  fi
-}
-
 for server; do
-  [ ! -x "$folder/bin/$server" ] || continue
   case $server in
-  pyright-langserver | typescript-language-server) links=$folder/bin ;;
+  pyright-langserver | typescript-language-server | gopls | clangd) links=$folder/bin ;;
   *) links=$folder/$server/path ;;
   esac
   case $server in
-  rust-analyzer) rust_analyzer ;;
+  rust-analyzer) [ -x "$folder/bin/$server" ] || rust_analyzer ;;
   pyright-langserver) from_npm "$server" pyright@1.1.414 ;;
   # This server does not work with TypeScript 7, which has its own.
-  typescript-language-server) from_npm "$server" "$server@5.3.0" typescript@5 ;;
+  typescript-language-server) with_node_22 "$server" "$server@6.1.0" typescript@5 ;;
   tsc) from_npm tsc typescript@7.1.2 ;;
-  gopls) install_gopls ;;
-  clangd)
-    sh "$here/packages.sh" clangd
-    ln -sf "$(command -v clangd)" "$folder/bin/clangd"
-    ;;
+  vtsls) from_npm vtsls @vtsls/language-server@0.3.0 ;;
+  deno) from_pypi deno deno==2.9.8 ;;
+  svelteserver) from_npm "$server" svelte-language-server@0.18.4 typescript@5 ;;
+  gopls) from_go gopls golang.org/x/tools/gopls@v0.25.0 ;;
+  clangd) from_conda clangd clang-tools=22.1 ;;
+  basedpyright) from_pypi basedpyright-langserver basedpyright==1.40.2 ;;
+  jedi-language-server) from_pypi "$server" "$server==0.47.0" ;;
   ruff) from_pypi ruff ruff==0.17.5 ;;
   ty) from_pypi ty ty==0.0.104 ;;
-  pylsp) from_pypi pylsp python-lsp-server==1.15.0 pyflakes==4.1.0 ;;
+  pylsp) from_pypi pylsp python-lsp-server==1.15.0 pyflakes==4.1.0 autopep8==2.3.2 ;;
   vscode)
     for language in json css html eslint; do
       from_npm "vscode-$language-language-server" vscode-langservers-extracted@4.10.0
     done
     ;;
-  eslint) from_npm eslint eslint@9.9.1 ;;
+  eslint) from_npm eslint eslint@10.16.0 ;;
   tailwindcss-language-server) from_npm "$server" @tailwindcss/language-server@0.16.0 ;;
   vue-language-server) from_npm "$server" @vue/language-server@3.3.14 typescript@5 ;;
-  # Later versions need Node.js 22.
-  yaml-language-server) from_npm "$server" "$server@1.19.2" ;;
-  bash-language-server) from_npm "$server" "$server@5.8.1" ;;
+  yaml-language-server) with_node_22 "$server" "$server@2.0.0" ;;
+  bash-language-server)
+    from_npm "$server" "$server@5.8.1"
+    from_conda shfmt go-shfmt=3.13.1
+    sh "$here/packages.sh" shellcheck
+    ;;
   docker-langserver) from_npm "$server" dockerfile-language-server-nodejs@0.15.0 ;;
-  lua-language-server) from_conda "$server" 3.17.1 ;;
-  taplo) from_conda "$server" 0.10.0 ;;
+  lua-language-server) from_conda "$server" "$server=3.17.1" ;;
+  taplo) from_conda "$server" taplo=0.10.0 ;;
+  tombi) from_pypi tombi tombi==1.9.6 ;;
+  gleam) from_conda gleam gleam=1.14.0 ;;
   marksman) install_marksman ;;
   *) echo "unknown language server $server" >&2 && exit 2 ;;
   esac

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use toml::Spanned;
 
 pub use self::server::ServerConfig;
-use self::settings::merge;
+pub use self::settings::merge;
 
 /// The programs that need more than their tables.
 pub const ESLINT: &str = "vscode-eslint-language-server";
@@ -25,7 +25,7 @@ pub const VUE: &str = "vue-language-server";
 
 const BUILT_IN: &str = include_str!("servers.toml");
 /// The keys that describe a program, and so apply under whatever name the user runs it.
-const PROGRAM_KEYS: [&str; 3] = ["interpreter", "language-ids", "section"];
+const PROGRAM_KEYS: [&str; 4] = ["interpreter", "language-ids", "section", "silent-if-clean"];
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

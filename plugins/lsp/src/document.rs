@@ -60,6 +60,26 @@ impl SourceFile {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Indentation {
+    pub size: u32,
+    pub uses_spaces: bool,
+}
+
+impl Indentation {
+    pub fn new(settings: &BTreeMap<String, String>) -> Self {
+        let size = settings
+            .get("indent.size")
+            .and_then(|size| size.parse().ok());
+        Self {
+            size: size.unwrap_or(4),
+            uses_spaces: settings
+                .get("indent.style")
+                .is_none_or(|style| style != "tab"),
+        }
+    }
+}
+
 pub fn parent(path: &str) -> &str {
     &path[..path.rfind('/').map_or(0, |slash| slash.max(1))]
 }

@@ -6,7 +6,9 @@
 mod operations;
 mod spelling;
 
-use std::collections::{BTreeMap, BTreeSet};
+mod renaming;
+
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -18,6 +20,7 @@ use lsp_types::TextEdit;
 use ropey::Rope;
 
 use self::operations::{Operations, Origin};
+pub use self::renaming::Renaming;
 use crate::document::Document;
 use crate::protocol::types::{DocumentChange, VersionedDocument};
 use crate::protocol::uri;
@@ -98,8 +101,8 @@ fn splice(text: &mut Rope, splices: &[Splice]) {
 
 pub struct Transaction {
     snapshot: Snapshot,
-    /// For a rename, the new name. It allows a check of positions in unopened files.
-    pub new_name: Option<String>,
+    /// For a rename, the names that may change.
+    pub renaming: Option<Renaming>,
     /// Whether to save the edited buffers.
     pub saves: bool,
     /// For formatting, the lines that may change.
@@ -114,7 +117,7 @@ impl Transaction {
         Self {
             operations: Operations::new(&snapshot.project),
             snapshot,
-            new_name: None,
+            renaming: None,
             saves: false,
             scope: None,
             edits: BTreeMap::new(),
@@ -170,7 +173,7 @@ impl Transaction {
             }
         }
         self.edits.retain(|_, edit| edit.text != *edit.base.text());
-        self.check_old_names()
+        self.check_renaming()
     }
 
     /// Lets the timeline record an edit of several files. The edit does not depend on that.
@@ -180,8 +183,7 @@ impl Transaction {
             return None;
         }
         let summary = self
-            .new_name
-            .as_ref()
+            .new_name()
             .map_or("refactor".into(), |it| format!("rename to {it}"));
         let paths = self.edits.keys().map(String::as_str).chain(moved);
         let begun =
@@ -234,10 +236,15 @@ impl Transaction {
         };
         let mut edit = match self.edits.remove(&path) {
             Some(edit) => edit,
-            None => self.begin(&path, target.version).await?,
+            None => self.begin(&path, target.version.known()).await?,
         };
         if !self.snapshot.documents.contains_key(&path) && !self.align(&edit.text, &mut edits) {
             return Err(self.error(&path, MAY_DIFFER));
+        }
+        if self.renaming.is_some() {
+            // No name needs the same insertion twice, as a formatter's blank lines may.
+            edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
+            edits.dedup();
         }
         let splices = encoding.splices(&edit.text, &edits);
         edit.add(splices.map_err(|problem| self.error(&path, &problem))?);
@@ -249,10 +256,10 @@ impl Transaction {
     }
 
     /// Finds the buffer of a file and the version of it that the server saw.
-    async fn begin(&mut self, path: &str, version: Option<i32>) -> Result<BufferEdit> {
+    async fn begin(&mut self, path: &str, version: Option<u64>) -> Result<BufferEdit> {
         let stale = || Error::new(ErrorKind::Stale, path);
         let (buffer, base) = if let Some((document, sent)) = self.snapshot.documents.get(path) {
-            let base = match version.map(|version| version as u64) {
+            let base = match version {
                 Some(version) if version != sent.version() => document.at_version(version),
                 _ => Some(sent.clone()),
             };
@@ -283,19 +290,19 @@ impl Transaction {
     /// may or may not have counted a byte order mark.
     fn align(&self, text: &Rope, edits: &mut [TextEdit]) -> bool {
         let encoding = self.snapshot.encoding;
-        let is_boundary = |offset: u64| {
-            let word = text::word_at(text, offset);
-            offset == word.q0 || offset == word.q1
-        };
         edits.iter_mut().all(|edit| {
+            if text::ends_beyond(text, edit.range) {
+                return false;
+            }
             let follows_mark = edit.range.start.line == 0 && text.get_char(0) == Some('\u{feff}');
-            if self.new_name.as_ref() != Some(&edit.new_text) {
-                return !follows_mark;
-            }
-            let at = encoding.span(text, edit.range);
             if !follows_mark {
-                return is_boundary(at.q0) && is_boundary(at.q1);
+                return true;
             }
+            if self.new_name() != Some(&edit.new_text) {
+                return false;
+            }
+
+            let at = encoding.span(text, edit.range);
             let is_word = |at: apex_sdk::Span| !at.is_empty() && text::word_at(text, at.q0) == at;
             if !is_word(at) {
                 let width = encoding.position(text, 1).character;
@@ -307,28 +314,24 @@ impl Transaction {
         })
     }
 
-    /// Checks that a rename replaces the same name in unopened files as in open ones, in any
-    /// spelling.
-    fn check_old_names(&self) -> Result {
-        let (mut certain, mut doubtful) = (BTreeSet::new(), BTreeMap::new());
+    fn new_name(&self) -> Option<&str> {
+        self.renaming.as_ref().map(Renaming::new_name)
+    }
+
+    fn check_renaming(&mut self) -> Result {
+        let Some(renaming) = &mut self.renaming else {
+            return Ok(());
+        };
         for (path, edit) in &self.edits {
-            for Splice { at, text } in &edit.splices {
-                if at.is_empty() || self.new_name.as_ref() != Some(text) {
-                    continue;
-                }
-                let old = edit.base.text().slice(at.range()).to_string();
-                if self.snapshot.documents.contains_key(path) {
-                    certain.insert(old);
-                } else {
-                    doubtful.insert(old, path);
-                }
-            }
+            renaming.learn(path, edit.base.text(), &edit.splices);
         }
-        let is_known = |old: &str| certain.iter().any(|it| spelling::is_same_name(it, old));
-        match doubtful.iter().find(|(old, _)| !is_known(old)) {
-            Some((_, path)) if !certain.is_empty() => Err(self.error(path, MAY_DIFFER)),
-            _ => Ok(()),
-        }
+
+        let moves_files = !self.operations.paths().is_empty();
+        let stray = self.edits.iter().find_map(|(path, edit)| {
+            let checked = renaming.check(edit.base.text(), &edit.splices, moves_files);
+            Some((path, checked.err()?))
+        });
+        stray.map_or(Ok(()), |(path, problem)| Err(self.error(path, &problem)))
     }
 
     async fn load(&mut self, path: &str) -> Result<BufferId> {
@@ -365,7 +368,10 @@ fn join_edits(changes: Vec<DocumentChange>) -> Vec<DocumentChange> {
             continue;
         };
 
-        let document = (uri::to_path(&text_document.uri), text_document.version);
+        let document = (
+            uri::to_path(&text_document.uri),
+            text_document.version.known(),
+        );
         let index = *indexes.entry(document).or_insert(joined.len());
         match joined.get_mut(index) {
             Some(DocumentChange::Edit { edits: earlier, .. }) => earlier.extend_from_slice(edits),

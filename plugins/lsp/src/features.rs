@@ -18,12 +18,13 @@ pub mod hints;
 pub mod hover;
 pub mod moves;
 pub mod navigation;
-pub mod query;
 pub mod questions;
 pub mod rename;
 pub mod signature;
 pub mod sources;
 pub mod status;
 pub mod symbols;
+
+pub mod query;
 
 pub use context::Context;

@@ -8,6 +8,7 @@ mod folders;
 mod incoming;
 pub mod lifecycle;
 pub mod questions;
+mod settings;
 pub mod vue;
 
 use std::cell::{Cell, RefCell};
@@ -17,6 +18,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use apex_sdk::types::{Edited, Version};
 use apex_sdk::{Error, ErrorKind, FileChange, Result, programs};
+use futures::future::join_all;
 use lsp_types::FileChangeType;
 use lsp_types::notification::{
     DidChangeWatchedFiles, DidChangeWorkspaceFolders, DidRenameFiles, DidSaveTextDocument,
@@ -49,6 +51,8 @@ use crate::text::Encoding;
 const PULL_DELAY: Duration = Duration::from_millis(250);
 /// The further pause before the files that were not edited.
 const PULL_OTHERS_DELAY: Duration = Duration::from_secs(1);
+/// How often a pull is tried that the server abandons.
+const PULL_COUNT_MAX: u32 = 5;
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum Status {
@@ -105,6 +109,8 @@ pub struct Server {
     pub has_failed_to_start: Cell<bool>,
     /// Set when it has started or failed to, until the workspace has reacted.
     pub is_start_unseen: Cell<bool>,
+    /// Set when it has registered something or opened a file, until the watches have followed.
+    pub has_new_interests: Cell<bool>,
     folders: RefCell<Folders>,
     status: RefCell<Status>,
     connection: Connection,
@@ -136,6 +142,7 @@ impl Server {
             listing_count: Cell::default(),
             has_failed_to_start: Cell::default(),
             is_start_unseen: Cell::default(),
+            has_new_interests: Cell::default(),
             status: Status::Starting.into(),
             connection: Connection::default(),
             capabilities: RefCell::default(),
@@ -159,6 +166,10 @@ impl Server {
 
     pub fn documents(&self) -> Vec<Rc<Document>> {
         self.documents.borrow().all()
+    }
+
+    pub fn opened_at(&self, document: &Document) -> Option<Instant> {
+        self.documents.borrow().opened_at(&document.file.path)
     }
 
     pub fn is_idle(&self) -> bool {
@@ -192,7 +203,7 @@ impl Server {
         let (capabilities, language) = (self.capabilities.borrow(), self.config.language_id(file));
         let options = capabilities.options(method, &file.path, language)?;
         let is_formatting = matches!(method, Formatting::METHOD | RangeFormatting::METHOD);
-        (!is_formatting || !self.yields_formatting(file)).then(|| options.clone())
+        (!is_formatting || !self.yields_formatting(file)).then_some(options)
     }
 
     fn yields_formatting(&self, file: &SourceFile) -> bool {
@@ -308,6 +319,7 @@ impl Server {
         self.documents
             .borrow_mut()
             .add(Rc::clone(document), language.into());
+        self.has_new_interests.set(true);
         let (buffer, base) = (document.buffer, document.current());
         let mut diagnostics = self.diagnostics.borrow_mut();
         logged(diagnostics.show(&file.path, Delivery::Push, buffer, base, self.encoding()));
@@ -343,6 +355,15 @@ impl Server {
             self.connection.notify::<DidSaveTextDocument>(params);
         }
         self.schedule_pull(Some(document));
+    }
+
+    pub fn has_watchers(&self) -> bool {
+        self.supports(DidChangeWatchedFiles::METHOD)
+    }
+
+    pub fn watches_contents(&self, path: &str) -> bool {
+        let capabilities = self.capabilities.borrow();
+        capabilities.watches(path, FileChangeType::CHANGED)
     }
 
     pub fn files_changed(self: &Rc<Self>, changes: &[FileChange]) {
@@ -402,31 +423,77 @@ impl Server {
             #[serde(borrow)]
             items: Option<List<&'a RawValue>>,
         }
-        let method = DocumentDiagnosticRequest::METHOD;
-        let Some(options) = self.options(method, document) else {
+
+        let sources = self.diagnostic_sources(document);
+        if sources.is_empty() {
             return Ok(false);
-        };
-        let mut params = json!({"textDocument": document.identifier()});
-        if let Some(identifier) = options["identifier"].as_str() {
-            params["identifier"] = identifier.into();
         }
-        for attempt in 1..=5 {
-            let version = document.version();
-            let json = match self.request(method, params.clone()).await {
-                Err(error) if error.kind() == ErrorKind::Retry => {
-                    tasks::sleep(PULL_DELAY * attempt).await;
-                    continue;
-                }
-                reply => reply?,
-            };
+        let (version, replies) = self.pull_sources(document, &sources).await?;
+
+        let mut all: Option<List<&RawValue>> = None;
+        for json in &replies {
             let pulled: Option<Pulled<'_>> =
                 serde_json::from_str(json.get()).map_err(|error| self.invalid(&error))?;
-            if let Some(items) = pulled.and_then(|pulled| pulled.items) {
-                self.set_diagnostics(&document.file.path, Delivery::Pull, Some(version), &items);
+            if let Some(list) = pulled.and_then(|pulled| pulled.items) {
+                let all = all.get_or_insert_default();
+                all.items.extend(list.items);
+                all.total += list.total;
             }
-            break;
+        }
+        // Without items, a reply means that nothing has changed.
+        let path = &document.file.path;
+        if all.is_some()
+            || self
+                .diagnostics
+                .borrow()
+                .version(path, Delivery::Pull)
+                .is_none()
+        {
+            self.set_diagnostics(
+                path,
+                Delivery::Pull,
+                Some(version),
+                &all.unwrap_or_default(),
+            );
         }
         Ok(true)
+    }
+
+    /// Returns the identifiers under which the server offers a document's diagnostics.
+    fn diagnostic_sources(&self, document: &Document) -> BTreeSet<Option<String>> {
+        let (file, capabilities) = (&document.file, self.capabilities.borrow());
+        let (method, language) = (
+            DocumentDiagnosticRequest::METHOD,
+            self.config.language_id(file),
+        );
+        let registrations = capabilities.options_for(method, &file.path, language);
+        let identifier = |options: &Value| options["identifier"].as_str().map(String::from);
+        registrations.into_iter().map(identifier).collect()
+    }
+
+    /// Returns the reply of each source, and the version that they are all about.
+    async fn pull_sources(
+        &self,
+        document: &Document,
+        sources: &BTreeSet<Option<String>>,
+    ) -> Result<(Version, Vec<Json>)> {
+        let mut attempt = 1;
+        loop {
+            let version = document.version();
+            let requests = sources.iter().map(|identifier| {
+                let mut params = json!({"textDocument": document.identifier()});
+                if let Some(identifier) = identifier {
+                    params["identifier"] = identifier.as_str().into();
+                }
+                self.request(DocumentDiagnosticRequest::METHOD, params)
+            });
+            match join_all(requests).await.into_iter().collect::<Result<_>>() {
+                Err(error) if error.kind() == ErrorKind::Retry && attempt < PULL_COUNT_MAX => {}
+                replies => return Ok((version, replies?)),
+            }
+            tasks::sleep(PULL_DELAY * attempt).await;
+            attempt += 1;
+        }
     }
 
     fn set_diagnostics(

@@ -4,6 +4,8 @@ use apex_sdk::{Span, Splice};
 use lsp_types::{Position, Range, TextEdit};
 use ropey::{Rope, RopeSlice};
 
+use crate::protocol::END;
+
 /// The unit of a server's columns.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Encoding {
@@ -78,10 +80,7 @@ impl Encoding {
                 return Err(format!("the server's edit at line {line} is out of range"));
             }
             let at = self.span(text, edit.range);
-            let mut new_text = edit.new_text.replace("\r\n", "\n");
-            if new_text.contains('\n') && uses_crlf(text, at.q0 as usize) {
-                new_text = new_text.replace('\n', "\r\n");
-            }
+            let new_text = edit.new_text.clone();
             match splices.last_mut() {
                 Some(last) if at.q0 < last.at.q1 => {
                     return Err(format!("the server's edits overlap at line {line}"));
@@ -92,6 +91,9 @@ impl Encoding {
                 }
                 _ => splices.push(Splice { at, text: new_text }),
             }
+        }
+        for splice in &mut splices {
+            adapt_line_endings(text, splice);
         }
         splices.retain(|splice| text.slice(splice.at.range()) != splice.text.as_str());
         let end = splices.last().map_or(0, |last| last.at.q1 as usize);
@@ -114,14 +116,33 @@ impl Encoding {
             let excess = position.character as usize - found;
             excess == 0 || (found == self.len(line) && excess <= overhang)
         };
-        // A large column or the largest line means "to the end". Some servers count a CR as text.
-        let is_open_ended = end.line >= i32::MAX as u32;
-        let overhang = if start.line == end.line {
-            1
-        } else {
-            usize::MAX
-        };
-        start <= end && exists(start, overhang) && (is_open_ended || exists(end, usize::MAX))
+        // Some servers count a CR as text. A column further out suggests another unit or text.
+        let is_at_line_end = start.line != end.line || start.character >= END;
+        let overhang = if is_at_line_end { usize::MAX } else { 1 };
+        let is_past_text = |position: Position| position.line as usize >= text.len_lines();
+
+        start <= end
+            && (start.line >= END || exists(start, overhang))
+            && (is_past_text(end) || exists(end, usize::MAX))
+    }
+}
+
+/// Returns whether a range ends in a line that a text lacks, other than one that means "the end".
+pub fn ends_beyond(text: &Rope, range: Range) -> bool {
+    range.end.line < END && range.end.line as usize > text.len_lines()
+}
+
+/// Gives a splice the line endings of the text around it.
+fn adapt_line_endings(text: &Rope, splice: &mut Splice) {
+    // The server has ended its edit between CR and LF, but here the whole ending stays.
+    let is_before_ending = matches!(text.get_char(splice.at.q1 as usize), Some('\r' | '\n'));
+    if is_before_ending && splice.text.ends_with('\r') {
+        splice.text.pop();
+    }
+
+    splice.text = splice.text.replace("\r\n", "\n");
+    if splice.text.contains('\n') && uses_crlf(text, splice.at.q0 as usize) {
+        splice.text = splice.text.replace('\n', "\r\n");
     }
 }
 
@@ -235,14 +256,34 @@ mod tests {
     }
 
     #[test]
-    fn doubtful_edits_are_refused() {
-        for range in [
-            [9, 0, 9, 1],
-            [0, 0, 9, 0],
-            [0, 3, 0, 2],
-            [0, 1, 0, 2],
-            [0, 50, 0, 51],
+    fn an_edit_may_start_or_end_between_cr_and_lf() {
+        for (edits, expected) in [
+            (vec![edit([0, 0, 0, 2], "x\r")], "x\r\nb\r\n"),
+            (vec![edit([0, 2, 0, 2], "\nx\r")], "a\r\nx\r\nb\r\n"),
+            (vec![edit([0, 2, 1, 2], "\nx\r")], "a\r\nx\r\n"),
+            (
+                vec![edit([0, 0, 0, 0], "x\r"), edit([0, 0, 0, 0], "\n")],
+                "x\r\na\r\nb\r\n",
+            ),
         ] {
+            assert_eq!(apply("a\r\nb\r\n", &edits).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn a_position_past_the_end_means_the_end() {
+        for (range, expected) in [
+            ([0, 0, 9, 9], "x"),
+            ([0, END, 0, END], "ax\nb"),
+            ([END, 0, END, END], "a\nbx"),
+        ] {
+            assert_eq!(apply("a\nb", &[edit(range, "x")]).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn doubtful_edits_are_refused() {
+        for range in [[9, 0, 9, 1], [0, 3, 0, 2], [0, 1, 0, 2], [0, 50, 0, 51]] {
             let error = apply("😀ab\n", &[edit(range, "")]).unwrap_err();
             assert!(error.contains("out of range"), "{range:?}");
         }

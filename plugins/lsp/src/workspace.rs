@@ -4,7 +4,10 @@ mod choice;
 mod definitions;
 mod disk;
 mod library;
+mod listings;
 mod warnings;
+
+mod ignored;
 
 mod pool;
 
@@ -112,6 +115,7 @@ impl Workspace {
         for server in self.servers() {
             server.flush();
         }
+        self.pool.update_watches();
     }
 
     /// Queues the buffers that depend on how a server's start has ended.

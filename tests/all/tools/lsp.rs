@@ -3,8 +3,11 @@
 mod agents;
 mod edits;
 mod faults;
+mod ignored;
+mod incomplete;
 mod interactive;
 mod moves;
+mod oddities;
 mod protocol;
 mod queries;
 mod reading;
@@ -120,6 +123,24 @@ impl<'a> Window<'a> {
             ended.stderr,
             self.logs()
         );
+    }
+
+    /// Returns the output of a command that fails because its list is incomplete.
+    #[track_caller]
+    fn incomplete(&self, command: &str, reason: &str) -> String {
+        let ended = self.run(command);
+        assert_eq!(ended.code, Some(1), "{command}: {}", ended.text());
+        assert_contains(&ended.stderr, reason);
+        ended.text().replace(text(&path(self.home, "")), "")
+    }
+
+    /// Checks that the servers have sent nothing that the tool could not read or answer.
+    #[track_caller]
+    fn assert_understood(&self) {
+        let log = self.exec("Lsp log");
+        for complaint in [" is not supported\n", "sent an invalid", "sent invalid"] {
+            assert!(!log.contains(complaint), "{complaint:?} in {log}");
+        }
     }
 
     fn logs(&self) -> String {

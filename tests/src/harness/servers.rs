@@ -9,6 +9,26 @@ use super::home::{Home, toolchains};
 /// Settings that spare rust-analyzer the work that small test projects do not need.
 pub const RUST_ANALYZER_SETTINGS: &str = "checkOnSave = false\ncachePriming.enable = false\n\
     cargo.buildScripts.enable = false\nprocMacro.enable = false\n";
+/// Keys of the table `server` that turn off the downloads of schemas and type declarations.
+pub const OFFLINE: &str = "\
+yaml-language-server.settings.schemaStore.enable = false
+yaml-language-server.settings.kubernetesCRDStore.enable = false
+taplo.settings.schema.catalogs = []
+typescript-language-server.initialization-options.disableAutomaticTypingAcquisition = true
+vtsls.settings.typescript.disableAutomaticTypeAcquisition = true
+tsc.settings.disableAutomaticTypeAcquisition = true
+deno.settings.suggest.imports.autoDiscover = false
+deno.settings.cacheOnSave = false
+";
+/// The same for the servers that read such choices from their environment.
+const OFFLINE_VARIABLES: [(&str, &str); 6] = [
+    ("CARGO_NET_OFFLINE", "true"),
+    ("DENO_NO_UPDATE_CHECK", "1"),
+    ("GOPROXY", "off"),
+    ("GOTOOLCHAIN", "local"),
+    ("TOMBI_OFFLINE", "true"),
+    ("npm_config_offline", "true"),
+];
 /// The manifest of a crate that consists of `main.rs` and its modules.
 pub const CARGO_TOML: &str = "[package]\nname = 'demo'\nversion = '0.1.0'\nedition = '2021'\n\
     [[bin]]\nname = 'demo'\npath = 'main.rs'\n[workspace]\n";
@@ -29,7 +49,10 @@ pub fn environment_with(extra: &[&str]) -> Vec<(&'static str, OsString)> {
         path.push(":");
     }
     path.push(env::var_os("PATH").unwrap_or_default());
-    vec![("PATH", path), ("RUSTUP_HOME", rustup_home())]
+
+    let mut variables = vec![("PATH", path), ("RUSTUP_HOME", rustup_home())];
+    variables.extend(OFFLINE_VARIABLES.map(|(name, value)| (name, value.into())));
+    variables
 }
 
 pub(super) fn rustup_home() -> OsString {
@@ -54,8 +77,8 @@ pub fn config() -> String {
         "typescript-language-server",
         "rust-analyzer",
     ];
-    let tables = names
-        .map(|name| format!("[server.{name}]\ntimeout-seconds = 180\n"))
+    let keys = names
+        .map(|name| format!("{name}.timeout-seconds = 180\n"))
         .concat();
-    format!("{tables}[server.rust-analyzer.settings]\n{RUST_ANALYZER_SETTINGS}")
+    format!("[server]\n{OFFLINE}{keys}[server.rust-analyzer.settings]\n{RUST_ANALYZER_SETTINGS}")
 }

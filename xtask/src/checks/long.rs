@@ -21,7 +21,8 @@ use crate::toolchain;
 const INTEGRATION: &str = "tests/all";
 const SERVERS: &str = "gopls clangd typescript-language-server tsc ruff pylsp ty vscode \
     yaml-language-server bash-language-server docker-langserver lua-language-server taplo marksman \
-    eslint tailwindcss-language-server vue-language-server";
+    eslint tailwindcss-language-server vue-language-server basedpyright jedi-language-server vtsls \
+    deno svelteserver tombi gleam";
 /// The simulator's first seed with exclusive UIs, with sharing UIs, and with a file in sections.
 const FIRST_SEEDS: [u64; 3] = [1, 1_000_000_000, 2_000_000_000];
 /// How many seeds of each sort a batch has.

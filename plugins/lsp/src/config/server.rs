@@ -55,6 +55,7 @@ pub struct ServerConfig {
     #[serde(skip)]
     pub(super) keeps_formatting: bool,
     pub tentative: bool,
+    pub silent_if_clean: bool,
     pub timeout_seconds: u32,
     pub install: String,
     /// Run by `apex doctor`.
@@ -83,6 +84,7 @@ impl Default for ServerConfig {
             yields_to: String::new(),
             keeps_formatting: false,
             tentative: false,
+            silent_if_clean: false,
             timeout_seconds: 20,
             install: String::new(),
             check: Vec::new(),

@@ -1,54 +1,86 @@
 //! Recognizes the spellings that one name has in different places.
-
-use percent_encoding::percent_decode_str;
+//!
+//! They may differ in case and punctuation, as a heading and its link do, or `myProp` and
+//! `my-prop`.
 
 use crate::text::is_word;
 
-/// Longer texts are only compared as a whole.
-const WORD_COUNT_MAX: usize = 64;
-
-/// Returns whether two texts can be the same name. They may differ in case and punctuation, as a
-/// heading and its link do, and one may have further words, as `r#type` has.
-pub fn is_same_name(a: &str, b: &str) -> bool {
-    if a == b {
-        return true;
-    }
-    let (a, b) = (words(a), words(b));
-    has_run(&a, &b.concat()) || has_run(&b, &a.concat())
+pub struct Name {
+    pub text: String,
+    parts: Vec<String>,
+    letters: String,
 }
 
-fn words(text: &str) -> Vec<String> {
-    let text = percent_decode_str(text).decode_utf8_lossy().to_lowercase();
-    let words = text.split(|c| !is_word(c)).map(|it| it.replace('_', ""));
-    words.filter(|word| !word.is_empty()).collect()
-}
-
-fn has_run(words: &[String], letters: &str) -> bool {
-    words.len() <= WORD_COUNT_MAX
-        && (1..=words.len()).any(|count| words.windows(count).any(|run| run.concat() == letters))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn case_punctuation_and_affixes_do_not_make_another_name() {
-        for (a, b) in [
-            ("Usage", "usage-1"),
-            ("Getting Started!", "getting-started"),
-            ("Größe ändern", "gr%C3%B6%C3%9Fe%20%C3%A4ndern"),
-            ("myProp", "my-prop"),
-            ("user_id", "UserID"),
-            ("type", "r#type"),
-            ("name", "\"name\""),
-            ("$count", "count"),
-            ("+", "+"),
-        ] {
-            assert!(is_same_name(a, b) && is_same_name(b, a), "{a} {b}");
-        }
-        for (a, b) in [("one", "two"), ("id", "user_id"), ("a", "+"), ("+", "-")] {
-            assert!(!is_same_name(a, b) && !is_same_name(b, a), "{a} {b}");
+impl Name {
+    pub fn new(text: &str) -> Self {
+        let parts = parts(text);
+        Self {
+            text: text.into(),
+            letters: parts.concat(),
+            parts,
         }
     }
+
+    /// Returns whether a text has the whole name, even inside a longer one such as `getName`.
+    pub fn is_in(&self, text: &str) -> bool {
+        if self.letters.is_empty() {
+            return !self.text.is_empty() && text.contains(&self.text);
+        }
+        has_run(&parts(text), &self.letters)
+    }
+
+    /// Returns whether a token is the name, or some of its parts or punctuation.
+    pub fn includes(&self, token: &str) -> bool {
+        match parts(token).concat().as_str() {
+            "" => self.text.contains(token),
+            letters => has_run(&self.parts, letters),
+        }
+    }
+}
+
+/// Returns the words of a text, and each other character that is not white space.
+pub fn tokens(mut text: &str) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let rest = text.trim_start();
+        let first = rest.chars().next()?;
+        let word_len = rest.find(|c| !is_word(c)).unwrap_or(rest.len());
+        let (token, after) = rest.split_at(word_len.max(first.len_utf8()));
+        text = after;
+        Some(token)
+    })
+}
+
+/// Splits a text at punctuation and before capitals, and returns the pieces in lower case.
+pub fn parts(text: &str) -> Vec<String> {
+    let mut parts: Vec<String> = Vec::new();
+    let mut previous = None::<char>;
+    for c in text.chars() {
+        if c == '_' || !is_word(c) {
+            previous = None;
+            continue;
+        }
+
+        let continues = previous.is_some_and(|last| last.is_uppercase() || !c.is_uppercase());
+        match parts.last_mut() {
+            Some(part) if continues => part.extend(c.to_lowercase()),
+            _ => parts.push(c.to_lowercase().collect()),
+        }
+        previous = Some(c);
+    }
+    parts
+}
+
+/// Returns whether some consecutive parts spell exactly these letters.
+fn has_run(parts: &[String], letters: &str) -> bool {
+    (0..parts.len()).any(|start| {
+        let mut rest = letters;
+        for part in &parts[start..] {
+            match rest.strip_prefix(part.as_str()) {
+                Some("") => return true,
+                Some(after) => rest = after,
+                None => break,
+            }
+        }
+        false
+    })
 }

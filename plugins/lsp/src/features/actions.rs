@@ -2,15 +2,16 @@
 
 use std::rc::Rc;
 
-use apex_sdk::{Error, Result, Span, ask};
+use apex_sdk::{Error, Level, Result, Span, ask};
 use futures::future::join_all;
 use lsp_types::CodeActionTriggerKind;
 use lsp_types::request::{
     CodeActionRequest, CodeActionResolveRequest, ExecuteCommand, Request as _,
 };
+use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
-use super::context::{Context, Need, report};
+use super::context::{Context, Need, notice, report};
 use crate::document::Document;
 use crate::edit::{Snapshot, Transaction};
 use crate::markup::one_line;
@@ -46,9 +47,16 @@ pub async fn run(context: &Context) -> Result {
             action.body["kind"] != "quickfix",
         )
     });
-    match choose(context, &actions).await? {
-        Some(action) => report(&context.call, &apply(context, action).await?),
-        None => Ok(()),
+
+    let is_interactive = context.call.is_interactive();
+    let gap = failure.map(|error| format!("incomplete: {}", error.message));
+    if let Some(gap) = gap.as_ref().filter(|_| is_interactive) {
+        notice(Level::Warning, gap)?;
+    }
+    match (choose(context, &actions).await?, gap) {
+        (Some(action), _) => report(&context.call, &apply(context, action).await?),
+        (None, Some(gap)) if !is_interactive => Err(Error::failed(gap)),
+        (None, _) => Ok(()),
     }
 }
 
@@ -86,10 +94,29 @@ async fn fetch<'a>(context: &Context, server: &'a Server) -> Result<Vec<Action<'
             server,
             snapshot: Rc::clone(&snapshot),
             title,
-            body,
+            body: with_edit(body),
         })
     });
     Ok(actions.collect())
+}
+
+/// Turns a command that is meant for the server's extension for VS Code into the edit in it.
+fn with_edit(mut action: Value) -> Value {
+    let is_bare = action["command"].is_string();
+    let command = if is_bare { &action } else { &action["command"] };
+    let arguments = &command["arguments"];
+    let edit = match command["command"].as_str() {
+        Some("_css.applyCodeAction") => json!({"documentChanges": [{
+            "textDocument": {"uri": arguments[0], "version": arguments[1]},
+            "edits": arguments[2],
+        }]}),
+        Some("java.apply.workspaceEdit") => arguments[0].clone(),
+        _ => return action,
+    };
+
+    action["edit"] = edit;
+    action["command"] = Value::Null;
+    action
 }
 
 /// Finds the action that the argument names. Without one, asks the user or prints the list.
@@ -142,8 +169,7 @@ async fn apply(context: &Context, action: &Action<'_>) -> Result<String> {
             )?;
         }
     }
-    let edit: Option<WorkspaceEdit> =
-        serde_json::from_value(body["edit"].clone()).map_err(|error| server.invalid(&error))?;
+    let edit = edit_of(server, &body)?;
     let has_edit = edit.is_some();
     let summary = Transaction::new(snapshot)
         .apply(edit.unwrap_or_default().into_changes())
@@ -204,8 +230,7 @@ pub(super) async fn apply_on_put(server: &Server, document: &Document, kind: &st
     if document.version() != base.version() {
         return Ok(false);
     }
-    let edit: Option<WorkspaceEdit> =
-        serde_json::from_value(body["edit"].clone()).map_err(|error| server.invalid(&error))?;
+    let edit = edit_of(server, &body)?;
     if let Some(edit) = edit {
         let changes = edit.into_changes();
         if changes
@@ -240,6 +265,11 @@ pub(super) async fn execute(server: &Server, command: &Value, summary: &str) -> 
         }
         Err(error) => Err(error),
     }
+}
+
+fn edit_of(server: &Server, action: &Value) -> Result<Option<WorkspaceEdit>> {
+    let json = to_raw_value(&action["edit"]).map_err(|error| server.invalid(&error))?;
+    server.parse(&json)
 }
 
 fn kind_in_words(kind: &str) -> &'static str {

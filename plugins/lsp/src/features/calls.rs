@@ -146,7 +146,7 @@ impl Hierarchy<'_> {
             let mut locator = Locator::new(self.server);
             let places = rows.as_ref().map_err(Error::clone).map(|rows| {
                 let items = rows.iter().map(|row| row.place(&mut locator, 0));
-                self.places(items.collect(), 0)
+                self.places(items.collect(), 0, None)
             });
             fill(id, 0, &places)?;
             let chosen = match closed.await {
@@ -166,6 +166,7 @@ impl Hierarchy<'_> {
         let first = self.first_level(roots).await?;
         let mut pending = Vec::from_iter(first.into_iter().rev().map(|row| (row, 0)));
         let (mut items, mut locator) = (Vec::new(), Locator::new(self.server));
+        let mut gap = None;
         while items.len() < PLACE_COUNT_MAX
             && let Some((row, level)) = pending.pop()
         {
@@ -180,18 +181,22 @@ impl Hierarchy<'_> {
                     pending.extend(rows.into_iter().rev().map(|row| (row, level + 1)));
                 } else {
                     place.text += " (not expanded)";
+                    gap = Some(format!("only {EXPANDED_COUNT_MAX} functions are expanded"));
                 }
             }
             items.push(place);
         }
-        Ok(self.places(items, pending.len()))
+        Ok(self.places(items, pending.len(), gap))
     }
 
-    fn places(&self, items: Vec<Place>, omitted: usize) -> Places {
+    fn places(&self, items: Vec<Place>, omitted: usize, gap: Option<String>) -> Places {
+        let is_full = items.len() >= PLACE_COUNT_MAX && omitted == 0;
+        let limit = || is_full.then(|| format!("a list has at most {PLACE_COUNT_MAX} rows"));
         Places {
             project: self.context.project().into(),
             items,
             omitted,
+            gap: gap.or_else(limit),
             form: Form::Names,
         }
     }

@@ -17,7 +17,7 @@ use serde_json::json;
 use super::actions;
 use super::context::{Context, report};
 use super::fallback::without_server;
-use crate::document::Document;
+use crate::document::{Document, Indentation};
 use crate::edit::Transaction;
 use crate::protocol::types::DocumentChange;
 use crate::protocol::uri;
@@ -117,13 +117,7 @@ async fn request(
     within: Option<Span>,
 ) -> Result<Vec<DocumentChange>> {
     let settings = session::buffer(document.buffer)?.settings()?;
-    let size = settings
-        .get("indent.size")
-        .and_then(|size| size.parse().ok())
-        .unwrap_or(4_u32);
-    let uses_spaces = settings
-        .get("indent.style")
-        .is_none_or(|style| style != "tab");
+    let Indentation { size, uses_spaces } = Indentation::new(&settings);
     // The servers for JSON, CSS and HTML remove the final newline unless they are asked for one.
     let text = document.current().text().clone();
     let has_newline = text.chars_at(text.len_chars()).prev() == Some('\n');

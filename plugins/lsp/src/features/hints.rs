@@ -13,7 +13,6 @@ use apex_sdk::{BufferId, Call, Error, Layer, Result, Span, decorations, viewport
 use lsp_types::request::{InlayHintRequest, Request as _};
 use ropey::Rope;
 use serde_json::json;
-use serde_json::value::RawValue;
 
 use super::context::report;
 use super::switches::Switchboard;
@@ -220,7 +219,7 @@ async fn fetch(
         }
         tasks::sleep(TYPING_PAUSE).await;
     };
-    let list = List::<&RawValue>::parse(&reply).map_err(|error| server.invalid(&error))?;
+    let list = List::split(&reply).map_err(|error| server.invalid(&error))?;
     // Some servers answer for the whole file.
     let parsed = list.items.iter().filter_map(|json| server.parse(json).ok());
     let nearby = parsed.filter(|it: &InlayHint| lines.contains(&(it.position.line as usize)));

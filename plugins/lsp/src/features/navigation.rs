@@ -1,7 +1,7 @@
 //! `Def`, `Decl`, `Type`, `Impl` and `Refs`.
 
 use apex_sdk::Result;
-use lsp_types::request::{References, Request as _};
+use lsp_types::request::{GotoImplementation, References, Request as _};
 use serde_json::json;
 
 use super::context::{Context, Need, position_params};
@@ -15,7 +15,7 @@ use crate::protocol::uri;
 /// Jumps to the only result of a request, or lists the results.
 pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
     let is_references = method == References::METHOD;
-    let need = if is_references {
+    let need = if is_references || method == GotoImplementation::METHOD {
         Need::AllResults
     } else {
         Need::AnyResult
@@ -47,6 +47,7 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
         project: context.project().into(),
         items,
         omitted,
+        gap: None,
         form: Form::Lines,
     };
     present(&context.call, context.project(), async { Ok(places) }).await

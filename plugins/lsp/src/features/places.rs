@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use apex_sdk::overlays::{self, Item, Location, Picker};
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, OverlayEvent, Result, ask, files};
+use apex_sdk::{Call, Error, OverlayEvent, Result, ask, files};
 use futures::future::{Either, select};
 use lsp_types::Position;
 use ropey::Rope;
@@ -101,6 +101,8 @@ pub struct Places {
     pub items: Vec<Place>,
     /// How many more the server reported.
     pub omitted: usize,
+    /// Why there may be others, if that is so.
+    pub gap: Option<String>,
     pub form: Form,
 }
 
@@ -118,7 +120,8 @@ pub enum Form {
     },
 }
 
-/// Lets the user pick a place or keep the list in a window. Prints the list for a script.
+/// Lets the user pick a place or keep the list in a window. Prints the list for a script,
+/// and then fails if it is incomplete.
 ///
 /// The picker opens before the list is ready, so that a query typed early stays out of the file.
 pub async fn present(
@@ -127,7 +130,12 @@ pub async fn present(
     places: impl Future<Output = Result<Places>>,
 ) -> Result {
     if !call.is_interactive() {
-        return call.print(&places.await?.listing(|path| path));
+        let places = places.await?;
+        let (listing, omitted) = places.listing(|path| path);
+        call.print(&listing)?;
+        return places
+            .shortfall(omitted)
+            .map_or(Ok(()), |why| Err(Error::failed(why)));
     }
     let options = Picker {
         alternate: "list".into(),
@@ -143,7 +151,9 @@ pub async fn present(
         && choice.alternate
     {
         let (name, places) = (format!("{project}/+{}", call.name()), places?);
-        apex_sdk::show_output(&name, places.listing(|path| places.relative(path)))?;
+        let (mut listing, omitted) = places.listing(|path| places.relative(path));
+        listing.extend(places.shortfall(omitted).map(|why| why + "\n"));
+        apex_sdk::show_output(&name, listing)?;
     }
     Ok(())
 }
@@ -167,8 +177,8 @@ impl Places {
             overlays::add_items(picker, generation, &batch, false)?;
         }
 
-        if self.omitted > 0 {
-            overlays::set_status(picker, &format!("{} more are not shown", self.omitted))?;
+        if let Some(why) = self.shortfall(self.omitted) {
+            overlays::set_status(picker, &why)?;
         } else if let Form::Outline {
             status: Some(status),
             ..
@@ -210,7 +220,17 @@ impl Places {
         uri::relative(path, &self.project).unwrap_or(path)
     }
 
-    fn listing(&self, name: impl Fn(&str) -> &str) -> String {
+    /// Says what is missing, if anything may be.
+    fn shortfall(&self, omitted: usize) -> Option<String> {
+        let cut = (omitted > 0).then(|| format!("{omitted} more are not shown"));
+        let gap = self.gap.as_ref().map(|gap| format!("incomplete: {gap}"));
+        cut.into_iter()
+            .chain(gap)
+            .reduce(|cut, gap| format!("{cut}; {gap}"))
+    }
+
+    /// Returns the lines, and the number of places that they leave out.
+    fn listing(&self, name: impl Fn(&str) -> &str) -> (String, usize) {
         let (mut listing, mut omitted) = (String::new(), self.omitted);
         for Place {
             path,
@@ -226,10 +246,7 @@ impl Places {
                 omitted += 1;
             }
         }
-        if omitted > 0 {
-            listing += &format!("{omitted} more are not shown\n");
-        }
-        listing
+        (listing, omitted)
     }
 }
 

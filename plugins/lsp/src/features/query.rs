@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::context::{Need, Reply, ask, position_params};
+use super::rename;
 use crate::document::{Document, SourceFile};
 use crate::edit::Transaction;
 use crate::markup::one_line;
@@ -227,8 +228,10 @@ impl Target {
         if !paths.is_subset(checked) {
             return Ok(Answer::Unchecked(paths));
         }
+        let renaming = rename::describe(server, &self.document, &reply.snapshot, at.offset, &name);
+        let renaming = renaming.await?;
         let mut transaction = Transaction::new(reply.snapshot);
-        transaction.new_name = Some(name);
+        transaction.renaming = Some(renaming);
         let edits = match transaction.plan(changes).await.map_err(Problem::from) {
             Err(Problem::Changed) => return Err(Problem::Changed),
             edits => edits.map_err(|_| Problem::Inapplicable)?,
@@ -297,6 +300,7 @@ async fn search(mut servers: Vec<Rc<Server>>, root: &str, name: &str) -> Result<
         !is_down(it) && (is_within(root, &it.project) || is_within(&it.project, root))
     });
     let (mut found, mut problem) = (None::<Vec<Place>>, Problem::NoServer);
+    let mut has_gap = false;
     for server in &servers {
         let answer = async {
             server.ready().await?;
@@ -314,11 +318,18 @@ async fn search(mut servers: Vec<Rc<Server>>, root: &str, name: &str) -> Result<
         };
         match answer.await {
             Ok(places) => found.get_or_insert_default().extend(places),
-            Err(other) => problem = other,
+            Err(other) => {
+                has_gap |= !matches!(other, Problem::Unsupported);
+                problem = other;
+            }
         }
     }
     let places = found.ok_or(problem)?.into_iter();
-    Ok(listing(places.filter(|it| is_within(&it.path, root))))
+    let mut answer = listing(places.filter(|it| is_within(&it.path, root)));
+    if let Answer::Places { is_truncated, .. } = &mut answer {
+        *is_truncated |= has_gap;
+    }
+    Ok(answer)
 }
 
 /// Flattens a list or a tree of symbols. `path` is the file of those without a location.

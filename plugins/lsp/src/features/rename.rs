@@ -1,5 +1,6 @@
 //! `Rename`.
 
+use std::cell::Cell;
 use std::time::Duration;
 
 use apex_sdk::{Error, ErrorKind, Result, Span, ask};
@@ -8,8 +9,10 @@ use lsp_types::request::{PrepareRenameRequest, Rename, Request as _};
 
 use super::context::{Context, Need, position_params, report};
 use super::moves;
-use crate::edit::Transaction;
+use crate::document::Document;
+use crate::edit::{Renaming, Snapshot, Transaction};
 use crate::protocol::types::WorkspaceEdit;
+use crate::server::Server;
 use crate::tasks;
 use crate::text;
 
@@ -22,7 +25,9 @@ pub async fn run(context: &Context) -> Result {
         return Ok(());
     };
     let server = context.server(Rename::METHOD).await?;
+    let cursor = Cell::new(0);
     let reply = context.ask(server, Rename::METHOD, Need::AllResults, |at| {
+        cursor.set(at.q0);
         let mut params = position_params(server, &context.document, at.q0);
         params["newName"] = name.as_str().into();
         params
@@ -31,14 +36,58 @@ pub async fn run(context: &Context) -> Result {
     let Some(edit) = server.parse::<Option<WorkspaceEdit>>(&reply.json)? else {
         return context.nothing(NOTHING);
     };
+    let renaming = describe(
+        server,
+        &context.document,
+        &reply.snapshot,
+        cursor.get(),
+        &name,
+    )
+    .await?;
     let completed = moves::add_imports(context, server, reply.snapshot, edit.into_changes());
     let (snapshot, changes) = completed.await?;
     let moved = moves::moves_in(&changes, &server.project);
     let mut transaction = Transaction::new(snapshot);
-    transaction.new_name = Some(name);
+    transaction.renaming = Some(renaming);
     let summary = transaction.apply(changes).await?;
     moved.iter().for_each(|moved| server.report_move(moved));
     report(&context.call, &summary)
+}
+
+/// Finds out which name was at the cursor, so that the server's edits can be checked.
+pub(super) async fn describe(
+    server: &Server,
+    document: &Document,
+    snapshot: &Snapshot,
+    cursor: u64,
+    new_name: &str,
+) -> Result<Renaming> {
+    let path = &document.file.path;
+    let closed = || Error::failed("nothing was changed: the file was closed meanwhile");
+    let (_, base) = snapshot.documents.get(path).ok_or_else(closed)?;
+    let text = base.text();
+
+    // The name may have several words, or follow a keyword at the cursor.
+    let options = server.options(Rename::METHOD, document).unwrap_or_default();
+    let mut answer = None;
+    if options["prepareProvider"] == true && document.version() == base.version() {
+        let params = position_params(server, document, cursor);
+        let reply = server.request(PrepareRenameRequest::METHOD, params).await;
+        answer = reply.and_then(|json| server.parse(&json)).unwrap_or(None);
+    }
+
+    let name_at = |range| {
+        text.slice(server.encoding().span(text, range).range())
+            .to_string()
+    };
+    let offered = match answer {
+        Some(PrepareRenameResponse::Range(range)) => vec![name_at(range)],
+        Some(PrepareRenameResponse::RangeWithPlaceholder { range, placeholder }) => {
+            vec![placeholder, name_at(range)]
+        }
+        Some(PrepareRenameResponse::DefaultBehavior { .. }) | None => Vec::new(),
+    };
+    Ok(Renaming::new(new_name, &offered, path, text, cursor))
 }
 
 /// Returns the argument, or asks for it. `None` means that the user cancelled.

@@ -42,10 +42,16 @@ pub async fn ask_rest<'a>(
 ) -> Vec<Answer<'a>> {
     let others =
         after(context, first).map(|it| ask_other(context, it, method, Need::AnyResult, params));
-    join_all(others).await.into_iter().flatten().collect()
+    join_all(others)
+        .await
+        .into_iter()
+        .flatten()
+        .flatten()
+        .collect()
 }
 
-/// Returns the first answer that is not empty, or else that of the first server.
+/// Returns the first answer that is not empty, or else that of the first server. That one cannot
+/// stand for all if another server has failed.
 pub async fn ask_in_turn<'a>(
     context: &'a Context,
     method: &str,
@@ -56,11 +62,15 @@ pub async fn ask_in_turn<'a>(
     let own = context.ask(first, method, need, |at| params(first, at));
     let own = own.await?;
     if is_empty(&own.json) {
+        let mut outcome = Ok(());
         for server in after(context, first) {
-            if let Some(answer) = ask_other(context, server, method, need, &params).await {
-                return Ok(answer);
+            match ask_other(context, server, method, need, &params).await {
+                Ok(Some(answer)) => return Ok(answer),
+                Ok(None) => {}
+                Err(error) => outcome = outcome.and(Err(error)),
             }
         }
+        outcome?;
     }
     Ok((first, own))
 }
@@ -70,23 +80,26 @@ fn after<'a>(context: &'a Context, first: &'a Rc<Server>) -> impl Iterator<Item 
     all.skip_while(move |it| !Rc::ptr_eq(it, first)).skip(1)
 }
 
-/// Returns a further server's answer, unless it is empty, late or an error.
+/// Returns a further server's answer, unless it is empty or the server offers none.
 async fn ask_other<'a>(
     context: &Context,
     server: &'a Rc<Server>,
     method: &str,
     need: Need,
     params: &impl Fn(&Server, Span) -> Value,
-) -> Option<Answer<'a>> {
+) -> Result<Option<Answer<'a>>> {
     let ask = async {
-        server.ready().await.ok()?;
-        server.options(method, &context.document)?;
+        if server.ready().await.is_err() || server.options(method, &context.document).is_none() {
+            return Ok(None);
+        }
         let reply = context.ask(server, method, need, |at| params(server, at));
-        reply.await.ok().filter(|reply| !is_empty(&reply.json))
+        let reply = reply.await?;
+        Ok((!is_empty(&reply.json)).then_some((server, reply)))
     };
     let wait = match context.call.is_interactive() {
         true => OTHERS_WAIT,
         false => server.timeout(),
     };
-    Some((server, tasks::timeout(wait, ask).await??))
+    let late = || Err(server.error("no answer yet; try again"));
+    tasks::timeout(wait, ask).await.unwrap_or_else(late)
 }

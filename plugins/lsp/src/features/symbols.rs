@@ -57,7 +57,13 @@ pub async fn run(context: &Rc<Context>) -> Result {
 async fn list_file(context: &Context) -> Result {
     let outline = async {
         let params = json!({"textDocument": context.document.identifier()});
-        let (server, list) = ask(context, DocumentSymbolRequest::METHOD, params).await?;
+        let (server, list) = ask(
+            context,
+            DocumentSymbolRequest::METHOD,
+            Need::AnyResult,
+            params,
+        )
+        .await?;
         let unread_count = list.total - list.items.len();
         let mut entries = outline::entries(list.items);
         let omitted = unread_count + entries.len().saturating_sub(PLACE_COUNT_MAX);
@@ -83,6 +89,7 @@ async fn list_file(context: &Context) -> Result {
             project: context.project().into(),
             items,
             omitted,
+            gap: None,
             form: Form::Outline { rows, status },
         })
     };
@@ -91,7 +98,22 @@ async fn list_file(context: &Context) -> Result {
 
 async fn search(context: &Context, query: &str) -> Result<Places> {
     let params = json!({"query": query});
-    let (server, list) = ask(context, WorkspaceSymbolRequest::METHOD, params).await?;
+    // The user can work with the first results, but a script would take them for all.
+    let is_interactive = context.call.is_interactive();
+    let need = if is_interactive {
+        Need::AnyResult
+    } else {
+        Need::AllResults
+    };
+    let indexing = || {
+        context
+            .servers
+            .iter()
+            .find(|server| server.progress.borrow().is_indexing())
+    };
+    let was_indexing = indexing();
+    let (server, list) = ask(context, WorkspaceSymbolRequest::METHOD, need, params).await?;
+    let busy = was_indexing.or_else(indexing).filter(|_| is_interactive);
 
     let mut locator = Locator::new(server);
     let located = list.items.into_iter().filter_map(|symbol| {
@@ -107,6 +129,7 @@ async fn search(context: &Context, query: &str) -> Result<Places> {
         project: context.project().into(),
         omitted: list.total - items.len(),
         items,
+        gap: busy.map(|server| server.error("still indexing").message),
         form: Form::Names,
     })
 }
@@ -114,9 +137,10 @@ async fn search(context: &Context, query: &str) -> Result<Places> {
 async fn ask<'a>(
     context: &'a Context,
     method: &str,
+    need: Need,
     params: Value,
 ) -> Result<(&'a Server, List<Symbol>)> {
-    let answer = ask_in_turn(context, method, Need::AnyResult, |_, _| params.clone());
+    let answer = ask_in_turn(context, method, need, |_, _| params.clone());
     let (server, reply) = answer.await?;
     let list = List::parse(&reply.json).map_err(|error| server.invalid(&error))?;
     Ok((server, list))

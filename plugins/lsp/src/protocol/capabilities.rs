@@ -55,25 +55,40 @@ impl Capabilities {
     }
 
     /// Returns the options of a method, or `None` if the server does not support it for this file.
-    pub fn options(&self, method: &str, path: &str, language: &str) -> Option<&Value> {
+    /// With several registrations, it has the triggers, commands and features of them all.
+    pub fn options(&self, method: &str, path: &str, language: &str) -> Option<Value> {
+        let mut all = self.options_for(method, path, language).into_iter();
+        let mut combined = all.next()?.clone();
+        all.for_each(|options| combine(&mut combined, options));
+        Some(combined)
+    }
+
+    /// Returns the options of each registration of a method that applies to a file.
+    pub fn options_for<'a>(
+        &'a self,
+        method: &'a str,
+        path: &str,
+        language: &str,
+    ) -> Vec<&'a Value> {
         let selects = |filter: &Value| {
-            filter["language"]
-                .as_str()
-                .is_none_or(|name| name == language)
+            let name = filter.as_str().or(filter["language"].as_str());
+            name.is_none_or(|name| name == language || name == "*")
                 && filter["scheme"]
                     .as_str()
-                    .is_none_or(|scheme| scheme == "file")
+                    .is_none_or(|scheme| scheme == "file" || scheme == "*")
                 && filter["pattern"]
                     .as_str()
                     .is_none_or(|glob| Glob::new(glob).matches(path))
         };
-        let registered = self.registered.iter().find(|known| {
+        let declared = self.declared(method);
+        let registered = self.registered.iter().filter(|known| {
             let selector = known.options["documentSelector"].as_array();
             known.method == method && selector.is_none_or(|filters| filters.iter().any(selects))
         });
         registered
             .map(|known| &known.options)
-            .or_else(|| self.declared(method))
+            .chain(declared)
+            .collect()
     }
 
     /// Returns the options of every registration of a method that does not apply to a document.
@@ -126,6 +141,20 @@ impl Capabilities {
     }
 }
 
+fn combine(combined: &mut Value, other: &Value) {
+    match (combined, other) {
+        (Value::Object(combined), Value::Object(other)) => {
+            for (key, value) in other {
+                combine(combined.entry(key).or_insert(Value::Null), value);
+            }
+        }
+        (Value::Array(combined), Value::Array(other)) => combined.extend_from_slice(other),
+        (combined @ (Value::Null | Value::Bool(false)), _)
+        | (combined @ Value::Bool(true), Value::Object(_)) => *combined = other.clone(),
+        _ => {}
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::{from_value, json};
@@ -136,6 +165,32 @@ mod tests {
     fn the_client_capabilities_are_valid() {
         let client: lsp_types::ClientCapabilities = serde_json::from_str(CLIENT).unwrap();
         assert_eq!(client.workspace.unwrap().apply_edit, Some(true));
+    }
+
+    #[test]
+    fn every_registration_adds_to_the_declared_options() {
+        let (mut server, method) = (Capabilities::default(), "textDocument/completion");
+        server.declare(json!({"completionProvider": {"triggerCharacters": ["."]}}));
+        for (id, options) in [
+            ("1", json!(null)),
+            (
+                "2",
+                json!({"triggerCharacters": ["<"], "resolveProvider": false}),
+            ),
+            (
+                "3",
+                json!({"triggerCharacters": ["@"], "resolveProvider": true}),
+            ),
+            (
+                "4",
+                json!({"triggerCharacters": ["#"], "documentSelector": ["css"]}),
+            ),
+        ] {
+            let registration = json!({"id": id, "method": method, "registerOptions": options});
+            server.register(from_value(registration).unwrap(), "/p");
+        }
+        let expected = json!({"triggerCharacters": ["<", "@", "."], "resolveProvider": true});
+        assert_eq!(server.options(method, "/p/a.c", "c"), Some(expected));
     }
 
     #[test]

@@ -3,10 +3,13 @@
 use std::fmt;
 use std::marker::PhantomData;
 
+use apex_sdk::frame;
 use serde::de::{DeserializeOwned, Error as _, IgnoredAny, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
+
+use super::repair::repair;
 
 pub const METHOD_NOT_FOUND: i64 = -32601;
 pub const INVALID_PARAMS: i64 = -32602;
@@ -30,7 +33,22 @@ pub struct Message {
     pub error: Option<ResponseError>,
 }
 
-#[derive(Debug, Deserialize, Serialize)]
+impl Message {
+    /// Replaces what is not Unicode, as when a server has cut a text in the middle of a character.
+    pub fn decode(body: Vec<u8>) -> serde_json::Result<Self> {
+        let text = String::from_utf8_lossy(&body);
+        if !text.contains("\\ud") && !text.contains("\\uD") {
+            return serde_json::from_str(&text);
+        }
+
+        let repaired = frame::without_surrogates(&text);
+        drop(body);
+        serde_json::from_slice(&repaired)
+    }
+}
+
+#[derive(Debug, Default, Deserialize, Serialize)]
+#[serde(default)]
 pub struct ResponseError {
     pub code: i64,
     pub message: String,
@@ -43,7 +61,21 @@ pub fn parse<T: DeserializeOwned>(json: &RawValue) -> serde_json::Result<T> {
             "a value exceeds the limit of 4 MiB",
         ));
     }
-    serde_json::from_str(json.get())
+    parse_or_repair(json)
+}
+
+fn parse_or_repair<T: DeserializeOwned>(json: &RawValue) -> serde_json::Result<T> {
+    match serde_json::from_str(json.get()) {
+        // Reading text again reuses the code that the first attempt has generated.
+        Err(_) if json.get().len() <= VALUE_LEN_MAX => serde_json::from_str(&repaired(json)?),
+        result => result,
+    }
+}
+
+fn repaired(json: &RawValue) -> serde_json::Result<String> {
+    let mut value = serde_json::from_str(json.get())?;
+    repair(&mut value);
+    Ok(value.to_string())
 }
 
 /// The first items of an array of any length.
@@ -52,13 +84,34 @@ pub struct List<T> {
     pub total: usize,
 }
 
-impl<'a, T: Deserialize<'a>> List<T> {
-    /// Parses an array, a single item or null, which LSP often allows in the same place.
-    pub fn parse(json: &'a RawValue) -> serde_json::Result<Self> {
+impl<T> Default for List<T> {
+    fn default() -> Self {
+        Self {
+            items: Vec::new(),
+            total: 0,
+        }
+    }
+}
+
+impl<T: DeserializeOwned> List<T> {
+    /// Like [`List::split`], and parses the items.
+    pub fn parse(json: &RawValue) -> serde_json::Result<Self> {
+        let List { items, total } = List::split(json)?;
+        let items = items.into_iter().map(parse_or_repair);
+        Ok(Self {
+            items: items.collect::<Result<_, _>>()?,
+            total,
+        })
+    }
+}
+
+impl<'a> List<&'a RawValue> {
+    /// Reads an array, a single item or null, which LSP often allows in the same place.
+    pub fn split(json: &'a RawValue) -> serde_json::Result<Self> {
         if json.get().starts_with('[') {
             return serde_json::from_str(json.get());
         }
-        let items = Vec::from_iter(serde_json::from_str::<Option<T>>(json.get())?);
+        let items = Vec::from_iter(serde_json::from_str::<Option<&RawValue>>(json.get())?);
         Ok(Self {
             total: items.len(),
             items,
@@ -82,10 +135,7 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for ListVisitor<T> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut array: A) -> Result<List<T>, A::Error> {
-        let mut list = List {
-            items: Vec::new(),
-            total: 0,
-        };
+        let mut list = List::default();
         while list.total < ITEM_COUNT_MAX {
             let Some(item) = array.next_element()? else {
                 return Ok(list);

@@ -163,7 +163,8 @@ pub enum DocumentChange {
 
 impl DocumentChange {
     pub fn edit(uri: String, edits: Vec<TextEdit>) -> Self {
-        let text_document = VersionedDocument { uri, version: None };
+        let version = NamedVersion::default();
+        let text_document = VersionedDocument { uri, version };
         Self::Edit {
             text_document,
             edits,
@@ -182,7 +183,20 @@ impl DocumentChange {
 #[derive(Deserialize)]
 pub struct VersionedDocument {
     pub uri: String,
-    pub version: Option<i32>,
+    #[serde(default)]
+    pub version: NamedVersion,
+}
+
+/// The version of a document that an edit or a report is for.
+#[derive(Clone, Copy, Default, Deserialize)]
+pub struct NamedVersion(Option<i64>);
+
+impl NamedVersion {
+    /// Servers that do not track versions send null, 0 or -1.
+    pub fn known(self) -> Option<u64> {
+        let version = u64::try_from(self.0?).ok()?;
+        (version > 0).then_some(version)
+    }
 }
 
 #[derive(Deserialize)]

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_sdk::{Level, desk};
-use lsp_types::{ProgressParams, ProgressParamsValue, WorkDoneProgress};
+use serde_json::Value;
 
 use crate::markup::{clip, one_line};
 
@@ -95,28 +95,30 @@ pub enum Failure {
 }
 
 impl Progress {
-    pub fn update(&mut self, params: ProgressParams) -> Option<Failure> {
-        let token = format!("{:?}", params.token);
-        let ProgressParamsValue::WorkDone(progress) = params.value;
-        match progress {
-            WorkDoneProgress::Begin(begin) if is_failure(&begin.title) => {
-                let parts = [Some(begin.title), begin.message].into_iter().flatten();
-                let text = one_line(&Vec::from_iter(parts).join(": "));
+    /// Takes the parameters of `$/progress`, whose `value` can also be a partial result.
+    pub fn update(&mut self, params: &Value) -> Option<Failure> {
+        let (token, value) = (params["token"].to_string(), &params["value"]);
+        let title = value["title"].as_str().unwrap_or_default();
+        let percentage = value["percentage"]
+            .as_f64()
+            .map(|done| (done as u32).min(100));
+
+        match value["kind"].as_str()? {
+            "begin" if is_failure(title) => {
+                let parts = [Some(title), value["message"].as_str()];
+                let text = one_line(&Vec::from_iter(parts.into_iter().flatten()).join(": "));
                 if self.failures.len() < JOB_COUNT_MAX {
                     self.failures.insert(token, text.clone());
                 }
                 return Some(Failure::Began(text));
             }
-            WorkDoneProgress::Begin(begin) if self.jobs.len() < JOB_COUNT_MAX => {
-                let job = Job {
-                    title: one_line(&begin.title),
-                    percentage: begin.percentage,
-                };
-                self.jobs.insert(token, job);
+            "begin" if self.jobs.len() < JOB_COUNT_MAX => {
+                let title = one_line(title);
+                self.jobs.insert(token, Job { title, percentage });
             }
-            WorkDoneProgress::Report(report) => {
+            "report" => {
                 let job = self.jobs.entry(token);
-                job.and_modify(|job| job.percentage = report.percentage.or(job.percentage));
+                job.and_modify(|job| job.percentage = percentage.or(job.percentage));
             }
             _ => {
                 self.jobs.remove(&token);
@@ -176,22 +178,25 @@ fn is_failure(title: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, from_value, json};
+    use serde_json::json;
 
     use super::*;
 
     #[test]
     fn an_error_that_stays_open_is_not_a_job() {
         let mut progress = Progress::default();
-        let report = |value: Value| from_value(json!({"token": 1, "value": value})).unwrap();
+        let report = |value: Value| json!({"token": 1, "value": value});
         let begin = json!({"kind": "begin", "title": "Error loading workspace", "message": "why"});
         let text = || "Error loading workspace: why".to_owned();
-        assert_eq!(progress.update(report(begin)), Some(Failure::Began(text())));
+        assert_eq!(
+            progress.update(&report(begin)),
+            Some(Failure::Began(text()))
+        );
         assert!(progress.is_idle() && progress.failure().is_some());
         let end = report(json!({"kind": "end"}));
-        assert_eq!(progress.update(end), Some(Failure::Ended(text())));
+        assert_eq!(progress.update(&end), Some(Failure::Ended(text())));
         let begin = json!({"kind": "begin", "title": "Loading error.rs"});
-        assert_eq!(progress.update(report(begin)), None);
+        assert_eq!(progress.update(&report(begin)), None);
         assert!(progress.is_indexing() && progress.failure().is_none());
     }
 }

@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 
 use crate::document::Document;
 use crate::markup::clip;
-use crate::protocol::message::{Json, List};
+use crate::protocol::message::{Json, List, parse};
 use crate::protocol::types::Diagnostic;
 use crate::tasks::logged;
 use crate::text::Encoding;
@@ -45,6 +45,8 @@ pub struct Report {
     pub base: Option<(BufferId, Mirror)>,
     /// When it arrived, if that was for the open document rather than for the file on disk.
     confirmed_at: Option<Instant>,
+    /// The same for the first report since the document was opened.
+    first_confirmed_at: Option<Instant>,
     len: usize,
 }
 
@@ -96,10 +98,18 @@ impl Diagnostics {
         reports.any(|report| report.confirmed_at >= Some(since))
     }
 
+    pub fn first_report_at(&self, document: &Document) -> Option<Instant> {
+        let reports = self.of(&document.file.path);
+        reports.filter_map(|report| report.first_confirmed_at).min()
+    }
+
     /// Records that a report has just arrived for an open document.
     pub fn confirm(&mut self, path: &str, delivery: Delivery) {
         let report = self.reports.entry((path.into(), delivery));
-        report.and_modify(|report| report.confirmed_at = Some(Instant::now()));
+        report.and_modify(|report| {
+            report.confirmed_at = Some(Instant::now());
+            report.first_confirmed_at = report.first_confirmed_at.or(report.confirmed_at);
+        });
     }
 
     /// Replaces a report with the most severe diagnostics that fit, and returns their number.
@@ -110,7 +120,7 @@ impl Diagnostics {
         let parsed = list
             .items
             .iter()
-            .filter_map(|json| Some((serde_json::from_str::<Diagnostic>(json.get()).ok()?, *json)));
+            .filter_map(|json| Some((parse::<Diagnostic>(json).ok()?, *json)));
         let mut parsed = Vec::from_iter(parsed);
         parsed.sort_by_key(|(diagnostic, _)| diagnostic.severity);
         report.total = list.total;
@@ -168,6 +178,7 @@ impl Diagnostics {
             let report = self.reports.get_mut(&(path.into(), delivery));
             let base = report.and_then(|report| {
                 report.confirmed_at = None;
+                report.first_confirmed_at = None;
                 report.base.take()
             });
             if let Some((buffer, _)) = base {

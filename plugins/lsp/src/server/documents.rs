@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Instant;
 
 use apex_sdk::types::{Edited, Version};
 use lsp_types::TextDocumentSyncKind;
@@ -28,6 +29,8 @@ struct Entry {
     document: Rc<Document>,
     language_id: String,
     sent: Option<Version>,
+    /// When the current process was first sent it.
+    opened_at: Instant,
 }
 
 impl Documents {
@@ -49,6 +52,10 @@ impl Documents {
         self.by_path.get(path)?.sent
     }
 
+    pub fn opened_at(&self, path: &str) -> Option<Instant> {
+        Some(self.by_path.get(path)?.opened_at)
+    }
+
     /// Starts over with a new process, or with none.
     pub fn reset(&mut self, kind: Option<TextDocumentSyncKind>) {
         self.kind = kind;
@@ -64,6 +71,7 @@ impl Documents {
                 document,
                 language_id,
                 sent: None,
+                opened_at: Instant::now(),
             },
         );
     }
@@ -116,6 +124,8 @@ impl Documents {
             // A server that takes no changes can only get new text by reopening the document.
             if entry.sent.replace(version).is_some() {
                 connection.notify::<DidCloseTextDocument>(json!({"textDocument": item}));
+            } else {
+                entry.opened_at = Instant::now();
             }
             item["languageId"] = entry.language_id.as_str().into();
             item["version"] = version.into();

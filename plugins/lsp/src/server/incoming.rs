@@ -1,6 +1,7 @@
 //! Handles the requests and notifications that a server sends.
 
 use std::rc::Rc;
+use std::time::Duration;
 
 use lsp_types::notification::{
     Cancel, LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
@@ -18,22 +19,22 @@ use serde_json::{Value, json};
 use super::activity::Failure;
 use super::diagnostics::Delivery;
 use super::questions::{self, Question};
-use super::{Forwarded, Server, Status, folders};
-use crate::config::ESLINT;
+use super::{Forwarded, Server, Status, settings};
 use crate::edit::Transaction;
 use crate::protocol::message::{
     INVALID_PARAMS, List, METHOD_NOT_FOUND, Message, ResponseError, parse,
 };
-use crate::protocol::types::WorkspaceEdit;
+use crate::protocol::types::{NamedVersion, WorkspaceEdit};
 use crate::protocol::uri;
 use crate::tasks;
 
 #[derive(Deserialize)]
 struct Published<'a> {
     uri: String,
-    version: Option<i32>,
+    #[serde(default)]
+    version: NamedVersion,
     #[serde(borrow)]
-    diagnostics: List<&'a RawValue>,
+    diagnostics: Option<List<&'a RawValue>>,
 }
 
 #[derive(Deserialize)]
@@ -69,14 +70,12 @@ fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_j
         PublishDiagnostics::METHOD => {
             let published: Published<'_> = serde_json::from_str(params.get())?;
             if let Some(path) = uri::to_path(&published.uri) {
-                let version = published
-                    .version
-                    .and_then(|version| version.try_into().ok());
-                server.set_diagnostics(&path, Delivery::Push, version, &published.diagnostics);
+                let list = published.diagnostics.unwrap_or_default();
+                server.set_diagnostics(&path, Delivery::Push, published.version.known(), &list);
             }
         }
         Progress::METHOD => {
-            let change = server.progress.borrow_mut().update(parse(params)?);
+            let change = server.progress.borrow_mut().update(&parse(params)?);
             match change {
                 Some(Failure::Began(text)) => server.warn(&text, &text),
                 Some(Failure::Ended(text)) => server.log.borrow_mut().withdraw(&text),
@@ -144,8 +143,7 @@ fn request(
         WorkspaceConfiguration::METHOD => {
             let params: Value = parse(params)?;
             let items = params["items"].as_array().into_iter().flatten();
-            let sections = items.map(|item| item["section"].as_str().unwrap_or_default());
-            result = Ok(sections.map(|section| settings(server, section)).collect());
+            result = Ok(items.map(|item| settings::answer(server, item)).collect());
         }
         RegisterCapability::METHOD => {
             for registration in parse::<RegistrationParams>(params)?.registrations {
@@ -154,6 +152,9 @@ fn request(
                     .borrow_mut()
                     .register(registration, &server.project);
             }
+            // The workspace has had its turn in this call.
+            server.has_new_interests.set(true);
+            tasks::call_after(Duration::ZERO);
             server.schedule_pull(None);
         }
         UnregisterCapability::METHOD => {
@@ -186,6 +187,8 @@ fn request(
             return Ok(());
         }
         WorkDoneProgressCreate::METHOD => {}
+        // Some servers send these without being invited, and exit if they get an error.
+        _ if method.starts_with("workspace/") && method.ends_with("/refresh") => {}
         // An offer to rename what was just extracted. Refusing it would fail the refactoring.
         "_typescript.rename" => {}
         "eslint/noLibrary" => server.warn(
@@ -203,6 +206,7 @@ fn request(
         }
         _ => {
             let message = format!("{method} is not supported");
+            server.log.borrow_mut().add(&message);
             result = Err(ResponseError {
                 code: METHOD_NOT_FOUND,
                 message,
@@ -211,18 +215,6 @@ fn request(
     }
     server.connection.respond(id, result);
     Ok(())
-}
-
-fn settings(server: &Server, section: &str) -> Value {
-    let mut settings = server.config.section(section).clone();
-    // Without this, ESLint does not find the configuration of a package in a workspace.
-    if server.config.program() == ESLINT
-        && let Some(all) = settings.as_object_mut()
-    {
-        all.entry("workspaceFolder")
-            .or_insert_with(|| folders::describe(&server.project));
-    }
-    settings
 }
 
 fn apply_edit(server: Rc<Server>, id: Value, edit: WorkspaceEdit) {

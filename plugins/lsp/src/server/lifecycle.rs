@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::{Server, Status, incoming, vue};
 use crate::markup::one_line;
+use crate::protocol::message::Message;
 use crate::protocol::{capabilities, uri};
 use crate::tasks;
 use crate::text::Encoding;
@@ -199,9 +200,8 @@ async fn read(server: &Rc<Server>, process: u64) -> String {
                 let mut input = &bytes[..];
                 while let Some(frame) = decoder.next(&mut input) {
                     let problem = match frame {
-                        Frame::Message(body) => match serde_json::from_slice(&body) {
+                        Frame::Message(body) => match Message::decode(body) {
                             Ok(message) => {
-                                drop(body);
                                 incoming::handle(server, message);
                                 continue;
                             }

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use apex_sdk::{Error, RequestEvent, Result, files};
 
 use super::disk::Disk;
+use super::ignored::IgnoredFiles;
 use crate::config::ServerConfig;
 use crate::root;
 use crate::server::{Server, Status, lifecycle};
@@ -19,8 +20,14 @@ const LIVE_COUNT_MAX: usize = 16;
 #[derive(Default)]
 pub struct Pool {
     servers: Vec<Rc<Server>>,
-    /// The `files.watch` request of each project.
-    watches: BTreeMap<String, u64>,
+    watches: BTreeMap<String, ProjectWatch>,
+}
+
+#[derive(Default)]
+struct ProjectWatch {
+    /// That of `files.watch`, until it fails.
+    request: Option<u64>,
+    ignored: IgnoredFiles,
 }
 
 /// The server that a file needs.
@@ -72,21 +79,34 @@ impl Pool {
 
     /// Handles an event if it belongs to the watch of a project. Fails if that has ended.
     pub fn watched(&mut self, request: u64, event: &RequestEvent) -> Result {
-        let Some((project, _)) = self.watches.iter().find(|(_, id)| **id == request) else {
-            return Ok(());
-        };
-        match event {
-            RequestEvent::Changed(changes) => {
-                let servers = self.servers.iter().filter(|it| it.project == *project);
-                servers.for_each(|server| server.files_changed(changes));
+        for (project, watch) in &mut self.watches {
+            match event {
+                _ if watch.request != Some(request) => watch.ignored.handle(request, event)?,
+                RequestEvent::Changed(changes) => {
+                    let servers = self.servers.iter().filter(|it| it.project == *project);
+                    servers.for_each(|server| server.files_changed(changes));
+                    watch.ignored.exclude(changes);
+                }
+                RequestEvent::Finished(Err(error)) => {
+                    watch.request = None;
+                    return Err(error.clone());
+                }
+                _ => {}
             }
-            RequestEvent::Finished(Err(error)) => {
-                self.watches.retain(|_, id| *id != request);
-                return Err(error.clone());
-            }
-            _ => {}
         }
         Ok(())
+    }
+
+    /// Extends the watches of ignored files to the servers' new watchers and documents.
+    pub fn update_watches(&mut self) {
+        for server in &self.servers {
+            if server.has_new_interests.take()
+                && server.has_watchers()
+                && let Some(watch) = self.watches.get_mut(&server.project)
+            {
+                watch.ignored.serve(server);
+            }
+        }
     }
 
     fn find(&self, wanted: &Wanted<'_>) -> Option<&Rc<Server>> {
@@ -133,16 +153,17 @@ impl Pool {
 
     /// Watches a project, and no longer those without a server.
     fn watch(&mut self, project: &str) {
-        self.watches.retain(|other, request| {
+        self.watches.retain(|other, watch| {
             let is_used = other == project || self.servers.iter().any(|it| it.project == *other);
             if !is_used {
-                files::cancel(*request);
+                watch.request.into_iter().for_each(files::cancel);
             }
             is_used
         });
-        if !self.watches.contains_key(project) {
-            let watch = files::watch(project);
-            logged(watch.map(|request| self.watches.insert(project.into(), request)));
+
+        let watch = self.watches.entry(project.into()).or_default();
+        if watch.request.is_none() {
+            logged(files::watch(project).map(|request| watch.request = Some(request)));
         }
     }
 }

@@ -5,7 +5,9 @@ use std::os::unix::fs::symlink;
 use apex_tests::harness::Peer;
 use serde_json::json;
 
-use super::scripted::{self, RENAME, SOURCE, edit, edits, on, received, slow_rename, uri};
+use super::scripted::{
+    self, RENAME, SOURCE, declare, edit, edits, on, range, received, slow_rename, uri,
+};
 use super::{Window, assert_contains, on_disk, path, start, wait_text, write};
 
 #[test]
@@ -19,8 +21,12 @@ fn one_invalid_change_cancels_the_whole_edit() {
         |to| json!({"kind": "rename", "oldUri": uri(&home, "a.x"), "newUri": uri(&home, to)});
     for (change, message) in [
         (
+            edits(&home, "a.x", &[edit(9, 0, 1, "")]),
+            "a.x: the server's edit at line 10 is out",
+        ),
+        (
             edits(&home, "b.x", &[edit(9, 0, 1, "")]),
-            "b.x: the server's edit at line 10 is out",
+            "b.x: the server's copy may differ",
         ),
         (
             edits(&home, "b.x", &[edit(0, 0, 3, ""), edit(0, 2, 5, "")]),
@@ -33,6 +39,14 @@ fn one_invalid_change_cancels_the_whole_edit() {
         (
             edits(&home, "b.x", &[edit(0, 4, 7, "new")]),
             "the server's copy may differ",
+        ),
+        (
+            edits(&home, "a.x", &[edit(1, 0, 5, "new")]),
+            "a.x: the server would change more than the name `one` at line 2",
+        ),
+        (
+            edits(&home, "b.x", &[edit(0, 0, 7, "new 2")]),
+            "b.x: the server would change more than the name `one` at line 1",
         ),
         (valid("../outside.x"), "outside the project"),
         (valid("link.x"), "outside the project"),
@@ -64,6 +78,7 @@ fn one_invalid_change_cancels_the_whole_edit() {
 fn typing_during_a_rename_is_kept_and_a_conflict_changes_nothing() {
     let home = scripted::start("");
     let window = Window::open(&home, "a.x");
+    window.move_after("one t");
     let changes = ["a.x", "b.x"].map(|name| edits(&home, name, &[edit(0, 4, 7, "2")]));
     let result = json!({"documentChanges": changes});
     let ended = slow_rename(&window, &result, || window.replace(5..6, "o"));
@@ -73,6 +88,8 @@ fn typing_during_a_rename_is_kept_and_a_conflict_changes_nothing() {
     assert_eq!(window.text(), "one too\nthree\n");
 
     let other = Window::open(&home, "b.x");
+    window.replace(5..6, "w");
+    window.move_after("one t");
     let ended = slow_rename(&window, &result, || window.replace(0..0, "typed\n"));
     assert_eq!(ended.code, Some(0), "{}", ended.stderr);
     assert_eq!(
@@ -82,7 +99,7 @@ fn typing_during_a_rename_is_kept_and_a_conflict_changes_nothing() {
     window.exec("Undo");
     assert_eq!(
         [window.text(), other.text()],
-        ["typed\none too\nthree\n", "uno two\n"]
+        ["typed\none two\nthree\n", "uno two\n"]
     );
 }
 
@@ -99,7 +116,9 @@ fn a_rename_works_whether_or_not_the_server_counts_a_byte_order_mark() {
         RENAME,
         &json!({"result": {"documentChanges": changes}}),
     );
-    Window::open(&home, "a.x").exec("Rename new");
+    let window = Window::open(&home, "a.x");
+    window.move_after("tw");
+    window.exec("Rename new");
     for name in ["b.x", "c.x"] {
         assert_eq!(Window::open(&home, name).text(), "\u{feff}one new");
     }
@@ -109,6 +128,9 @@ fn a_rename_works_whether_or_not_the_server_counts_a_byte_order_mark() {
 fn a_rename_reaches_another_spelling_in_an_unopened_file() {
     let files = [("a.x", "# Get Started"), ("b.x", "(#get-started)")];
     let home = start(&scripted::config("utf-16"), &files);
+    declare(&home, json!({"renameProvider": {"prepareProvider": true}}));
+    let heading = json!({"result": range(0, 2, 13)});
+    on(&home, "textDocument/prepareRename", &heading);
     let changes = files.map(|(name, _)| edits(&home, name, &[edit(0, 2, 13, "intro")]));
     on(
         &home,

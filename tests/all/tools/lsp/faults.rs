@@ -59,9 +59,9 @@ fn the_most_severe_of_100_000_diagnostics_are_kept() {
     let window = Window::open(&home, "a.x");
     on(&home, HOVER, &json!({"flood": 100_000}));
     window.exec("Hover");
-    let list = window.exec("Diagnostics");
+    let list = window.incomplete("Diagnostics", "98000 more are not shown");
     assert_eq!(list.lines().next(), Some("a.x:1:1: error: number 99999"));
-    assert_eq!(list.lines().last(), Some("98000 more are not shown"));
+    assert_eq!(list.lines().count(), 2000);
     assert_contains(
         &window.exec("Lsp log"),
         "showing 2000 of 100000 diagnostics",

@@ -68,7 +68,8 @@ fn a_language_gets_the_first_alternative_that_starts_and_each_server_contributes
     wait_servers(&window, "broken(down) one two");
     assert_eq!(window.exec("Hover").matches("one two").count(), 2);
     send(&window, &[publish(&home, "from both")]);
-    assert_eq!(window.exec("Diagnostics"), "a.x:2:1: error: from both\n");
+    let listed = window.incomplete("Diagnostics", "broken: cannot start");
+    assert_eq!(listed, "a.x:2:1: error: from both\n");
     let location = json!({"uri": uri(&home, "a.x"), "range": range(1, 0, 1)});
     on(
         &home,
@@ -275,7 +276,7 @@ fn an_error_reported_as_progress_is_shown_until_it_ends_and_is_not_indexing() {
     let begin =
         json!({"kind": "begin", "title": "Error loading workspace", "message": "fix go.mod"});
     send(&window, &[progress(begin), publish(&home, "problem")]);
-    assert_contains(&window.exec("Diagnostics"), "problem");
+    assert_contains(&window.incomplete("Diagnostics", "fix go.mod"), "problem");
     assert_contains(
         &window.exec("Lsp"),
         "running; Error loading workspace: fix go.mod",

@@ -82,7 +82,7 @@ impl<'a> CompletionList<'a> {
         let list = if reply.get().starts_with('{') {
             serde_json::from_str(reply.get())
         } else {
-            List::parse(reply).map(|items| Self {
+            List::split(reply).map(|items| Self {
                 is_incomplete: false,
                 items: Some(items),
             })

@@ -1,0 +1,298 @@
+//! Tells servers of changes to ignored files, such as installed packages and generated code.
+//!
+//! `files.watch` leaves those out, so this watches a bounded set of single directories:
+//!
+//! 1. Those from the project's root down to each open file.
+//! 2. The trees of [`TREES`] in them, level by level. They take turns, so that a huge one cannot
+//!    use up the limit.
+//!
+//! It enters no other directory. That could be a nested repository, and merely reading one makes
+//! the host ask the user to trust it.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeSet, VecDeque};
+use std::rc::{Rc, Weak};
+use std::time::Duration;
+
+use apex_sdk::{FileChange, RequestEvent, Result, directories, files};
+
+use super::listings::Listings;
+use crate::document::parent;
+use crate::protocol::uri;
+use crate::server::Server;
+use crate::tasks::{self, Signal, Slot, logged};
+
+/// The directories that package managers and code generators fill.
+const TREES: &str = "node_modules .venv venv gen generated __generated__ .astro .nuxt .svelte-kit";
+const VERSION_CONTROL: [&str; 3] = [".git", ".jj", ".hg"];
+/// Half of what the host allows.
+const WATCHED_COUNT_MAX: usize = 512;
+/// The most new directories whose contents are announced at once.
+const NEW_COUNT_MAX: usize = 2000;
+/// Beyond this, the other directories wait for the next message.
+const CHANGE_COUNT_MAX: usize = 20_000;
+/// Collects a burst of changes, and lets `files.watch` report its share first.
+const DELAY: Duration = Duration::from_millis(300);
+/// After this many directories, the tool's other work gets a turn.
+const BATCH_COUNT: usize = 32;
+const PAUSE: Duration = Duration::from_millis(5);
+
+/// The watch of one project. It starts with the first server that watches any files.
+#[derive(Default)]
+pub struct IgnoredFiles {
+    shared: Rc<Shared>,
+    task: Slot,
+    has_started: bool,
+}
+
+/// What the task has yet to handle.
+#[derive(Default)]
+struct Shared {
+    servers: RefCell<Vec<Weak<Server>>>,
+    /// The host's watches, oldest first. Each runs until the next has begun.
+    requests: RefCell<Vec<u64>>,
+    dirty: RefCell<BTreeSet<String>>,
+    /// The directories that the newest watch adds. They can change before it has begun.
+    joining: RefCell<BTreeSet<String>>,
+    reported: RefCell<Vec<FileChange>>,
+    has_work: Cell<bool>,
+    signal: Signal,
+}
+
+struct Watcher {
+    project: String,
+    /// Without it, each package with a manifest is a project of its own.
+    has_version_control: bool,
+    shared: Rc<Shared>,
+    listings: Listings,
+    watched: BTreeSet<String>,
+    read_count: usize,
+}
+
+impl IgnoredFiles {
+    /// Takes a server that has registered watchers or opened a file.
+    pub fn serve(&mut self, server: &Rc<Server>) {
+        let mut servers = self.shared.servers.borrow_mut();
+        servers.retain(|known| {
+            known
+                .upgrade()
+                .is_some_and(|known| !Rc::ptr_eq(&known, server))
+        });
+        servers.push(Rc::downgrade(server));
+        self.shared.wake();
+
+        if !std::mem::replace(&mut self.has_started, true) {
+            let watcher = Watcher::new(server.project.clone(), Rc::clone(&self.shared));
+            self.task.start(watcher.run());
+        }
+    }
+
+    /// Takes the changes that `files.watch` has reported.
+    pub fn exclude(&self, changes: &[FileChange]) {
+        if self.has_started {
+            self.shared.reported.borrow_mut().extend_from_slice(changes);
+            self.shared.wake();
+        }
+    }
+
+    /// Handles an event if it belongs to this watch. Fails if that has ended.
+    pub fn handle(&self, request: u64, event: &RequestEvent) -> Result {
+        let mut requests = self.shared.requests.borrow_mut();
+        let Some(index) = requests.iter().position(|own| *own == request) else {
+            return Ok(());
+        };
+
+        match event {
+            RequestEvent::Changed(changes) => {
+                requests.drain(..index).for_each(files::cancel);
+                let mut dirty = self.shared.dirty.borrow_mut();
+                dirty.extend(changes.iter().map(|change| change.path.clone()));
+                if requests.len() == 1 {
+                    dirty.append(&mut self.shared.joining.borrow_mut());
+                }
+                self.shared.wake();
+            }
+            RequestEvent::Finished(Err(error)) => {
+                requests.remove(index);
+                return Err(error.clone());
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl Drop for IgnoredFiles {
+    fn drop(&mut self) {
+        self.shared
+            .requests
+            .take()
+            .into_iter()
+            .for_each(files::cancel);
+    }
+}
+
+impl Shared {
+    fn wake(&self) {
+        self.has_work.set(true);
+        self.signal.notify();
+    }
+}
+
+impl Watcher {
+    fn new(project: String, shared: Rc<Shared>) -> Self {
+        let exists = |name: &&str| matches!(files::kind(&format!("{project}/{name}")), Ok(1..));
+        Self {
+            has_version_control: VERSION_CONTROL.iter().any(exists),
+            project,
+            shared,
+            listings: Listings::default(),
+            watched: BTreeSet::new(),
+            read_count: 0,
+        }
+    }
+
+    async fn run(mut self) -> Result {
+        let shared = Rc::clone(&self.shared);
+        loop {
+            shared.has_work.set(false);
+            let servers = Vec::from_iter(shared.servers.borrow().iter().filter_map(Weak::upgrade));
+            let changes = self.find_changes(&servers).await;
+            let chosen = self.choose(&servers).await;
+            logged(self.watch(chosen));
+            for server in servers {
+                server.files_changed(&changes);
+            }
+
+            shared.signal.wait_until(|| shared.has_work.get()).await;
+            tasks::sleep(DELAY).await;
+        }
+    }
+
+    async fn find_changes(&mut self, servers: &[Rc<Server>]) -> Vec<FileChange> {
+        let is_wanted = |path: &str| servers.iter().any(|server| server.watches_contents(path));
+        let mut pending = VecDeque::from_iter(self.shared.dirty.take());
+        let (mut changes, mut new_count) = (Vec::new(), 0);
+        loop {
+            for change in self.shared.reported.take() {
+                self.listings.note(&change);
+            }
+            if changes.len() >= CHANGE_COUNT_MAX {
+                self.shared.dirty.borrow_mut().extend(pending);
+                self.shared.wake();
+                return changes;
+            }
+            let Some(directory) = pending.pop_front() else {
+                return changes;
+            };
+
+            for added in self.listings.refresh(&directory, is_wanted, &mut changes) {
+                if new_count < NEW_COUNT_MAX && self.is_in_tree(&added) {
+                    new_count += 1;
+                    self.listings.add_empty(&added);
+                    pending.push_back(added);
+                }
+            }
+            self.count_read().await;
+        }
+    }
+
+    /// Returns the directories to watch, and reads those that are not known yet.
+    async fn choose(&mut self, servers: &[Rc<Server>]) -> BTreeSet<String> {
+        let mut chosen = BTreeSet::new();
+        let mut trees = VecDeque::new();
+        for directory in self.above_open_files(servers) {
+            if chosen.len() < WATCHED_COUNT_MAX && self.read(&directory).await {
+                let roots = self.trees_in(&directory).into_iter();
+                trees.extend(roots.map(|root| VecDeque::from([root])));
+                chosen.insert(directory);
+            }
+        }
+
+        while chosen.len() < WATCHED_COUNT_MAX
+            && let Some(mut tree) = trees.pop_front()
+        {
+            let Some(directory) = tree.pop_front() else {
+                continue;
+            };
+            if self.read(&directory).await {
+                if tree.len() < WATCHED_COUNT_MAX {
+                    tree.extend(self.trees_in(&directory));
+                }
+                chosen.insert(directory);
+            }
+            trees.push_back(tree);
+        }
+        chosen
+    }
+
+    fn above_open_files(&self, servers: &[Rc<Server>]) -> BTreeSet<String> {
+        let mut directories = BTreeSet::from([self.project.clone()]);
+        for document in servers.iter().flat_map(|server| server.documents()) {
+            if document.file.project != self.project {
+                continue;
+            }
+            let mut directory = parent(&document.file.path);
+            while uri::relative(directory, &self.project).is_some()
+                && directories.insert(directory.into())
+            {
+                directory = parent(directory);
+            }
+        }
+        directories
+    }
+
+    /// Returns the directories in one that may be entered.
+    fn trees_in(&self, directory: &str) -> Vec<String> {
+        let names = self.listings.directories(directory);
+        let paths = names.map(|name| format!("{directory}/{name}"));
+        paths
+            .filter(|path| self.is_in_tree(path))
+            .take(WATCHED_COUNT_MAX)
+            .collect()
+    }
+
+    fn is_in_tree(&self, directory: &str) -> bool {
+        let relative = uri::relative(directory, &self.project).unwrap_or_default();
+        let is_tree = |name: &str| TREES.split(' ').any(|tree| tree == name);
+        let names = Vec::from_iter(relative.split('/').skip_while(|name| !is_tree(name)));
+        match names[..] {
+            [] => false,
+            // pip clones repositories there.
+            [".venv" | "venv", "src", ..] => false,
+            [_] | [".venv" | "venv", "lib"] | [".venv" | "venv", "lib", _] => true,
+            [".venv" | "venv", "lib", _, "site-packages"] => true,
+            _ => self.has_version_control,
+        }
+    }
+
+    /// Returns whether a directory is known, after reading it if necessary.
+    async fn read(&mut self, directory: &str) -> bool {
+        if self.listings.has(directory) {
+            return true;
+        }
+        self.count_read().await;
+        self.listings.add(directory)
+    }
+
+    async fn count_read(&mut self) {
+        self.read_count += 1;
+        if self.read_count.is_multiple_of(BATCH_COUNT) {
+            tasks::sleep(PAUSE).await;
+        }
+    }
+
+    fn watch(&mut self, chosen: BTreeSet<String>) -> Result {
+        self.listings.keep_only(&chosen);
+        if chosen == self.watched {
+            return Ok(());
+        }
+
+        let request = directories::watch_directories(&Vec::from_iter(chosen.iter().cloned()))?;
+        self.shared.requests.borrow_mut().push(request);
+        let joining = chosen.difference(&self.watched).cloned();
+        self.shared.joining.borrow_mut().extend(joining);
+        self.watched = chosen;
+        Ok(())
+    }
+}
