@@ -46,6 +46,7 @@ fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     let found = home.run(&["tool", "search", "greets"]);
     assert!(found.text().contains("Show notices") && !found.text().contains('\u{202e}'));
     assert!(found.stderr.contains("cannot read the catalogue gone"));
+    assert_eq!(found.code, Some(1));
     let install = ["tool", "install", "hello"];
     let index = fs::read_to_string(home.files().join("catalogue.toml")).unwrap();
     home.file(

@@ -10,8 +10,6 @@ use crate::clock::{local_time, now_ms};
 use crate::model::ids::OperationId;
 use crate::model::operation::Record;
 
-/// The most operations in a list.
-const LISTED_COUNT_MAX: usize = 2000;
 /// The most skipped files that a summary names.
 const NAMED_COUNT_MAX: usize = 1000;
 
@@ -23,7 +21,7 @@ pub(super) fn operations(records: Vec<Record>) -> Vec<Operation> {
     // Most commands end at once without having changed anything.
     let now = now_ms();
     let is_listed = |record: &Record| !record.is_running_command() || !record.is_brief_at(now);
-    for record in records.into_iter().filter(is_listed).take(LISTED_COUNT_MAX) {
+    for record in records.into_iter().filter(is_listed) {
         let is_undone = undone.contains(&record.id);
         if !is_undone {
             undone.extend(record.about.undoes.iter().copied());

@@ -225,13 +225,21 @@ fn search(paths: &Paths, files: &[PathBuf], words: &[String], is_json: bool) -> 
         };
         Vec::from_iter(listing.tools.iter().map(describe)).join("\n\n")
     };
+
+    if !text.is_empty()
+        && let Err(error) = writeln!(io::stdout(), "{text}")
+        && error.kind() != io::ErrorKind::BrokenPipe
+    {
+        return Err(error.into());
+    }
+    // The JSON has a field for the problems.
+    if !is_json && !listing.problems.is_empty() {
+        return Err("the list is incomplete; correct the problems above".into());
+    }
     if text.is_empty() {
         return Err("no tool matches; `apex tool search` alone lists all".into());
     }
-    match writeln!(io::stdout(), "{text}") {
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        result => Ok(result?),
-    }
+    Ok(())
 }
 
 fn get(cx: &Context<'_>, name: &str) -> Result {
