@@ -22,7 +22,7 @@ const ENTRY_COUNT_MAX: usize = 200_000;
 const MATCH_COUNT_MAX: usize = 256;
 
 /// Returns a directory's project root, the same with its links resolved, and the label of that
-/// project's session. Released clients read the first and the last. Blocks.
+/// project's session. Blocks.
 pub(crate) fn project(directory: &str) -> Vec<String> {
     let root = root(&path_of(directory));
     let real = project::resolve(&root);

@@ -32,12 +32,7 @@ pub(crate) fn build(cx: &mut Context<'_>, call: &Call) -> Result {
         let Ok(Lines(lines)) = codec.decode(&reply.answer?) else {
             return Err(unsupported().into());
         };
-        let (root, real_root) = match &lines[..] {
-            [root, real_root, _session] => (root.clone(), real_root.clone()),
-            // An older daemon does not resolve the root.
-            [root, ..] => (root.clone(), root.clone()),
-            [] => return Err(unsupported().into()),
-        };
+        let [root, real_root, _session] = lines.try_into().map_err(|_| unsupported())?;
         run.directory = root;
 
         cx.after_saves(move |cx| {

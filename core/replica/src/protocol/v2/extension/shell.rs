@@ -102,7 +102,7 @@ pub enum ShellRequest {
     /// should get its environment.
     Interactive(String),
     /// Replies with the project root of a directory, the same with its links resolved, and the name
-    /// of that project's session. Older daemons omit the second. Needs no session.
+    /// of that project's session. Needs no session.
     Project(String),
     /// Finds the first mention that names something. Replies with its index and then the
     /// matching paths, or with no lines.
