@@ -119,7 +119,6 @@ const CLEAN: &[Step] = &[
     ),
     ("Git switch NAME", "git switch NAME"),
     ("Git branch newNUMBER", "git switch -c newNUMBER"),
-    ("Git revert HEAD", "git revert --no-edit HEAD"),
     (
         "Git reword HEAD",
         "git commit --amend -o --allow-empty -m new",
@@ -188,7 +187,8 @@ const EDITS: &[Step] = &[
     ),
     (
         "Git squash HEAD~3..",
-        "git diff --quiet HEAD~3 HEAD || BASE=HEAD~3 GIT_EDITOR=: rebase '1!s/^p[a-z]*/squash/'",
+        "export BASE=HEAD~3 GIT_EDITOR=:
+        git diff --quiet $BASE HEAD || rebase '1!s/^p[a-z]*/squash/' || git rebase --continue",
     ),
     (
         "Git drop HEAD~3..HEAD~",
@@ -198,6 +198,7 @@ const EDITS: &[Step] = &[
         "Git autosquash HEAD~2",
         "GIT_EDITOR=: git rebase --interactive --autosquash --rebase-merges HEAD~3",
     ),
+    ("Git revert HEAD", "git revert --no-edit HEAD"),
     ("Git reset HEAD~", "git reset HEAD~"),
     ("Git reset soft HEAD~", "git reset --soft HEAD~"),
 ];
