@@ -7,7 +7,8 @@
 # it runs only in its own test.
 set -eu
 here=$(dirname "$0")
-folder=$1/servers
+tools=$1
+folder=$tools/servers
 shift
 mkdir -p "$folder/bin"
 
@@ -69,10 +70,10 @@ from_pypi() {
 # from_go PROGRAM PACKAGE
 from_go() {
   if ! is_current "$2"; then
-    sh "$here/packages.sh" go
+    sh "$here/go.sh" "$tools" --compiler-only
     rm -rf "${folder:?}/$server"
     # A release may need a later Go, which is then downloaded as a module.
-    GOTOOLCHAIN=auto GOBIN=$folder/$server/bin go install "$2"
+    PATH=$tools/bin:$PATH GOTOOLCHAIN=auto GOBIN=$folder/$server/bin go install "$2"
     echo "$stamp" >"$folder/$server/installed"
   fi
   link "bin/$1"
