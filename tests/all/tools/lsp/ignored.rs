@@ -87,6 +87,7 @@ fn installed_packages_and_generated_code_are_reported() {
     wait_heard(&home, new[0], CHANGED);
     assert!(!received(&home).contains("unwatched.z"));
 
-    let notices = format!("{:?}", Peer::follow(&home).state().meta().notices);
-    assert!(!notices.contains("nested"), "{notices}");
+    // Entering the nested repository would have asked for its trust.
+    let meta = format!("{:?}", Peer::follow(&home).state().meta());
+    assert!(!meta.contains("wants to change files"), "{meta}");
 }
