@@ -23,6 +23,12 @@ const JOINERS: [&str; 3] = [":", "=", "as"];
 const SIGILS: [&str; 5] = ["r", "#", "`", "$", "@"];
 /// In Rust's `a: ref mut b`, these stand between the names too.
 const MODIFIERS: [&str; 2] = ["ref ", "mut "];
+/// With the cursor on one of these, servers rename what it declares.
+const KEYWORDS: &str = "abstract async class const data def default enum export final fn fun func \
+    function interface let local mod module mut namespace object package private protected pub \
+    public static struct trait type val var";
+/// How far after the cursor that name can end.
+const DECLARATION_LEN_MAX: usize = 500;
 
 pub struct Renaming {
     new: Name,
@@ -44,10 +50,13 @@ struct Piece {
 impl Renaming {
     /// `offered` has the server's spellings of the name at the cursor, if it gives any.
     pub fn new(new: &str, offered: &[String], path: &str, text: &Rope, cursor: u64) -> Self {
-        let word = text.slice(text::word_at(text, cursor).range()).to_string();
+        let at = text::word_at(text, cursor).range();
+        let declared = declared_name(text, at.start).filter(|_| offered.is_empty());
+        let word = text.slice(at).to_string();
         let old = offered
             .iter()
             .chain([&word])
+            .chain(&declared)
             .filter(|name| !name.is_empty());
         Self {
             new: Name::new(new),
@@ -196,6 +205,18 @@ impl Piece {
             .is_some_and(|new| new.ends_with('\n'));
         self.is_aligned && (adds_lines || is_path && self.new.contains('/'))
     }
+}
+
+/// Returns the word after the keywords that start at an offset, if any do.
+fn declared_name(text: &Rope, start: usize) -> Option<String> {
+    let rest = text.chars_at(start).take(DECLARATION_LEN_MAX);
+    let line = String::from_iter(rest.take_while(|c| *c != '\n'));
+    let is_keyword = |token: &&str| KEYWORDS.split(' ').any(|keyword| keyword == *token);
+
+    let mut tokens = tokens(&line);
+    tokens.next().filter(is_keyword)?;
+    let name = tokens.find(|token| !is_keyword(token))?;
+    name.starts_with(is_word).then(|| name.into())
 }
 
 fn is_in_name(c: char) -> bool {
@@ -379,6 +400,21 @@ mod tests {
             for moves_files in [false, true] {
                 assert!(!is_accepted(old, new, marked, moves_files), "{marked}");
             }
+        }
+    }
+
+    #[test]
+    fn a_keyword_at_the_cursor_stands_for_the_name_that_it_declares() {
+        for (marked, is_valid) in [
+            ("package «old→new»", true),
+            ("private val «old→new» = 1; f(«old→new»)", true),
+            ("val old = «other→new»", false),
+            ("one «two→new»", false),
+        ] {
+            let (text, splices) = unmark(marked);
+            let renaming = Renaming::new("new", &[], "a", &text, 0);
+            let is_accepted = renaming.check(&text, &splices, false).is_ok();
+            assert_eq!(is_accepted, is_valid, "{marked}");
         }
     }
 
