@@ -1,6 +1,6 @@
 //! The settings of file history.
 
-use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_replica::stored::history::CONTENTS_LEN_MAX;
 
 pub const SWITCH: &str = "history";
 pub const DAYS: &str = "history.days";

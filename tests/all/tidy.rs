@@ -6,6 +6,7 @@ mod frozen;
 mod history;
 mod imports;
 mod rules;
+mod stored;
 mod tool_names;
 mod wording;
 

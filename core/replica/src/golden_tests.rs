@@ -17,6 +17,7 @@ mod ops;
 mod proposals;
 mod replay;
 mod snapshots;
+mod stored_values;
 
 use alloc::collections::BTreeMap;
 use alloc::format;

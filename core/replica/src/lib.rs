@@ -38,6 +38,8 @@ pub mod model;
 
 pub mod settings;
 
+pub mod stored;
+
 pub mod protocol;
 
 pub mod log;

@@ -14,7 +14,7 @@ use crate::limits;
 use crate::model::entry::{ChainHash, Entry, MetaOp, Op, Origin};
 use crate::model::meta::{Lease, Meta};
 use crate::model::mru::MruMap;
-use crate::protocol::v2::Mark;
+use crate::stored::Mark;
 
 /// An entry with its bytes and the chain hash after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -438,7 +438,7 @@ impl Log {
             origin,
             op,
         };
-        let bytes = crate::protocol::wire::encode_entry(&entry);
+        let bytes = crate::stored::encode_entry(&entry);
         let chain = log.chain().extend(&bytes);
         Ok(SharedRecord::new(Record {
             shard,

@@ -3,7 +3,7 @@
 use std::io;
 
 use apex_replica::protocol::v2::ErrorMessage;
-use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::stored::history::Remark;
 use apex_replica::text::name::one_line;
 
 /// The most conflicts that a refusal names.

@@ -24,11 +24,11 @@ use std::path::PathBuf;
 use apex_replica::protocol::v2::Answer;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 use apex_replica::protocol::v2::extension::timeline::{
-    self, Operation, OperationKind, Period, Plan, SnapshotSummary, TimelineRequest,
-    TypedTimelineRequest,
+    self, Operation, Plan, SnapshotSummary, TimelineRequest, TypedTimelineRequest,
 };
 use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::VersionRequest;
+use apex_replica::stored::history::{OperationKind, Period};
 
 pub use self::file_action::FileAction;
 pub use self::interruption::recover;

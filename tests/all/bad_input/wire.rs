@@ -6,7 +6,8 @@ use apex_core::model::entry::{AttachmentKind, BufferOp, Entry, LayoutOp, Op};
 use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, Takeover,
 };
-use apex_core::protocol::wire::{Preamble, encode_client, encode_entry};
+use apex_core::protocol::wire::{Preamble, encode_client};
+use apex_core::stored::encode_entry;
 use apex_core::text::Span;
 use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::Patience;

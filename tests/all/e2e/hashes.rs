@@ -6,7 +6,7 @@ use apex_core::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
 use apex_core::model::entry::{BufferOp, Entry, Op};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Answer, Query, ServerMessage, ShardHash};
-use apex_core::protocol::wire::decode_entry;
+use apex_core::stored::decode_entry;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use apex_tests::harness::{Home, Peer, Raw};

@@ -1,7 +1,7 @@
 //! What happened in a world: a running hash of all of it, and words for whoever asks to be told.
 
 use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::wire;
+use apex_core::stored;
 
 /// The course of a world.
 #[derive(Debug)]
@@ -50,7 +50,7 @@ pub(crate) fn words_of(message: &ServerMessage) -> String {
         return format!("{message:?}");
     };
     let told = entries.iter().map(|(shard, bytes)| {
-        let entry = wire::decode_entry(bytes);
+        let entry = stored::decode_entry(bytes);
         let told = entry.map(|e| format!("{} by {}: {:?}", e.seq, e.attachment, e.op));
         format!("\n             {shard} {}", told.unwrap_or_default())
     });

@@ -7,7 +7,7 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{Seq, Shard, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, Takeover};
-use apex_core::protocol::wire::decode_entry;
+use apex_core::stored::decode_entry;
 
 use super::BenchError;
 use super::journal::{lost, open};

@@ -5,8 +5,8 @@ use apex_replica::bytes::Bytes;
 use apex_replica::ids::{Seq, Shard};
 use apex_replica::model::entry::{Entry, MetaOp, Op};
 use apex_replica::protocol::v2::{Answer, ClientMessage, Query};
-use apex_replica::protocol::wire::decode_entry;
 use apex_replica::replica::client::{Client, ClientEvent};
+use apex_replica::stored::decode_entry;
 use serde::Serialize;
 
 use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
@@ -187,7 +187,7 @@ impl Printer<'_> {
 }
 
 fn decode(bytes: &Bytes) -> Result<Entry, CliError> {
-    decode_entry(bytes).map_err(|error| CliError::Link(LinkError::Wire(error)))
+    decode_entry(bytes).map_err(|error| CliError::Link(LinkError::Wire(error.into())))
 }
 
 #[derive(Serialize)]

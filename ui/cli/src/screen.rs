@@ -14,7 +14,7 @@ use apex_client::path::name_of;
 use apex_client::tui::{self, UiError};
 use apex_replica::ids::SessionId;
 use apex_replica::model::entry::AttachmentKind;
-use apex_replica::protocol::v2::{Answer, ErrorCode, Hello, SessionName, Takeover};
+use apex_replica::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
 use apex_sys::process::{self, Process};
 use apex_sys::project;
 use apex_ui_model::input::Input;
@@ -261,7 +261,8 @@ async fn forget_arrived(
     session: SessionId,
 ) -> Result<(), CliError> {
     let what = "the log request";
-    while let Some(query) = recording.next_query() {
+    while let Some((shard, from)) = recording.next_unchecked() {
+        let query = Query::Entries { shard, from };
         let session = Some(SessionName::Id(session));
         let entries = match asker.query(what, session, query).await {
             Ok(Answer::Entries { entries, .. }) => entries,
@@ -272,7 +273,7 @@ async fn forget_arrived(
         };
         recording
             .forget_arrived(&entries)
-            .map_err(LinkError::Wire)?;
+            .map_err(|error| LinkError::Wire(error.into()))?;
     }
     Ok(())
 }

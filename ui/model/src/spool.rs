@@ -13,11 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_replica::bytes::Bytes;
 use apex_replica::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
 use apex_replica::model::entry::{BufferOp, Entry, Op};
-use apex_replica::protocol::v2::Query;
-use apex_replica::protocol::wire::{WireError, decode_entry, encode_entry};
 use apex_replica::replica::client::Client;
 use apex_replica::replica::draft::stored::{Stored, Writer};
 use apex_replica::replica::node::Node;
+use apex_replica::stored::{InvalidEntry, decode_entry, encode_entry};
 use apex_replica::text::Text;
 use apex_replica::text::edit::difference;
 
@@ -257,20 +256,20 @@ impl Recording {
         recording
     }
 
-    /// Returns the next query that finds out which of the entries reached the daemon.
+    /// Returns the shard and the first entry to ask for next, to find out which entries reached
+    /// the daemon.
     #[must_use]
-    pub fn next_query(&self) -> Option<Query> {
+    pub fn next_unchecked(&self) -> Option<(Shard, Seq)> {
         let (&buffer, &(from, _)) = self.unchecked.first_key_value()?;
-        let shard = Shard::Buffer(buffer);
-        Some(Query::Entries { shard, from })
+        Some((Shard::Buffer(buffer), from))
     }
 
-    /// Forgets the entries in the answer to [`Self::next_query`]. Pass none if the daemon does not
-    /// have the buffer.
+    /// Forgets the entries that the daemon has from [`Self::next_unchecked`] on. Pass none if it
+    /// does not have the buffer.
     ///
     /// # Errors
     /// The last entry is invalid.
-    pub fn forget_arrived(&mut self, entries: &[Bytes]) -> Result<(), WireError> {
+    pub fn forget_arrived(&mut self, entries: &[Bytes]) -> Result<(), InvalidEntry> {
         let Some((buffer, (_, last))) = self.unchecked.pop_first() else {
             return Ok(());
         };

@@ -37,7 +37,10 @@ impl Startup {
     pub(crate) fn next_query(&self) -> Option<ClientMessage> {
         let (session, query) = if self.found.is_empty() {
             let mut orphans = self.orphans.iter();
-            orphans.find_map(|orphan| Some((orphan.session(), orphan.next_query()?)))?
+            orphans.find_map(|orphan| {
+                let (shard, from) = orphan.next_unchecked()?;
+                Some((orphan.session(), Query::Entries { shard, from }))
+            })?
         } else {
             (None, Query::Sessions)
         };
@@ -71,7 +74,7 @@ impl Startup {
             _ => Vec::new(),
         };
         let mut orphans = self.orphans.iter_mut();
-        if let Some(orphan) = orphans.find(|orphan| orphan.next_query().is_some()) {
+        if let Some(orphan) = orphans.find(|orphan| orphan.next_unchecked().is_some()) {
             orphan.forget_arrived(&entries)?;
         }
         Ok(true)

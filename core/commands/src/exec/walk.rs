@@ -6,8 +6,9 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use apex_replica::protocol::v2::extension::versions::{FileVersion, UNDONE};
+use apex_replica::protocol::v2::extension::versions::FileVersion;
 use apex_replica::replica::undo::Direction;
+use apex_replica::stored::history::UNDONE;
 
 /// The argument of vim's `:earlier` and `:later`.
 #[derive(Clone, Copy)]

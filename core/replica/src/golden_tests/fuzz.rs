@@ -21,6 +21,7 @@ use crate::replica::client::{Client, ui_hello};
 use crate::replica::judge;
 use crate::replica::node::Node;
 use crate::replica::windows;
+use crate::stored;
 
 const SEED: u64 = 0x5eed;
 /// Random damages of one value.
@@ -85,10 +86,10 @@ fn damaged_entries_are_refused_or_applied() {
     let state = snapshots::full();
     let mut applied = 0;
     damaged(golden!("entries.txt"), 0, |bytes| {
-        let Ok(entry) = wire::decode_entry(bytes) else {
+        let Ok(entry) = stored::decode_entry(bytes) else {
             return;
         };
-        let again = wire::decode_entry(&wire::encode_entry(&entry));
+        let again = stored::decode_entry(&stored::encode_entry(&entry));
         assert_eq!(again.as_ref(), Ok(&entry));
         for (shard, seq) in state.marks() {
             let mut entry = entry.clone();

@@ -14,13 +14,12 @@ use crate::model::registry::{Registry, RegistryEntry, RegistryOp};
 use crate::protocol::features::Features;
 use crate::protocol::v2::{
     AckMark, Answer, AttachmentFigures, BufferInfo, ClientMessage, ErrorCode, ErrorMessage,
-    Figures, Hello, Latencies, Mark, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume,
-    Resumed, Run, ServerMessage, SessionFigures, SessionInfo, SessionName, ShardHash, Standing,
-    Takeover, ToolInfo, ToolLoad, ToolOrder, Welcome,
+    Figures, Hello, Latencies, Pipe, PipeInput, PipeOutput, Query, QueueFigures, Resume, Resumed,
+    Run, ServerMessage, SessionFigures, SessionInfo, SessionName, ShardHash, Standing, Takeover,
+    ToolInfo, ToolLoad, ToolOrder, Welcome,
 };
-use crate::protocol::wire::{
-    Frames, Preamble, PreambleReader, encode_client, encode_entry, encode_server,
-};
+use crate::protocol::wire::{Frames, Preamble, PreambleReader, encode_client, encode_server};
+use crate::stored::{Mark, encode_entry};
 use crate::text::Span;
 
 const BUFFER: BufferId = BufferId::new(3 << 40 | 5);

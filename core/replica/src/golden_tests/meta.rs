@@ -9,7 +9,7 @@ use crate::ids::{
     Shard, TermId, Version, ViewId,
 };
 use crate::model::entry::{ApplyLimits, AttachmentKind, ChainHash, Entry, Exec, MetaOp, Op};
-use crate::protocol::wire::{decode_entry, encode_entry};
+use crate::stored::{decode_entry, encode_entry};
 use crate::text::Span;
 
 const BUFFER: Shard = Shard::Buffer(BufferId::new(3 << 40 | 5));

@@ -9,7 +9,7 @@ use crate::model::entry::{
     Annotation, Body, BufferKind, BufferOp, Dot, Entry, LayoutOp, MetaOp, Op, Origin, SaveCause,
     Saved, TermLine, TermOp, TermRun, WindowOp,
 };
-use crate::protocol::wire::{decode_entry, encode_entry};
+use crate::stored::{decode_entry, encode_entry};
 use crate::text::Span;
 use crate::text::edit::Splice;
 

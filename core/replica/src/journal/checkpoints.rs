@@ -13,7 +13,7 @@ use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::state::SnapshotError;
 use crate::model::state::snapshot::{Snapshot, SnapshotReader};
-use crate::protocol::v2::Mark;
+use crate::stored::Mark;
 
 /// The name of a checkpoint while it is written.
 pub(super) const UNFINISHED: &str = "checkpoint.new";

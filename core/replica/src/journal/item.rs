@@ -10,7 +10,7 @@ use crate::ids::{AttachmentId, Epoch, Incarnation, Place, SecretHash, Seq, Sessi
 use crate::log::SharedRecord;
 use crate::model::entry::Origin;
 use crate::model::state::State;
-use crate::protocol::v2::Mark;
+use crate::stored::Mark;
 
 /// The unit that is stored atomically.
 #[derive(Clone, Debug)]

@@ -15,7 +15,7 @@ use crate::ids::Shard;
 use crate::limits;
 use crate::log::{Record, SharedRecord};
 use crate::model::entry::ChainHash;
-use crate::protocol::wire;
+use crate::stored;
 
 /// A checkpoint and the unbroken run of items after it.
 #[derive(Clone, Debug)]
@@ -143,7 +143,7 @@ pub(super) fn read_whole<F: Source>(
 /// Decodes a frame's body.
 pub(super) fn decode(body: &[u8]) -> Option<Item> {
     let record = |(shard, chain, bytes): (Shard, ChainHash, Bytes)| {
-        let entry = wire::decode_entry(&bytes).ok()?;
+        let entry = stored::decode_entry(&bytes).ok()?;
         Some(SharedRecord::new(Record {
             shard,
             entry,

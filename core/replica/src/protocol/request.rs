@@ -8,8 +8,6 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use serde::{Deserialize, Serialize};
-
 use super::event::Topic;
 use super::v2::extension::agent::{AgentRequest, Root};
 use super::v2::extension::catalogue::CatalogueRequest;
@@ -32,6 +30,7 @@ use crate::ids::{
 use crate::model::access::Access;
 use crate::model::decoration::Diagnostic;
 use crate::model::entry::SaveCause;
+use crate::stored::history::LineEdit;
 use crate::text::Span;
 
 /// A request. Unless a variant says otherwise, it has one reply, which is `Done` or an error.
@@ -225,14 +224,6 @@ pub enum FileRequest {
 impl FileRequest {
     /// The errors of the files that were not changed, by their index.
     pub const EDIT_LINES_CODEC: AnswerCodec<BTreeMap<usize, ErrorMessage>> = AnswerCodec::new();
-}
-
-/// New text for a line. `wit/files.wit` documents the fields. It is stored with unfinished jobs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LineEdit {
-    pub line: u64,
-    pub before: String,
-    pub after: String,
 }
 
 /// The text to write, and the lease that allows writing it.

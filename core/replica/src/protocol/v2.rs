@@ -13,6 +13,7 @@ use crate::ids::{
 use crate::model::entry::{AttachmentKind, ChainHash, MetaOp, SaveCause};
 use crate::model::proposal::{Outcome, Proposal};
 use crate::model::registry::{Registry, RegistryEntry};
+use crate::stored::Mark;
 use crate::text::Span;
 
 pub mod adapter;
@@ -43,17 +44,6 @@ pub enum Takeover {
     Steal,
     /// Do not lead.
     Watch,
-}
-
-/// Where a log stands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mark {
-    /// Which log.
-    pub shard: Shard,
-    /// Its last entry.
-    pub seq: Seq,
-    /// The chain hash there.
-    pub chain: ChainHash,
 }
 
 /// What a client knows when it comes back.

@@ -12,12 +12,12 @@ use miniz_oxide::{deflate, inflate};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::bytes::Bytes;
 use crate::limits;
-use crate::model::entry::{APPLY_VERSION, Entry};
+use crate::model::entry::APPLY_VERSION;
 use crate::protocol::features::Features;
 use crate::protocol::v2::extension::{ClientFrame, Request};
 use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::stored::InvalidEntry;
 
 /// What every stream begins with; chosen so that no text or shell noise contains it.
 pub const MAGIC: [u8; 8] = *b"\x00apex\x0e\r\n";
@@ -149,6 +149,12 @@ pub enum WireError {
     Payload,
 }
 
+impl From<InvalidEntry> for WireError {
+    fn from(_: InvalidEntry) -> Self {
+        Self::Payload
+    }
+}
+
 /// A preamble, the noise before it and the bytes behind it.
 pub type Found = (Preamble, Vec<u8>, Vec<u8>);
 
@@ -202,24 +208,6 @@ impl PreambleReader {
     pub fn noise(&self) -> &[u8] {
         &self.bytes
     }
-}
-
-/// Returns an entry's bytes: what is hashed, sent and stored.
-///
-/// # Panics
-/// Never: an entry always encodes.
-#[must_use]
-pub fn encode_entry(entry: &Entry) -> Bytes {
-    let bytes = postcard::to_allocvec(entry).expect("an entry always encodes");
-    Bytes::from(bytes)
-}
-
-/// Returns the entry that such bytes hold.
-///
-/// # Errors
-/// [`WireError::Payload`].
-pub fn decode_entry(bytes: &[u8]) -> Result<Entry, WireError> {
-    decode(bytes)
 }
 
 /// Returns the whole frame of a client's message.
@@ -485,6 +473,7 @@ fn decode_kind<T: DeserializeOwned>(
 mod tests {
     use super::*;
 
+    use crate::bytes::Bytes;
     use crate::ids::{RequestId, Shard, TermId};
     use alloc::vec;
 

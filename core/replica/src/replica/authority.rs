@@ -80,8 +80,8 @@ use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::protocol::features::Features;
 use crate::protocol::v2::change::check_support;
 use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
-use crate::protocol::wire;
 use crate::sort::Sort;
+use crate::stored;
 
 /// Format of the logs that this version writes.
 pub const FORMAT: u32 = 1;
@@ -733,7 +733,7 @@ impl Authority {
 /// Acknowledges entries without looking at the log, for [`Canary::AckedEarly`].
 fn acknowledge_unchecked(appends: &[(Shard, Vec<Bytes>)]) -> ServerMessage {
     let mark = |(shard, entries): &(Shard, Vec<Bytes>)| {
-        let last = wire::decode_entry(entries.last()?).ok()?;
+        let last = stored::decode_entry(entries.last()?).ok()?;
         Some(durability::ack((*shard, last.seq), false, false))
     };
     ServerMessage::Acked(appends.iter().filter_map(mark).collect())

@@ -49,8 +49,7 @@ use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::role;
 use crate::model::state::{ApplyError, State};
 use crate::protocol::features::Features;
-use crate::protocol::v2::Mark;
-use crate::protocol::wire;
+use crate::stored::{self, Mark};
 use crate::text::edit::Splices;
 
 /// The reason why an operation on a node failed.
@@ -552,7 +551,7 @@ impl Node {
         shard: Shard,
         bytes: &Bytes,
     ) -> Result<Option<SharedRecord>, NodeError> {
-        let entry = wire::decode_entry(bytes).map_err(|_| NodeError::Bytes)?;
+        let entry = stored::decode_entry(bytes).map_err(|_| NodeError::Bytes)?;
         let Some(applied) = self.state.applied(shard) else {
             return Ok(None);
         };
@@ -593,7 +592,7 @@ impl Node {
         for (shard, entries) in appends {
             let mut ahead = 0;
             for bytes in entries {
-                let entry = wire::decode_entry(bytes).map_err(|_| NodeError::Bytes)?;
+                let entry = stored::decode_entry(bytes).map_err(|_| NodeError::Bytes)?;
                 len += bytes.len();
                 check_len(bytes)?;
                 check_text(&entry.op)?;

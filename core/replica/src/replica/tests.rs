@@ -59,10 +59,11 @@ use crate::model::meta::Lease;
 use crate::model::proposal::{Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
 use crate::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, Mark, Resume, ServerMessage, SessionName,
-    Takeover,
+    ClientMessage, ErrorCode, ErrorMessage, Hello, Resume, ServerMessage, SessionName, Takeover,
 };
 use crate::protocol::wire::{self, Frames, encode_client, encode_server};
+use crate::stored;
+use crate::stored::Mark;
 use crate::text::Span;
 use crate::text::edit::Splice;
 

@@ -27,8 +27,8 @@ use crate::model::reserved::is_reserved;
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
 use crate::model::term::without_arguments;
-use crate::protocol::v2::{Mark, Welcome};
-use crate::protocol::wire;
+use crate::protocol::v2::Welcome;
+use crate::stored::{self, Mark};
 
 /// Makes the snapshots and entries for all of a session's viewers.
 ///
@@ -143,7 +143,7 @@ fn redact(record: &Record) -> Bytes {
     let Some(op) = op else {
         return record.bytes.clone();
     };
-    wire::encode_entry(&Entry {
+    stored::encode_entry(&Entry {
         seq: record.entry.seq,
         attachment: SERVER,
         epoch: Epoch::default(),

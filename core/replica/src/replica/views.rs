@@ -28,9 +28,9 @@ use crate::model::proposal::Refusal;
 use crate::model::records::SHARING_UI;
 use crate::plan::Plan;
 use crate::protocol::v2::{ClientMessage, ServerMessage};
-use crate::protocol::wire;
 use crate::selection::Selections;
 use crate::small_map::SmallMap;
+use crate::stored;
 use crate::text::Span;
 
 /// A UI's views. Call [`Self::update`] after changing a buffer by other means.
@@ -428,7 +428,7 @@ fn moved_leases(message: &ServerMessage) -> Option<Vec<Shard>> {
     };
     let mut moved = Vec::new();
     for (_, bytes) in records.iter().filter(|(shard, _)| *shard == Shard::Meta) {
-        match wire::decode_entry(bytes).ok()?.op {
+        match stored::decode_entry(bytes).ok()?.op {
             Op::Meta(
                 MetaOp::ShardDel(shard)
                 | MetaOp::LeaseGrant { shard, .. }

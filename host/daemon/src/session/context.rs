@@ -11,10 +11,10 @@ use apex_replica::model::role::Role;
 use apex_replica::model::state::State;
 use apex_replica::protocol::event::Event;
 use apex_replica::protocol::v2::extension::cause::Cause;
-use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_replica::replica::authority::{Asker, Authority, Output};
 use apex_replica::replica::private;
+use apex_replica::stored::warning::Warning;
 use tokio::sync::{oneshot, watch};
 
 use super::clients::Clients;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use apex_replica::model::records::PLUMBING_RULE;
 use apex_replica::model::rule::{Action, Rule};
-use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::stored::warning::Warning;
 use serde::Deserialize;
 use toml::Spanned;
 

@@ -9,8 +9,8 @@ use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{BufferOp, MetaOp, Op};
 use apex_replica::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
 use apex_replica::model::state::Bookmark;
-use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::small_map::SmallMap;
+use apex_replica::stored::warning::Warning;
 use tokio::task::JoinHandle;
 
 use super::context::Context;

@@ -10,7 +10,7 @@ use apex_config::settings_file::SettingsFile;
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::{MetaOp, Op};
 use apex_replica::model::records::{FROM_FILE, Setting};
-use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::stored::warning::Warning;
 
 use super::context::Context;
 use crate::project;

@@ -7,8 +7,9 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use apex_replica::protocol::v2::extension::TypedRequest;
-use apex_replica::protocol::v2::extension::terminal::{Input, Position};
+use apex_replica::protocol::v2::extension::terminal::Input;
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::stored::terminal::Position;
 use rustix::io::Errno;
 use rustix::process::Pid;
 use rustix::termios::{LocalModes, tcgetattr, tcgetpgrp};

@@ -7,7 +7,7 @@ use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
 
-use apex_replica::protocol::v2::extension::terminal::Position;
+use apex_replica::stored::terminal::Position;
 use serde::{Deserialize, Serialize};
 
 /// Where the queued input starts in the file.

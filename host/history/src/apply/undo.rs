@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use apex_replica::ids::BufferId;
-use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::stored::history::Remark;
 
 use super::host::{BufferUpdate, Host};
 use super::rename;

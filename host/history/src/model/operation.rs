@@ -1,7 +1,6 @@
 //! The rows of the timeline.
 
-use apex_replica::protocol::request::LineEdit;
-use apex_replica::protocol::v2::extension::timeline::{OperationKind, Period, Remark};
+use apex_replica::stored::history::{LineEdit, OperationKind, Period, Remark};
 use serde::{Deserialize, Serialize};
 
 use super::author::Author;

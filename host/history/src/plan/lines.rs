@@ -1,6 +1,6 @@
 //! Replaces lines in the contents of a file, and keeps every other byte.
 
-use apex_replica::protocol::request::LineEdit;
+use apex_replica::stored::history::LineEdit;
 use apex_replica::text::lines::BOM;
 
 use crate::error::Mismatch;

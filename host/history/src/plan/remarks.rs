@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::stored::history::Remark;
 
 use crate::model::paths::parents;
 use crate::model::snapshot::Snapshot;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::stored::history::Remark;
 
 use super::archive::Archive;
 use super::differences::{self, Difference};

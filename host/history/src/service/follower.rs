@@ -8,7 +8,7 @@ use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
 use apex_replica::model::format::charset_of;
 use apex_replica::model::records::{BLANK_CONTENT, UNDOES};
-use apex_replica::protocol::v2::extension::versions::UNDONE;
+use apex_replica::stored::history::UNDONE;
 use apex_replica::text::Text;
 use apex_replica::text::charset::Charset;
 use apex_replica::text::lines::BOM;

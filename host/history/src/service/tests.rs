@@ -7,7 +7,7 @@ use apex_replica::ids::{Epoch, GroupId, SERVER, Seq};
 use apex_replica::model::buffer::Buffer;
 use apex_replica::model::entry::{ApplyLimits, BufferKind, BufferOp, Entry, Op, SaveCause, Saved};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::timeline::Period;
+use apex_replica::stored::history::Period;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 

@@ -10,7 +10,8 @@ use std::sync::mpsc;
 
 use apex_replica::ids::AttachmentId;
 use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
-use apex_replica::protocol::v2::extension::versions::{Contents, FileChange, VersionRequest};
+use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
+use apex_replica::stored::history::FileChange;
 
 use super::follower::EDITED;
 use super::handle::{History, WAIT_MAX};

@@ -1,6 +1,6 @@
 //! The change of a file since a mark or a time.
 
-use apex_replica::protocol::v2::extension::versions::FileChange;
+use apex_replica::stored::history::FileChange;
 use rusqlite::params;
 
 use super::database::{Database, FileRow, VersionRow};

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_replica::stored::history::CONTENTS_LEN_MAX;
 use apex_replica::text::diff;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_replica::protocol::v2::extension::versions::HistoryMark;
+use apex_replica::stored::history::HistoryMark;
 use jiff::tz::TimeZone;
 use rusqlite::params;
 

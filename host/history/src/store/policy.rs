@@ -7,8 +7,8 @@ use apex_config::history::{self, DAYS, EXCLUDE, FILE_SIZE, SECRET_PATTERNS, SIZE
 use apex_config::settings::{SETTINGS, truth};
 use apex_replica::model::records::{PathDigest, TEMPORARY_FILE};
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
 use apex_replica::replica::private::{self, PATTERNS_SETTING};
+use apex_replica::stored::history::CONTENTS_LEN_MAX;
 use apex_sys::project;
 
 use crate::model::hash::{Hash, hash};

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use apex_replica::protocol::v2::extension::timeline::OperationKind;
+use apex_replica::stored::history::OperationKind;
 
 use super::capture::Copies;
 use super::period;

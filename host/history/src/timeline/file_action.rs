@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use apex_replica::protocol::v2::extension::timeline::{OperationKind, Plan};
+use apex_replica::protocol::v2::extension::timeline::Plan;
+use apex_replica::stored::history::OperationKind;
 
 use super::project::Project;
 use crate::error::Result;

@@ -1,9 +1,9 @@
 //! Deals with the operations that the previous daemon has left running, and finishes their jobs.
 
-use apex_replica::protocol::request::LineEdit;
 use apex_replica::protocol::v2::extension::timeline::{
-    Action, Approval, OperationKind, Plan, PlannedStep, Remark, Reversal, TakenBack,
+    Action, Approval, Plan, PlannedStep, Reversal, TakenBack,
 };
+use apex_replica::stored::history::{LineEdit, OperationKind, Remark};
 
 use super::commands::RunningCommand;
 use super::planning::LEFT_OUT;

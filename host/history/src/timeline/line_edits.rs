@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use apex_replica::protocol::request::LineEdit;
+use apex_replica::stored::history::LineEdit;
 
 use super::file_action::FileAction;
 use super::project::Project;

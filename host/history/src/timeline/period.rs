@@ -1,6 +1,6 @@
 //! Loads the snapshots and the operations of the period that a request names.
 
-use apex_replica::protocol::v2::extension::timeline::{OperationKind, Period};
+use apex_replica::stored::history::{OperationKind, Period};
 
 use crate::error::{HistoryError, Result};
 use crate::model::author::Author;

@@ -1,7 +1,8 @@
 //! Puts the steps of a plan into the form in which clients see them.
 
-use apex_replica::protocol::v2::extension::timeline::{Action, PlannedStep, Preview, Remark};
+use apex_replica::protocol::v2::extension::timeline::{Action, PlannedStep, Preview};
 use apex_replica::sort::Sort as _;
+use apex_replica::stored::history::Remark;
 
 /// The most steps that are listed.
 const LISTED_COUNT_MAX: usize = 10_000;

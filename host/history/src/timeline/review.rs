@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use apex_replica::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Period};
+use apex_replica::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts};
 use apex_replica::protocol::v2::extension::versions::Contents;
+use apex_replica::stored::history::Period;
 
 use super::capture::Copies;
 use super::period;

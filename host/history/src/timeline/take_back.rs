@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use apex_replica::protocol::v2::extension::timeline::{
-    Action, Approval, OnConflict, Operation, OperationKind, PlannedStep, Preview, Remark, Reversal,
-    TakenBack,
+    Action, Approval, OnConflict, Operation, PlannedStep, Preview, Reversal, TakenBack,
 };
+use apex_replica::stored::history::{OperationKind, Remark};
 use apex_replica::text::name;
 
 use super::planning::Planned;

@@ -5,7 +5,8 @@ use std::mem;
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
-use apex_replica::protocol::request::{FileRequest, LineEdit, Request};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::stored::history::LineEdit;
 
 use super::bindings::{Result, check_limit};
 use super::effects::{Action, Effect};

@@ -17,7 +17,8 @@ use apex_replica::ids::{Seq, Shard};
 use apex_replica::log::SharedRecord;
 use apex_replica::model::entry::ChainHash;
 use apex_replica::model::state::{ApplyError, State};
-use apex_replica::protocol::v2::{Mark, ShardHash};
+use apex_replica::protocol::v2::ShardHash;
+use apex_replica::stored::Mark;
 use tokio::sync::Notify;
 
 use super::events::ToolEvent;

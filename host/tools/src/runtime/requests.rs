@@ -12,7 +12,7 @@ use apex_replica::ids::{RequestId, TermId, Version};
 use apex_replica::model::decoration::{Diagnostic, Severity};
 use apex_replica::protocol::event::Topic;
 use apex_replica::protocol::request::{
-    FileRequest, LineEdit, Request, TerminalRequest, ToolRequest, ToolTerminalReply,
+    FileRequest, Request, TerminalRequest, ToolRequest, ToolTerminalReply,
 };
 use apex_replica::protocol::v2::extension::exec::Packet;
 use apex_replica::protocol::v2::extension::timeline::{
@@ -21,6 +21,7 @@ use apex_replica::protocol::v2::extension::timeline::{
 use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::{Contents, FileVersion};
 use apex_replica::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_replica::stored::history::LineEdit;
 use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 
 use super::bindings::exports::responses::Response;

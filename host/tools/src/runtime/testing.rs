@@ -8,8 +8,7 @@ use apex_replica::model::entry::{
     Body, BufferKind, BufferOp, ChainHash, Entry, LayoutOp, MetaOp, Op, SaveCause, Saved, WindowOp,
 };
 use apex_replica::model::state::State;
-use apex_replica::protocol::v2::Mark;
-use apex_replica::protocol::wire;
+use apex_replica::stored::{self, Mark};
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -67,7 +66,7 @@ impl Script {
             origin: None,
             op,
         };
-        let bytes = wire::encode_entry(&entry);
+        let bytes = stored::encode_entry(&entry);
         let chain = self.chains.entry(shard).or_default();
         *chain = chain.extend(&bytes);
         let record = SharedRecord::new(Record {

@@ -6,7 +6,7 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, SERVER, Shard};
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::model::state::State;
-use apex_core::protocol::wire;
+use apex_core::stored;
 
 use super::failure::{Failure, hold};
 use super::logs::Logs;
@@ -50,7 +50,7 @@ impl Desk {
     /// Entries were lost with the daemon: nobody was told of them.
     pub(crate) fn lose(&mut self, lost: &[(Shard, Bytes)]) -> Result<(), Failure> {
         for (_, bytes) in lost.iter().filter(|(shard, _)| *shard == Shard::Meta) {
-            let Ok(Op::Meta(op)) = wire::decode_entry(bytes).map(|entry| entry.op) else {
+            let Ok(Op::Meta(op)) = stored::decode_entry(bytes).map(|entry| entry.op) else {
                 continue;
             };
             if let Some(word) = word_of(&op) {
@@ -79,7 +79,7 @@ pub(crate) fn end(state: &State, logs: &Logs) -> Result<(), Failure> {
     let mut settings: BTreeMap<String, String> = BTreeMap::new();
     let mut owned: BTreeMap<(&str, u64), (AttachmentId, String)> = BTreeMap::new();
     for bytes in logs.entries(Shard::Meta) {
-        let Ok(Op::Meta(op)) = wire::decode_entry(bytes).map(|entry| entry.op) else {
+        let Ok(Op::Meta(op)) = stored::decode_entry(bytes).map(|entry| entry.op) else {
             continue;
         };
         match op {

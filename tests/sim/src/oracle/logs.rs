@@ -6,8 +6,8 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, ConnectionId, Epoch, SERVER, Shard};
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::entry::{AttachmentKind, ChainHash, MetaOp, Op};
-use apex_core::protocol::v2::{AckMark, Mark, ServerMessage};
-use apex_core::protocol::wire;
+use apex_core::protocol::v2::{AckMark, ServerMessage};
+use apex_core::stored::{self, Mark};
 
 use super::failure::{Failure, hold};
 use super::kept::Heads;
@@ -76,7 +76,7 @@ impl Logs {
         let said = self.said.entry(at).or_default();
         for (shard, entries) in appends {
             for bytes in entries {
-                if let Ok(entry) = wire::decode_entry(bytes) {
+                if let Ok(entry) = stored::decode_entry(bytes) {
                     said.insert((*shard, entry.seq.raw()), bytes.clone());
                 }
             }
@@ -346,7 +346,7 @@ impl Logs {
             );
             let chain = |chain: ChainHash, bytes: &Bytes| chain.extend(bytes);
             log.chain = log.entries.iter().fold(ChainHash::default(), chain);
-            let newest = log.entries.last().map(|bytes| wire::decode_entry(bytes));
+            let newest = log.entries.last().map(|bytes| stored::decode_entry(bytes));
             log.epoch = newest
                 .and_then(Result::ok)
                 .map_or(Epoch::default(), |e| e.epoch);
@@ -377,7 +377,7 @@ impl Logs {
         let meta = self.shards.get(&Shard::Meta);
         let entries = meta.map_or_else(Vec::new, |log| log.entries.clone());
         for bytes in entries {
-            if let Ok(Op::Meta(op)) = wire::decode_entry(&bytes).map(|entry| entry.op) {
+            if let Ok(Op::Meta(op)) = stored::decode_entry(&bytes).map(|entry| entry.op) {
                 self.book(&op);
             }
         }
@@ -464,7 +464,7 @@ impl Logs {
         let told = usize::try_from(told).unwrap_or(usize::MAX);
         let meta = self.shards.get(&Shard::Meta);
         for bytes in meta.iter().flat_map(|log| &log.entries).take(told) {
-            match wire::decode_entry(bytes).map(|entry| entry.op) {
+            match stored::decode_entry(bytes).map(|entry| entry.op) {
                 Ok(Op::Meta(MetaOp::ShardNew(shard))) => {
                     known.entry(shard).or_insert(0);
                 }
@@ -517,7 +517,7 @@ impl Logs {
     }
 
     fn read(&mut self, at: ConnectionId, shard: Shard, bytes: &Bytes) -> Result<(), Failure> {
-        let entry = wire::decode_entry(bytes);
+        let entry = stored::decode_entry(bytes);
         let entry = entry.map_err(|error| Failure {
             oracle: ORDER,
             words: format!("{shard}: {error}"),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::{BufferId, ColumnId, Shard, WindowId};
 use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp, Op};
 use apex_core::model::state::State;
-use apex_core::protocol::wire;
+use apex_core::stored;
 
 use super::failure::{Failure, hold};
 use super::logs::Logs;
@@ -29,7 +29,7 @@ pub(crate) fn end(
     };
     let mut model: Vec<Place> = Vec::new();
     for bytes in logs.entries(Shard::Layout) {
-        if let Ok(Op::Layout(op)) = wire::decode_entry(bytes).map(|entry| entry.op) {
+        if let Ok(Op::Layout(op)) = stored::decode_entry(bytes).map(|entry| entry.op) {
             place(&mut model, &op);
         }
     }
@@ -73,7 +73,7 @@ pub(crate) fn replacing_text(state: &State, logs: &Logs) -> String {
         .buffers()
         .flat_map(|(id, _)| logs.entries(Shard::Buffer(id)));
     let mut text = String::new();
-    for entry in entries.filter_map(|bytes| wire::decode_entry(bytes).ok()) {
+    for entry in entries.filter_map(|bytes| stored::decode_entry(bytes).ok()) {
         if let Op::Buffer(BufferOp::Edit {
             splices, dot: None, ..
         }) = entry.op
@@ -88,7 +88,7 @@ pub(crate) fn replacing_text(state: &State, logs: &Logs) -> String {
 fn is_edited(logs: &Logs, id: BufferId) -> bool {
     let mut ops = logs
         .entries(Shard::Buffer(id))
-        .filter_map(|bytes| wire::decode_entry(bytes).ok());
+        .filter_map(|bytes| stored::decode_entry(bytes).ok());
     ops.any(|entry| matches!(entry.op, Op::Buffer(BufferOp::Edit { .. })))
 }
 

@@ -7,7 +7,7 @@ use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::proposal::{Change, Outcome, Proposal, Refusal};
-use apex_core::protocol::wire;
+use apex_core::stored;
 
 use super::failure::{Failure, hold};
 
@@ -140,7 +140,7 @@ impl Told {
     /// Entries were lost with the daemon: no author was told of them.
     pub(crate) fn lose(&mut self, lost: &[(Shard, Bytes)]) -> Result<(), Failure> {
         for (shard, bytes) in lost {
-            let entry = wire::decode_entry(bytes).ok();
+            let entry = stored::decode_entry(bytes).ok();
             let origin = entry.as_ref().and_then(|entry| entry.origin);
             let (Some(origin), Shard::Buffer(id)) = (origin, *shard) else {
                 continue;

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use apex_core::ids::{ConnectionId, Incarnation, Place, Seq, Shard};
 use apex_core::journal::Kept;
 use apex_core::model::entry::{AttachmentKind, BufferOp, Op};
-use apex_core::protocol::wire;
 use apex_core::replica::authority::Authority;
 use apex_core::replica::node::Node;
+use apex_core::stored;
 
 use super::{Event, World};
 use crate::oracle::hold;
@@ -167,7 +167,7 @@ impl World {
         self.oracles.take(found);
         for (_, bytes) in &lost {
             if let Ok(Op::Buffer(BufferOp::Edit { splices, .. })) =
-                wire::decode_entry(bytes).map(|entry| entry.op)
+                stored::decode_entry(bytes).map(|entry| entry.op)
             {
                 let texts = splices.iter().map(|splice| splice.text.as_str());
                 self.oracles.typed.lose(&texts.collect::<String>());

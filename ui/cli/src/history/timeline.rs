@@ -10,10 +10,11 @@ use apex_replica::protocol::v2::ErrorCode;
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::exec::{Mode, Submission};
 use apex_replica::protocol::v2::extension::timeline::{
-    Approval, OnConflict, Operation, Period, Preview, Remark, Reversal, SnapshotSummary, TakenBack,
-    Timeline, TimelineRequest,
+    Approval, OnConflict, Operation, Preview, Reversal, SnapshotSummary, TakenBack, Timeline,
+    TimelineRequest,
 };
 use apex_replica::protocol::v2::extension::typed::{Payload, Typed};
+use apex_replica::stored::history::{Period, Remark};
 
 use serde_json::json;
 

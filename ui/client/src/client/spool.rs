@@ -287,7 +287,7 @@ mod tests {
 
     use apex_replica::ids::Epoch;
     use apex_replica::model::entry::{BufferOp, Entry, Op};
-    use apex_replica::protocol::wire::encode_entry;
+    use apex_replica::stored::encode_entry;
     use apex_ui_model::spool::Frame;
 
     use super::*;

@@ -35,54 +35,6 @@ const RELEASED_PREFIXES: [&str; 3] = [
     "the daemon is shutting down;",
 ];
 
-/// A kind of warning that the daemon withdraws when its cause is gone, even after a restart.
-#[derive(Clone, Copy, Debug)]
-pub enum Warning {
-    /// `plumbing.toml` is invalid.
-    Plumbing,
-    /// A directory holds the files of a damaged journal.
-    Quarantine,
-    /// `settings.toml` has a mistake.
-    Settings,
-    /// A project's `settings.toml` has a mistake, or a setting that it may not make.
-    ProjectSettings,
-    /// The file history is damaged, or cannot be written.
-    History,
-    /// Some tools are not ready yet.
-    Compiling,
-}
-
-impl Warning {
-    /// Returns the start and the end of every such warning.
-    const fn affixes(self) -> (&'static str, &'static str) {
-        match self {
-            Self::Plumbing => ("ignoring the plumbing rules: ", ""),
-            Self::Settings => ("settings.toml: ", ""),
-            Self::ProjectSettings => (".apex/settings.toml: ", ""),
-            Self::History => ("file history: ", ""),
-            Self::Compiling => ("compiling tools for their first use: ", ""),
-            Self::Quarantine => (
-                "",
-                " (move or delete that directory to dismiss this warning)",
-            ),
-        }
-    }
-
-    /// Returns the text of a warning.
-    #[must_use]
-    pub fn text(self, detail: &str) -> String {
-        let (start, end) = self.affixes();
-        format!("{start}{detail}{end}")
-    }
-
-    /// Returns whether a notice came from [`Self::text`].
-    #[must_use]
-    pub fn matches(self, text: &str) -> bool {
-        let (start, end) = self.affixes();
-        text.starts_with(start) && text.ends_with(end)
-    }
-}
-
 /// Returns the line of the daemon's status for a warning.
 #[must_use]
 pub fn status_line(warning: &str) -> String {

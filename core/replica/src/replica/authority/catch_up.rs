@@ -7,8 +7,9 @@ use alloc::vec::Vec;
 use crate::ids::{Seq, Shard};
 use crate::limits;
 use crate::log::Log;
-use crate::protocol::v2::{Mark, ServerMessage, Standing};
+use crate::protocol::v2::{ServerMessage, Standing};
 use crate::sort::Gather;
+use crate::stored::Mark;
 
 pub(super) struct CatchUp<'a> {
     log: &'a Log,

@@ -21,10 +21,11 @@ use crate::limits;
 use crate::model::entry::{BufferKind, MetaOp};
 use crate::model::meta::Lease;
 use crate::model::state::State;
-use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
+use crate::protocol::v2::{ErrorCode, ErrorMessage};
 use crate::replica::departures;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
+use crate::stored::Mark;
 
 /// The state of a shard's lease. A grant returns it to `Held` from any other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,8 +13,8 @@ use crate::ids::{AttachmentId, BufferId, Shard};
 use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{Change, NO_VERSION};
-use crate::protocol::wire;
 use crate::small_map::SmallMap;
+use crate::stored;
 
 #[derive(Debug, Default)]
 pub(super) struct Mirrors(SmallMap<AttachmentId, Mirror>);
@@ -61,7 +61,7 @@ impl Mirrors {
     pub(super) fn note_rejected(&mut self, id: AttachmentId, appends: &[(Shard, Vec<Bytes>)]) {
         self.note_forked(id, appends.iter().map(|(shard, _)| *shard));
         let entries = appends.iter().flat_map(|(_, entries)| entries);
-        let origins = entries.filter_map(|bytes| wire::decode_entry(bytes).ok()?.origin);
+        let origins = entries.filter_map(|bytes| stored::decode_entry(bytes).ok()?.origin);
         self.of(id).rejected.extend(origins);
     }
 

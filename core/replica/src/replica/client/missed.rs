@@ -12,8 +12,8 @@ use crate::ids::{Seq, Shard};
 use crate::limits;
 use crate::log::{Record, SharedRecord};
 use crate::model::entry::ChainHash;
-use crate::protocol::wire;
 use crate::replica::node::Node;
+use crate::stored;
 
 #[derive(Debug, Default)]
 pub(super) struct Missed {
@@ -36,7 +36,7 @@ impl Missed {
     pub(super) fn into_records(self, old: &Node, fresh: &Node) -> Vec<SharedRecord> {
         let mut chains: BTreeMap<Shard, (Seq, ChainHash)> = BTreeMap::new();
         let to_record = |(shard, bytes): (Shard, Bytes)| {
-            let entry = wire::decode_entry(&bytes).ok()?;
+            let entry = stored::decode_entry(&bytes).ok()?;
             if fresh.state.applied(shard) < Some(entry.seq) {
                 return None;
             }

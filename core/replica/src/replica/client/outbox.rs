@@ -14,10 +14,10 @@ use crate::log::SharedRecord;
 use crate::model::buffer::private::is_marker;
 use crate::model::entry::{BufferOp, Op, Origin};
 use crate::model::mru::MruMap;
-use crate::protocol::v2::{AckMark, ClientMessage, Mark};
-use crate::protocol::wire;
+use crate::protocol::v2::{AckMark, ClientMessage};
 use crate::replica::node::Node;
 use crate::replica::node::marks::{Checker, Pace};
+use crate::stored::{self, Mark};
 
 #[derive(Debug, Default)]
 pub(super) struct Outbox {
@@ -116,7 +116,7 @@ impl Outbox {
     /// Treats an own entry that comes back as acknowledged. The daemon returns them to a resuming
     /// client, because the acknowledgement may have been lost with the old connection.
     pub(super) fn acknowledge_echo(&mut self, node: &Node, shard: Shard, bytes: &Bytes) {
-        if let Ok(entry) = wire::decode_entry(bytes)
+        if let Ok(entry) = stored::decode_entry(bytes)
             && node.has_entry(shard, entry.seq, bytes)
         {
             self.advance(shard, entry.seq);

@@ -14,10 +14,10 @@ use super::renames::Renames;
 use super::review::Reach;
 use crate::ids::{BufferId, Seq, Shard, Version};
 use crate::model::entry::{BufferOp, Op, SaveCause};
-use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
 use crate::replica::windows::tags;
 use crate::sort::Gather;
+use crate::stored::Mark;
 
 /// The comparison of an old node with the fresh one that replaces it.
 pub(super) struct Reconciler<'a> {

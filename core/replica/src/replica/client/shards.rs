@@ -9,8 +9,9 @@ use crate::ids::{Seq, Shard, ViewId};
 use crate::limits;
 use crate::log::MirrorNotice::{self, Created, Deleted};
 use crate::model::entry::MetaOp;
-use crate::protocol::v2::{ErrorCode, Mark};
+use crate::protocol::v2::ErrorCode;
 use crate::replica::node::Node;
+use crate::stored::Mark;
 
 /// Creations and deletions that were sent and are not confirmed. Unsent ones are in the node's log.
 #[derive(Debug, Default)]

@@ -13,7 +13,7 @@ use crate::log::SharedRecord;
 use crate::model::buffer::{Buffer, Effect};
 use crate::model::entry::{BufferOp, Entry, Op};
 use crate::model::proposal::Refusal;
-use crate::protocol::v2::Mark;
+use crate::stored::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
 /// An entry's sequence number and the splices that it applied.

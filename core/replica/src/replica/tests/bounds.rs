@@ -26,9 +26,9 @@ fn apply(node: &mut Node, id: BufferId, op: BufferOp) -> Result<(), String> {
 fn entry_of(node: &mut Node, id: BufferId, len: usize) -> Result<(), String> {
     let of = |len: usize| edit_op(Span::at(0), &"x".repeat(len), Some(GroupId::new(1)));
     let entry = |op| next_entry(node.log(), Shard::Buffer(id), Op::Buffer(op));
-    let rest = wire::encode_entry(&entry(of(len))).len() - len;
+    let rest = stored::encode_entry(&entry(of(len))).len() - len;
     let op = of(len - rest);
-    assert_eq!(wire::encode_entry(&entry(op.clone())).len(), len);
+    assert_eq!(stored::encode_entry(&entry(op.clone())).len(), len);
     apply(node, id, op)
 }
 
@@ -232,7 +232,7 @@ fn a_clients_appends_have_the_same_limits() {
         let seqs = (before.seq.raw() + 1..).map(Seq::new);
         let encode = |(seq, op)| {
             let entry = next_entry(world.log(), shard, Op::Buffer(op));
-            wire::encode_entry(&Entry { seq, ..entry })
+            stored::encode_entry(&Entry { seq, ..entry })
         };
         let entries: Vec<_> = seqs.zip(ops).map(encode).collect();
         let node = world.authority.node_mut();

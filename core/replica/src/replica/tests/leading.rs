@@ -192,7 +192,7 @@ fn bad_appends_are_rejected_with_their_code_and_change_nothing() {
     let with = |damage: &dyn Fn(&mut Entry)| {
         let mut entry = good.clone();
         damage(&mut entry);
-        wire::encode_entry(&entry)
+        stored::encode_entry(&entry)
     };
     let unfocus = || Op::Layout(LayoutOp::Focus(None));
     let before = world.state().hash();
@@ -247,9 +247,9 @@ fn a_batch_with_one_bad_entry_is_refused_whole_and_a_retry_is_not_applied_twice(
     };
     let mut broken = appends.clone();
     let last = broken.last_mut().unwrap().1.last_mut().unwrap();
-    let mut entry = wire::decode_entry(last).unwrap();
+    let mut entry = stored::decode_entry(last).unwrap();
     entry.op = Op::Buffer(BufferOp::ViewDel(ViewId::Top));
-    *last = wire::encode_entry(&entry);
+    *last = stored::encode_entry(&entry);
     let before = world.state().hash();
     world.outputs_of(ui, ClientMessage::Append(broken));
     assert_eq!(world.state().hash(), before);

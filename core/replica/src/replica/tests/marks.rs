@@ -16,7 +16,7 @@ fn lose_edit(world: &mut World, index: usize, buffer: BufferId) {
             continue;
         };
         let is_edit = |(of, bytes): &(Shard, Bytes)| {
-            let entry = wire::decode_entry(bytes).unwrap();
+            let entry = stored::decode_entry(bytes).unwrap();
             *of == shard && matches!(entry.op, Op::Buffer(BufferOp::Edit { .. }))
         };
         if let Some(at) = entries.iter().position(is_edit) {
@@ -25,7 +25,7 @@ fn lose_edit(world: &mut World, index: usize, buffer: BufferId) {
         }
     }
     let bytes = lost.unwrap();
-    let entry = wire::decode_entry(&bytes).unwrap();
+    let entry = stored::decode_entry(&bytes).unwrap();
     let node = peer.client.node_mut().unwrap();
     let record = node.log.next_of(shard, entry, bytes).unwrap();
     node.apply(&emptied(&record)).unwrap();

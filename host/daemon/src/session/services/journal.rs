@@ -9,8 +9,8 @@ use std::path::PathBuf;
 use apex_history::service::History;
 use apex_replica::ids::{Millis, Place};
 use apex_replica::journal::{Checkpoint, Kept, Marks};
-use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage, Latencies};
+use apex_replica::stored::warning::Warning;
 
 use self::erasure::Erasure;
 use self::export::ExportSource;

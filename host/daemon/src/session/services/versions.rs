@@ -12,8 +12,8 @@ use apex_replica::model::role::Role;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
 use apex_replica::protocol::v2::extension::typed::AnswerCodec;
 use apex_replica::protocol::v2::extension::versions::{Contents, VersionRequest};
-use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_replica::stored::warning::Warning;
 use apex_replica::text::name;
 
 use super::history_errors::to_wire;

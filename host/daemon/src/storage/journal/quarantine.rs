@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use apex_history::service::is_store_file;
 use apex_replica::journal::{Folder as _, Source as _};
-use apex_replica::protocol::v2::wording::Warning;
 use apex_replica::sort::Sort;
+use apex_replica::stored::warning::Warning;
 use apex_replica::text::Text;
 
 use super::directory::{Directory, DirectoryError};

@@ -3,7 +3,7 @@
 //! Whatever adds or moves comes before the files, and is reversed if it fails. Whatever discards
 //! comes after them, because a stash may have the only copy of a file that has not come back.
 
-use apex_replica::protocol::v2::extension::timeline::Remark;
+use apex_replica::stored::history::Remark;
 use apex_replica::text::encode;
 
 use super::read::{self, IndexList, STOP_FILES};

@@ -2,11 +2,10 @@
 
 use apex_replica::ids::Version;
 use apex_replica::model::decoration::{Diagnostic, Severity};
-use apex_replica::protocol::v2::extension::timeline::{
-    ChangedFile, ChangedTexts, Operation, OperationKind, Remark,
-};
+use apex_replica::protocol::v2::extension::timeline::{ChangedFile, ChangedTexts, Operation};
 use apex_replica::protocol::v2::extension::typed::{AnswerCodec, Payload};
 use apex_replica::protocol::v2::extension::versions::FileVersion;
+use apex_replica::stored::history::{OperationKind, Remark};
 
 use crate::runtime::bindings::wit::answers::{self as wit, Host};
 use crate::runtime::bindings::{Code, Error, Result};

@@ -15,7 +15,8 @@ use apex_daemon::project::{self, search};
 use apex_daemon::storage::files::decoding::TextFile;
 use apex_daemon::storage::files::{self, Found, name_of};
 use apex_replica::ids::BufferId;
-use apex_replica::protocol::request::{FileRequest, LineEdit, Request};
+use apex_replica::protocol::request::{FileRequest, Request};
+use apex_replica::stored::history::LineEdit;
 
 use self::jobs::{Job, Work};
 use crate::permissions::capability::Cap;

@@ -2,8 +2,9 @@
 
 use apex_replica::protocol::request::{FileRequest, Request};
 use apex_replica::protocol::v2::extension::timeline::{
-    OnConflict, Period, Plan, Reversal, TimelineRequest,
+    OnConflict, Plan, Reversal, TimelineRequest,
 };
+use apex_replica::stored::history::Period;
 
 use super::history::{ask_snapshots, check_buffers_under, resolve};
 use crate::permissions::capability::Cap;

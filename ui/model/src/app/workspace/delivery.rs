@@ -8,10 +8,11 @@ use apex_replica::ids::{Millis, RequestId, TermId};
 use apex_replica::limits;
 use apex_replica::model::term::Term;
 use apex_replica::protocol::v2::extension::Request;
-use apex_replica::protocol::v2::extension::terminal::{Input, Position};
+use apex_replica::protocol::v2::extension::terminal::Input;
 use apex_replica::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
 use apex_replica::replica::client::Client;
 use apex_replica::small_map::SmallMap;
+use apex_replica::stored::terminal::Position;
 
 use self::direct::DirectInput;
 

@@ -9,9 +9,10 @@ use core::fmt;
 use apex_replica::ids::ViewId;
 use apex_replica::model::panel::Check;
 use apex_replica::protocol::v2::extension::timeline::{
-    Action, Approval, OnConflict, Operation, Period, PlannedStep, Preview, Remark, Reversal,
-    TakenBack, TimelineRequest,
+    Action, Approval, OnConflict, Operation, PlannedStep, Preview, Reversal, TakenBack,
+    TimelineRequest,
 };
+use apex_replica::stored::history::{Period, Remark};
 use apex_replica::text::name;
 
 use super::panels::{SELECT, close_others};

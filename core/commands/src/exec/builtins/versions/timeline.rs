@@ -12,9 +12,8 @@ use apex_replica::ids::ViewId;
 use apex_replica::model::comparison::{Description, Mode};
 use apex_replica::protocol::v2::extension::Request;
 use apex_replica::protocol::v2::extension::comparison::{Content, Show};
-use apex_replica::protocol::v2::extension::timeline::{
-    ChangedFile, Period, Timeline, TimelineRequest,
-};
+use apex_replica::protocol::v2::extension::timeline::{ChangedFile, Timeline, TimelineRequest};
+use apex_replica::stored::history::Period;
 use apex_replica::text::name::{quote, unquote};
 
 use super::panels::close_others;

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::payload;
 use crate::bytes::Bytes;
 use crate::ids::{BufferId, RequestId, Shard};
-use crate::protocol::v2::{Mark, ServerMessage};
+use crate::protocol::v2::ServerMessage;
+use crate::stored::Mark;
 
 /// The id of the replies that carry a [`Delivery`].
 pub const DELIVERY: RequestId = RequestId::new(u64::MAX);

@@ -6,15 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, TermId};
-
-/// A place in one client's input to one terminal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Position {
-    /// A random number that the client chose.
-    pub stream: u64,
-    /// The number of earlier bytes in the stream.
-    pub offset: u64,
-}
+use crate::stored::terminal::Position;
 
 /// Input for a terminal. The daemon skips bytes that it already has, and refuses input after a gap.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 pub use self::preview::{Action, PlannedStep, Preview};
 use super::comparison::Show;
 use super::typed::{Payload, answer_types};
-pub use super::versions::{Remark, Since, SnapshotSummary};
+pub use super::versions::{Since, SnapshotSummary};
+use crate::stored::history::{OperationKind, Period, Remark};
 
 /// Encoded by index: add variants at the end only.
 ///
@@ -97,21 +98,6 @@ pub struct Plan {
     pub command: String,
     /// Anything that the command needs.
     pub note: String,
-}
-
-/// The time in which changes were made. Stored by index: add variants at the end only.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Period {
-    /// Between two marks.
-    Marks(String, String),
-    /// During these operations, as one. A mark stands for the time since it.
-    Operations(Vec<u64>),
-    /// From the start of an operation until now.
-    Since(u64),
-    /// From a mark until now. Taking that back deletes and moves nothing.
-    SinceMark(String),
-    /// The rest of the work of an operation that was interrupted, which is finished instead.
-    Unfinished(u64),
 }
 
 /// The changes to take back.
@@ -235,18 +221,6 @@ impl Operation {
             files,
         ]
     }
-}
-
-/// Stored and encoded by index: add variants at the end only.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum OperationKind {
-    #[default]
-    Change,
-    Mark,
-    /// Whatever has happened between two other operations.
-    Other,
-    Undo,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

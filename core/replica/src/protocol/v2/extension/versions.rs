@@ -4,7 +4,6 @@
 //! also their JSON form.
 
 use alloc::boxed::Box;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -15,15 +14,11 @@ use super::payload;
 use super::typed::{AnswerCodec, Payload, answer_types};
 use crate::bytes::Bytes;
 use crate::protocol::v2::{Answer, ErrorMessage};
+use crate::stored::history::{FileChange, HistoryMark, Remark};
 use crate::text::charset::Charset;
-use crate::text::name;
 
 /// The longest reason or name of a mark, in bytes.
 pub const LABEL_LEN_MAX: usize = 64;
-/// The reason of a version that Undo or Redo has led to.
-pub const UNDONE: &str = "undone";
-/// The largest version, in bytes. It fits in one frame.
-pub const CONTENTS_LEN_MAX: u64 = 8_000_000;
 
 /// Encoded by index: add variants at the end only.
 ///
@@ -149,70 +144,6 @@ pub struct ProjectChanges {
     pub since: String,
     /// Sorted by path.
     pub files: Vec<FileChange>,
-}
-
-/// How one file has changed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FileChange {
-    pub path: String,
-    /// The version at that moment, or else the oldest one. Absent if the file did not exist.
-    pub before: Option<u64>,
-    /// The newest version.
-    pub after: u64,
-    /// The time of the newest version.
-    pub time_ms: u64,
-    /// In the order of their first changes.
-    pub authors: Vec<String>,
-    pub added: u64,
-    pub removed: u64,
-    pub deleted: bool,
-}
-
-impl FileChange {
-    /// Returns the word for it in a list.
-    #[must_use]
-    pub const fn status(&self) -> &'static str {
-        match self.before {
-            _ if self.deleted => "deleted",
-            Some(_) => "changed",
-            None => "new",
-        }
-    }
-}
-
-/// A named moment.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HistoryMark {
-    pub name: String,
-    pub time_ms: u64,
-    pub time: String,
-    pub author: String,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Remark {
-    pub path: String,
-    pub reason: String,
-    /// Whether later changes are in the way.
-    pub conflict: bool,
-}
-
-impl Remark {
-    #[must_use]
-    pub fn new(path: impl Into<String>, reason: impl Into<String>) -> Self {
-        Self {
-            path: path.into(),
-            reason: reason.into(),
-            conflict: false,
-        }
-    }
-
-    /// Returns a line for each, such as "a.txt was not restored: it is private".
-    #[must_use]
-    pub fn lines(all: &[Self], fate: &str) -> Vec<String> {
-        let line = |it: &Self| format!("{} {fate}: {}", name::one_line(&it.path), it.reason);
-        all.iter().map(line).collect()
-    }
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]

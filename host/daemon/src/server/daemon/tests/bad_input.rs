@@ -7,6 +7,7 @@ use apex_replica::model::entry::{BufferOp, Entry, LayoutOp, Op};
 use apex_replica::protocol::features::HEARTBEAT;
 use apex_replica::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
 use apex_replica::protocol::wire::{self, Preamble};
+use apex_replica::stored;
 use apex_replica::text::Span;
 use apex_replica::text::edit::Splice;
 
@@ -84,7 +85,7 @@ async fn bad_appends_are_refused_by_kind_and_the_leader_continues() {
         })
     };
     let entry = |epoch, seq, op| {
-        wire::encode_entry(&Entry {
+        stored::encode_entry(&Entry {
             seq,
             attachment,
             epoch,

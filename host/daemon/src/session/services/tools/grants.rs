@@ -6,7 +6,7 @@ use apex_replica::ids::SERVER;
 use apex_replica::model::entry::MetaOp;
 use apex_replica::model::meta::Meta;
 use apex_replica::model::records::{self, Codec, Family, Setting};
-use apex_replica::protocol::v2::wording::Warning;
+use apex_replica::stored::warning::Warning;
 
 use crate::channels::tool_host::ToolHandle;
 use crate::session::context::{Context, Level};
