@@ -218,8 +218,10 @@ mod tests {
         for id in LANGUAGE_TOOLS {
             let mut current = history().filter(|known| known.id == id).last().unwrap();
             let first = history().find(|known| known.id == id).unwrap();
-            // Writing to the history is no program, so it is not granted unasked.
-            current.wants.retain(|want| want.cap != Cap::WriteHistory);
+            // These are no programs, so they are not granted unasked.
+            let is_asked =
+                |want: &Permission| [Cap::WriteHistory, Cap::ReadDir].contains(&want.cap);
+            current.wants.retain(|want| !is_asked(want));
             for answer in [Extent::All, Extent::None] {
                 assert_eq!(
                     inherit(&current, &first.wants_digest(), answer),

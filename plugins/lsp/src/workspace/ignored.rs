@@ -3,18 +3,15 @@
 //! `files.watch` leaves those out, so this watches a bounded set of single directories:
 //!
 //! 1. Those from the project's root down to each open file.
-//! 2. The trees of [`TREES`] in them, level by level. They take turns, so that a huge one cannot
-//!    use up the limit.
-//!
-//! It enters no other directory. That could be a nested repository, and merely reading one makes
-//! the host ask the user to trust it.
+//! 2. The other trees in them, level by level. They take turns, so that a huge one cannot use up
+//!    the limit.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::{Rc, Weak};
 use std::time::Duration;
 
-use apex_sdk::{FileChange, RequestEvent, Result, directories, files};
+use apex_sdk::{FileChange, RequestEvent, Result, directories, files, permissions};
 
 use super::listings::Listings;
 use crate::document::parent;
@@ -22,11 +19,9 @@ use crate::protocol::uri;
 use crate::server::Server;
 use crate::tasks::{self, Signal, Slot, logged};
 
-/// The directories that package managers and code generators fill.
-const TREES: &str = "node_modules .venv venv gen generated __generated__ .astro .nuxt .svelte-kit";
-const VERSION_CONTROL: [&str; 3] = [".git", ".jj", ".hg"];
-/// Half of what the host allows.
-const WATCHED_COUNT_MAX: usize = 512;
+const WATCHED_COUNT_MAX: usize = 1000;
+/// A directory with more files is a build's output, and too costly to read after every change.
+const FILE_COUNT_MAX: usize = 2000;
 /// The most new directories whose contents are announced at once.
 const NEW_COUNT_MAX: usize = 2000;
 /// Beyond this, the other directories wait for the next message.
@@ -61,11 +56,11 @@ struct Shared {
 
 struct Watcher {
     project: String,
-    /// Without it, each package with a manifest is a project of its own.
-    has_version_control: bool,
     shared: Rc<Shared>,
     listings: Listings,
     watched: BTreeSet<String>,
+    /// The directories that have had too many files, so that they are not read again.
+    huge: BTreeSet<String>,
     read_count: usize,
 }
 
@@ -141,13 +136,12 @@ impl Shared {
 
 impl Watcher {
     fn new(project: String, shared: Rc<Shared>) -> Self {
-        let exists = |name: &&str| matches!(files::kind(&format!("{project}/{name}")), Ok(1..));
         Self {
-            has_version_control: VERSION_CONTROL.iter().any(exists),
             project,
             shared,
             listings: Listings::default(),
             watched: BTreeSet::new(),
+            huge: BTreeSet::new(),
             read_count: 0,
         }
     }
@@ -187,7 +181,7 @@ impl Watcher {
             };
 
             for added in self.listings.refresh(&directory, is_wanted, &mut changes) {
-                if new_count < NEW_COUNT_MAX && self.is_in_tree(&added) {
+                if new_count < NEW_COUNT_MAX && may_descend() {
                     new_count += 1;
                     self.listings.add_empty(&added);
                     pending.push_back(added);
@@ -201,11 +195,13 @@ impl Watcher {
     async fn choose(&mut self, servers: &[Rc<Server>]) -> BTreeSet<String> {
         let mut chosen = BTreeSet::new();
         let mut trees = VecDeque::new();
-        for directory in self.above_open_files(servers) {
-            if chosen.len() < WATCHED_COUNT_MAX && self.read(&directory).await {
-                let roots = self.trees_in(&directory).into_iter();
-                trees.extend(roots.map(|root| VecDeque::from([root])));
-                chosen.insert(directory);
+        let leading = self.above_open_files(servers);
+        for directory in &leading {
+            if chosen.len() < WATCHED_COUNT_MAX && self.read(directory).await {
+                let mut roots = self.trees_in(directory);
+                roots.retain(|root| !leading.contains(root));
+                trees.extend(roots.into_iter().map(|root| VecDeque::from([root])));
+                chosen.insert(directory.clone());
             }
         }
 
@@ -215,7 +211,7 @@ impl Watcher {
             let Some(directory) = tree.pop_front() else {
                 continue;
             };
-            if self.read(&directory).await {
+            if self.may_watch(&directory).await {
                 if tree.len() < WATCHED_COUNT_MAX {
                     tree.extend(self.trees_in(&directory));
                 }
@@ -244,26 +240,22 @@ impl Watcher {
 
     /// Returns the directories in one that may be entered.
     fn trees_in(&self, directory: &str) -> Vec<String> {
-        let names = self.listings.directories(directory);
-        let paths = names.map(|name| format!("{directory}/{name}"));
-        paths
-            .filter(|path| self.is_in_tree(path))
-            .take(WATCHED_COUNT_MAX)
-            .collect()
+        if !may_descend() {
+            return Vec::new();
+        }
+        let names = self.listings.directories(directory).take(WATCHED_COUNT_MAX);
+        names.map(|name| format!("{directory}/{name}")).collect()
     }
 
-    fn is_in_tree(&self, directory: &str) -> bool {
-        let relative = uri::relative(directory, &self.project).unwrap_or_default();
-        let is_tree = |name: &str| TREES.split(' ').any(|tree| tree == name);
-        let names = Vec::from_iter(relative.split('/').skip_while(|name| !is_tree(name)));
-        match names[..] {
-            [] => false,
-            // pip clones repositories there.
-            [".venv" | "venv", "src", ..] => false,
-            [_] | [".venv" | "venv", "lib"] | [".venv" | "venv", "lib", _] => true,
-            [".venv" | "venv", "lib", _, "site-packages"] => true,
-            _ => self.has_version_control,
+    async fn may_watch(&mut self, directory: &str) -> bool {
+        if self.huge.contains(directory) || !self.read(directory).await {
+            return false;
         }
+        let is_huge = self.listings.file_count(directory) > FILE_COUNT_MAX;
+        if is_huge {
+            self.huge.insert(directory.into());
+        }
+        !is_huge
     }
 
     /// Returns whether a directory is known, after reading it if necessary.
@@ -295,4 +287,9 @@ impl Watcher {
         self.watched = chosen;
         Ok(())
     }
+}
+
+/// Without this permission, reading a nested repository would ask the user to trust it.
+fn may_descend() -> bool {
+    permissions::is_granted("dir.read", "open-project")
 }

@@ -40,6 +40,11 @@ impl Listings {
         listing.into_iter().flat_map(|listing| &listing.directories)
     }
 
+    pub fn file_count(&self, directory: &str) -> usize {
+        let listing = self.0.get(directory);
+        listing.map_or(0, |listing| listing.files.len())
+    }
+
     /// Reads a directory for the first time. Returns false if that is not possible.
     pub fn add(&mut self, directory: &str) -> bool {
         let listing = Listing::read(directory).map(|listing| (directory.into(), listing));

@@ -37,9 +37,9 @@ fn wait_heard(home: &Home, name: &str, kind: u64) {
 
 #[test]
 fn installed_packages_and_generated_code_are_reported() {
-    let (installed, generated) = (".venv/lib/python3/site-packages/p.y", "gen/api/old.y");
+    let (installed, generated) = (".venv/lib/python3/site-packages/p.y", "out/api/old.y");
     let files = [
-        (".gitignore", "node_modules\n.venv\ngen\n*.pb.y\n"),
+        (".gitignore", "node_modules\n.venv\nout\n*.pb.y\n"),
         ("src/a.x", SOURCE),
         (installed, ""),
         (generated, ""),
@@ -47,7 +47,7 @@ fn installed_packages_and_generated_code_are_reported() {
     ];
     let home = start(&scripted::config("utf-16"), &files);
     // This tree has more directories than are watched.
-    for package in 0..600 {
+    for package in 0..1100 {
         fs::create_dir_all(path(&home, &format!("src/node_modules/p{package}"))).unwrap();
     }
 
@@ -72,12 +72,13 @@ fn installed_packages_and_generated_code_are_reported() {
         "node_modules/pkg/lib/index.y",
         "src/node_modules/new/index.y",
         "src/api.pb.y",
+        "nested/api.pb.y",
     ];
     write(&home, "node_modules/pkg/unwatched.z", "");
     for name in new {
         write(&home, name, "");
     }
-    fs::remove_dir_all(path(&home, "gen/api")).unwrap();
+    fs::remove_dir_all(path(&home, "out/api")).unwrap();
     for name in new {
         wait_heard(&home, name, CREATED);
     }
@@ -87,7 +88,7 @@ fn installed_packages_and_generated_code_are_reported() {
     wait_heard(&home, new[0], CHANGED);
     assert!(!received(&home).contains("unwatched.z"));
 
-    // Entering the nested repository would have asked for its trust.
+    // Entering the nested repository must not ask for its trust.
     let meta = format!("{:?}", Peer::follow(&home).state().meta());
     assert!(!meta.contains("wants to change files"), "{meta}");
 }
