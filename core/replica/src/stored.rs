@@ -1,6 +1,6 @@
 //! The values that are both stored and sent.
 //!
-//! What users have stored must open in every later release, and postcard encodes by position. So
+//! Stored data must open in every later release, and postcard encodes by position. Therefore,
 //! never reorder a field or a variant here, and add variants only at the end. The wire may use
 //! these types, but code that reads stored data never uses the wire's.
 

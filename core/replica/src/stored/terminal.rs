@@ -1,4 +1,4 @@
-//! What a daemon leaves to its successor about a terminal.
+//! The values in the ledger with which a daemon hands a terminal to its successor.
 
 use serde::{Deserialize, Serialize};
 

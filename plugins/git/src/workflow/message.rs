@@ -26,7 +26,7 @@ const PRINT_TEMPLATE: &str = "-c core.hooksPath=/dev/null -c core.editor=cat<\"$
                               commit --allow-empty --no-status --cleanup=verbatim";
 const SCISSORS: &str = "------------------------ >8 ------------------------";
 
-/// Who writes the message for a step such as `squash`.
+/// The writer of the message for a step such as `squash`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Author {
     /// Its proposal is accepted.

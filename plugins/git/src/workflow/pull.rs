@@ -116,8 +116,7 @@ async fn fetched(ctx: Context<'_>) -> Outcome<Option<String>> {
     Ok(first.split_once("\t\t").map(|(hash, _)| hash.into()))
 }
 
-/// Asks before the pull loses a merge, and warns if it has left out commits that the upstream once
-/// had.
+/// Asks before the pull loses a merge, and warns if it drops commits that the upstream has dropped.
 async fn run_rebasing(
     ctx: Context<'_>,
     git: Program,

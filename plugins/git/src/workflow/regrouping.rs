@@ -48,7 +48,8 @@ pub async fn squash(ctx: Context<'_>, argument: &str, keeps_messages: bool) -> O
 
 /// The result has the author and the message of the oldest commit.
 pub async fn squash_range(ctx: Context<'_>, range: Range, keeps_messages: bool) -> Outcome {
-    let (oldest, newest) = (range.oldest(), range.newest());
+    let oldest = range.oldest();
+    let newest = range.newest();
     let count = range.commits().len();
     if count == 1 {
         return fail("the range has only one commit, because A..B leaves out A; start it earlier");

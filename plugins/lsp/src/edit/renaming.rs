@@ -32,7 +32,7 @@ const DECLARATION_LEN_MAX: usize = 500;
 
 pub struct Renaming {
     new: Name,
-    /// What the user may have meant. The first is for messages.
+    /// The names that the user may have meant. The first is for messages.
     old: Vec<Name>,
     /// The file and the offset of the cursor, if the server has not said which name is there.
     cursor: Option<(String, usize)>,
@@ -137,7 +137,8 @@ impl Renaming {
 
         let had_name = self.old.iter().any(|name| name.is_in(&old));
         let has_new_name = self.new.is_in(&new);
-        let (rest, new_rest) = (self.without_names(&old), self.without_names(&new));
+        let rest = self.without_names(&old);
+        let new_rest = self.without_names(&new);
         if !piece.is_aligned {
             return had_name && has_new_name && rest == new_rest;
         }
@@ -273,7 +274,8 @@ fn keeps_words_apart(text: &Rope, splice: &Splice) -> bool {
     let Range { start, end } = splice.at.range();
     let joins = |a: Option<char>, b: Option<char>| a.is_some_and(is_word) && b.is_some_and(is_word);
     let before = |offset: usize| text.chars_at(offset).prev();
-    let (first, last) = (splice.text.chars().next(), splice.text.chars().next_back());
+    let first = splice.text.chars().next();
+    let last = splice.text.chars().next_back();
 
     !joins(before(start), text.get_char(start))
         && !joins(before(end), text.get_char(end))

@@ -124,7 +124,8 @@ fn check_complete(server: &Server) -> Result {
 
 /// Returns the open files on which a server has yet to report for the first time.
 fn unreported(server: &Server) -> Vec<Rc<Document>> {
-    let (reports, libraries) = (server.diagnostics.borrow(), server.libraries.borrow());
+    let reports = server.diagnostics.borrow();
+    let libraries = server.libraries.borrow();
     let mut documents = server.documents();
     documents.retain(|document| {
         // Many servers leave libraries alone.

@@ -97,7 +97,8 @@ pub enum Failure {
 impl Progress {
     /// Takes the parameters of `$/progress`, whose `value` can also be a partial result.
     pub fn update(&mut self, params: &Value) -> Option<Failure> {
-        let (token, value) = (params["token"].to_string(), &params["value"]);
+        let token = params["token"].to_string();
+        let value = &params["value"];
         let title = value["title"].as_str().unwrap_or_default();
         let percentage = value["percentage"]
             .as_f64()

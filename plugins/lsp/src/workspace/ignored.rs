@@ -40,7 +40,7 @@ pub struct IgnoredFiles {
     has_started: bool,
 }
 
-/// What the task has yet to handle.
+/// The work that the task has yet to do.
 #[derive(Default)]
 struct Shared {
     servers: RefCell<Vec<Weak<Server>>>,

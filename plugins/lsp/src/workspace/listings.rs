@@ -63,7 +63,8 @@ impl Listings {
 
     /// Takes a change to a file that has been reported in another way, so as not to find it again.
     pub fn note(&mut self, change: &FileChange) {
-        let (directory, name) = (parent(&change.path), change.path.rsplit('/').next());
+        let directory = parent(&change.path);
+        let name = change.path.rsplit('/').next();
         let (Some(listing), Some(name)) = (self.0.get_mut(directory), name) else {
             return;
         };

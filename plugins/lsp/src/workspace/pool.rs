@@ -80,8 +80,11 @@ impl Pool {
     /// Handles an event if it belongs to the watch of a project. Fails if that has ended.
     pub fn watched(&mut self, request: u64, event: &RequestEvent) -> Result {
         for (project, watch) in &mut self.watches {
+            if watch.request != Some(request) {
+                watch.ignored.handle(request, event)?;
+                continue;
+            }
             match event {
-                _ if watch.request != Some(request) => watch.ignored.handle(request, event)?,
                 RequestEvent::Changed(changes) => {
                     let servers = self.servers.iter().filter(|it| it.project == *project);
                     servers.for_each(|server| server.files_changed(changes));

@@ -252,7 +252,7 @@ const OPERATIONS: [(&str, &str); 4] = [
     ("REVERT_HEAD", "revert"),
 ];
 
-/// What the seeds so far have exercised.
+/// The cases that the seeds so far have exercised.
 #[derive(Default)]
 struct Tally {
     conflict_count: usize,

@@ -21,7 +21,7 @@ pub(super) struct Stdio {
     output: Arc<Mutex<StdioWriter>>,
 }
 
-/// What a line of input turns out to be.
+/// A line of input, after parsing.
 enum Incoming {
     Message(Box<ClientJsonRpcMessage>),
     /// It is answered with this error, under the request's id or null.

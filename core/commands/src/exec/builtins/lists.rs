@@ -231,9 +231,13 @@ fn update(cx: &mut Context<'_>, mut list: List) -> Result {
 
 /// Says in the first row of a list why it could not be made again. Its next update removes that.
 pub(super) fn mark_outdated(cx: &mut Context<'_>, id: BufferId, why: &str) -> Result {
-    let Some(mut rows) = rows_of(&cx.env, id).filter(|_| may_write(&cx.env, id)) else {
+    if !may_write(&cx.env, id) {
+        return Ok(());
+    }
+    let Some(mut rows) = rows_of(&cx.env, id) else {
         return Ok(());
     };
+
     let notice = Row {
         id: OUTDATED.into(),
         text: format!("! not up to date: {why}"),
