@@ -70,17 +70,21 @@ impl Renaming {
     }
 
     /// Learns from the edit at the cursor whether the name has punctuation, as `--my-color` has.
+    /// If the cursor is on no word, such as on the `#` of a heading, the name is in its line.
     pub(super) fn learn(&mut self, path: &str, text: &Rope, splices: &[Splice]) {
         let Some((_, cursor)) = self.cursor.as_ref().filter(|(file, _)| file == path) else {
             return;
         };
-        let mut pieces = pieces(text, splices).into_iter();
-        let Some(piece) = pieces.find(|piece| (piece.at.start..=piece.at.end).contains(cursor))
-        else {
+        let is_on_word = !self.old.is_empty();
+        let is_at_cursor = |piece: &Piece| match is_on_word {
+            true => (piece.at.start..=piece.at.end).contains(cursor),
+            false => text.char_to_line(piece.at.start) == text.char_to_line(*cursor),
+        };
+        let Some(piece) = pieces(text, splices).into_iter().find(is_at_cursor) else {
             return;
         };
 
-        let ends_name = |c: char| c.is_whitespace() || "()[]{},;".contains(c);
+        let ends_name = |c: char| is_on_word && c.is_whitespace() || "\n()[]{},;".contains(c);
         let is_only_new_name = tokens(&piece.new).all(|token| self.new.includes(token));
         if piece.is_aligned && is_only_new_name && !piece.old.contains(ends_name) {
             self.old.push(Name::new(&piece.old));
@@ -425,6 +429,22 @@ mod tests {
         for marked in ["from '«./sibling→../sibling»'", "«→import a.B;\n»class"] {
             assert!(is_accepted("old", "sub/new", marked, true), "{marked}");
             assert!(!is_accepted("old", "sub/new", marked, false), "{marked}");
+        }
+    }
+
+    #[test]
+    fn a_cursor_on_no_word_stands_for_the_name_in_its_line() {
+        for (marked, is_valid) in [
+            ("# «Usage→Help»\n[[#«usage→help»]]", true),
+            ("# «First steps→Help»\n(#«first-steps→help»)", true),
+            ("# «Usage→Help»\n«other→Help»", false),
+            ("# Usage\n«Usage→Help»", false),
+        ] {
+            let (text, splices) = unmark(marked);
+            let mut renaming = Renaming::new("Help", &[], "a", &text, 0);
+            renaming.learn("a", &text, &splices);
+            let is_accepted = renaming.check(&text, &splices, false).is_ok();
+            assert_eq!(is_accepted, is_valid, "{marked}");
         }
     }
 
