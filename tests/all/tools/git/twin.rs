@@ -80,7 +80,8 @@ git ls-files --stage; cksum *; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|reba
 /// Equal hashes mean equal messages, authors and contents.
 const STATE: &str = "
 git for-each-ref --format='%(refname) %(objectname) %(upstream)' refs/heads refs/remotes refs/tags
-git -C ../remote for-each-ref; git -C ../fork for-each-ref; git notes list
+git -C ../remote for-each-ref; git -C ../fork for-each-ref
+git log --branches --format='%H %N'
 [ $(git log -3 --format=%P | grep -cx '[0-9a-f]\\+') = 3 ] && echo linear
 git log -3 --format='%H %an %B'; git stash list --format=%H; git ls-files --stage; cksum *
 git --no-optional-locks status -sb; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
@@ -107,7 +108,8 @@ const CHANGES: &[Step] = &[
     ("Git reset hard HEAD", "git reset --hard"),
     ("Git pull", PULL),
 ];
-const PULL: &str = "git config branch.BRANCH.merge; git pull --no-edit";
+/// The tool has fetched even if git then refuses because of uncommitted changes.
+const PULL: &str = "git config branch.BRANCH.merge; git pull --no-edit || git fetch";
 const CLEAN: &[Step] = &[
     ("", "sed -i 1s/^/NUMBER/ FILE"),
     ("", "echo NUMBER >>FILE; git add ."),
