@@ -9,6 +9,7 @@ use super::workflow::{answer, exec_in, sh, start, start_in, wait_output};
 use crate::e2e::PUT;
 
 const HINT: &str = "Ctrl-S commits and continues";
+const STOPPED: &str = "git stopped at conflicts";
 const MESSAGES: &str = "git log --format='%an: %B/' main | xargs";
 
 /// Starts a rebase in a shell, with a verb for each commit after `base`. It stops before the first.
@@ -69,12 +70,13 @@ fn a_step_that_had_conflicts_opens_its_message_only_if_it_is_to_be_reworded() {
     for commit in ["c1", "c2"] {
         editor.command("Git continue");
         wait_output(&editor, "git log -1 --format=%s REBASE_HEAD", commit);
-        editor.ui.wait_for("Conflicts");
+        // The panel lists the conflict before the command has seen it.
+        editor.ui.wait_for(STOPPED);
         sh(
             &editor.home,
             &format!("echo {commit} resolved >a; git add a"),
         );
-        editor.ui.wait_gone("Conflicts");
+        editor.ui.wait_gone(STOPPED);
     }
 
     editor.command("Git continue");
