@@ -10,7 +10,7 @@ WIT ?= ../../wit
 PACKAGES := node_modules/.package-lock.json
 SOURCES := $(filter-out %.test.js,$(wildcard src/*.js))
 NEED_NODE := command -v npm >/dev/null || \
-	{ echo "Node.js 18 or later with npm is missing: apt-get install nodejs npm" >&2; exit 1; }
+	{ echo "npm is missing: install Node.js 26 or later from https://nodejs.org" >&2; exit 1; }
 
 $(NAME).wasm: $(SOURCES) world.wit $(wildcard $(WIT)/*.wit) $(PACKAGES)
 	@test -f $(WIT)/worlds.wit || \
