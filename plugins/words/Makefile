@@ -4,7 +4,11 @@ NAME := words
 # The interface of apex.
 WIT := ../../wit
 
-CFLAGS := -std=c11 -O2 -Wall -Wextra
+# C23 needs clang 18 or later, which Debian 12 installs under another name.
+CLANG := $(shell clang -std=c23 -E -x c /dev/null >/dev/null 2>&1 && echo clang || echo clang-22)
+# Debian 12's wasi-libc has only the target's old name, of which clang 22 warns.
+WASI := --target=wasm32-wasi -Wno-deprecated -Wdeprecated-declarations
+CFLAGS := -std=c23 -O2 -Wall -Wextra
 LOGIC := src/counts.c src/pieces.c
 HEADERS := $(wildcard src/*.h)
 BINDINGS := build/$(NAME).c build/$(NAME).h build/$(NAME)_component_type.o
@@ -23,9 +27,9 @@ export PATH := $(RUST)/gcc-ld:$(PATH)
 need = @command -v $(1) >/dev/null || { echo "$(1) is missing: $(2)" >&2; exit 1; }
 
 $(NAME).wasm: src/tool.c $(LOGIC) $(HEADERS) $(BINDINGS)
-	$(call need,clang,apt-get install clang wasi-libc libclang-rt-dev-wasm32)
+	$(call need,$(CLANG),apt-get install clang-22 wasi-libc libclang-rt-22-dev-wasm32)
 	$(call need,$(RUST)/wasm-component-ld,install Rust by https://rustup.rs)
-	clang --target=wasm32-wasi -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
+	$(CLANG) $(WASI) -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
 		-Wl,--stack-first,--strip-debug $(filter %.c %.o,$^) -o $@
 
 $(BINDINGS) &: $(NAME).wit $(wildcard $(WIT)/*.wit)

@@ -6,7 +6,7 @@ APEX ?= apex
 # Third-party libraries: utf8proc, which is downloaded below, and any files in vendor/.
 UTF8PROC := build/downloads/utf8proc-sys/utf8proc
 LIBRARIES := $(UTF8PROC)/utf8proc.c $(wildcard vendor/*.c)
-CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Isdk -Isdk/api -Ivendor -I$(UTF8PROC)
+CFLAGS := -std=gnu23 -O2 -Wall -Wextra -Isdk -Isdk/api -Ivendor -I$(UTF8PROC)
 
 # The files that do not include the SDK are also compiled natively, for src/test.c.
 OWN := $(filter-out src/test.c,$(wildcard src/*.c))
@@ -15,8 +15,13 @@ HEADERS := $(wildcard src/*.h sdk/*.h sdk/api/*.h vendor/*.h)
 SOURCES := $(OWN) $(wildcard sdk/*.c) $(LIBRARIES)
 OBJECTS := $(SOURCES:%.c=build/wasm/%.o) build/apex.o
 VERSION := $(shell sed -n 's/^package apex:tool@\(.*\);/\1/p' wit/worlds.wit)
+
+# C23 needs clang 18 or later, which Debian 12 installs under another name.
+CLANG := $(shell clang -std=c23 -E -x c /dev/null >/dev/null 2>&1 && echo clang || echo clang-22)
+# Debian 12's wasi-libc has only the target's old name, of which clang 22 warns.
+CLANG += --target=wasm32-wasi -Wno-deprecated -Wdeprecated-declarations
 # With line tables, apex reports the file and line of a crash.
-CLANG := clang --target=wasm32-wasi -gline-tables-only -fdebug-compilation-dir=.
+CLANG += -gline-tables-only -fdebug-compilation-dir=.
 
 # The linker that makes components comes with Rust, and finds `wasm-ld` on the path.
 RUST := $(shell rustc --print sysroot)/lib/rustlib/$(shell rustc --print host-tuple)/bin

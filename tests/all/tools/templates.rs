@@ -105,6 +105,19 @@ fn a_new_project_in_c_passes_its_tests_and_its_sdk_delivers_events() {
     assert!(has_lines, "a crash would have no file and line");
 }
 
+/// `apex tool sdk` updates the SDK of an older project, but not the standard in its Makefile.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "clang is not our program")]
+fn the_c_sdk_is_valid_c11() {
+    let project = Project::new("c");
+    let options = "--target=wasm32-wasi -std=gnu11 -Werror -Wno-deprecated -fsyntax-only";
+    let mut clang = std::process::Command::new("clang");
+    clang.args(options.split(' ')).args(["-Isdk", "-Isdk/api"]);
+    clang.args(["sdk/exports.c", "sdk/helpers.c", "sdk/api/apex.c"]);
+    let ended = Ended::new(clang.current_dir(&project.directory).output().unwrap());
+    assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+}
+
 #[test]
 fn new_projects_in_other_languages_pass_their_tests_and_their_sdks_deliver_events() {
     if is_left_to_long("languages") {

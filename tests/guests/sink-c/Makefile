@@ -4,7 +4,11 @@ NAME := sink-c
 # The interface of apex.
 WIT := ../../../wit
 
-CFLAGS := -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra
+# C23 needs clang 18 or later, which Debian 12 installs under another name.
+CLANG := $(shell clang -std=c23 -E -x c /dev/null >/dev/null 2>&1 && echo clang || echo clang-22)
+# Debian 12's wasi-libc has only the target's old name, of which clang 22 warns.
+WASI := --target=wasm32-wasi -Wno-deprecated -Wdeprecated-declarations
+CFLAGS := -std=c23 -D_GNU_SOURCE -O2 -Wall -Wextra
 BINDINGS := build/sink.c build/sink.h build/sink_component_type.o
 
 # What the tool uses of apex is `session_read` in C, not `apex_tool_session_read`.
@@ -23,9 +27,9 @@ need = @command -v $(1) >/dev/null || { echo "$(1) is missing: $(2)" >&2; exit 1
 all: $(NAME).wasm
 
 $(NAME).wasm: src/tool.c $(BINDINGS)
-	$(call need,clang,apt-get install clang wasi-libc libclang-rt-dev-wasm32)
+	$(call need,$(CLANG),apt-get install clang-22 wasi-libc libclang-rt-22-dev-wasm32)
 	$(call need,$(RUST)/wasm-component-ld,install Rust by https://rustup.rs)
-	clang --target=wasm32-wasi -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
+	$(CLANG) $(WASI) -mexec-model=reactor $(CFLAGS) -Ibuild $(LINK) \
 		-Wl,--stack-first,--strip-debug $(filter %.c %.o,$^) -o $@
 
 $(BINDINGS) &: sink.wit $(wildcard $(WIT)/*.wit)

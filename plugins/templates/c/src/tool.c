@@ -26,6 +26,6 @@ static bool count(const apex_call_t *call, apex_error_t *error) {
 const apex_tool_t apex_tool = {
     .commands = (const apex_command_t[]){
         {"{{Word}}", "lists the most frequent words in a buffer", count},
-        {0},
+        {},
     },
 };

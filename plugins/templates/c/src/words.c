@@ -1,6 +1,5 @@
 #include "words.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +28,7 @@ static size_t word_length(const char *text, size_t length) {
   while (end < length) {
     utf8proc_int32_t c;
     utf8proc_ssize_t size = utf8proc_iterate((const uint8_t *)&text[end], length - end, &c);
-    if (size < 0 || (c != '_' && strchr("LMN", utf8proc_category_string(c)[0]) == NULL)) {
+    if (size < 0 || (c != '_' && strchr("LMN", utf8proc_category_string(c)[0]) == nullptr)) {
       break;
     }
     end += size;
@@ -56,7 +55,7 @@ static void grow(struct table *table) {
   struct table old = *table;
   table->room = old.room == 0 ? 256 : 2 * old.room;
   table->words = calloc(table->room, sizeof *table->words);
-  if (table->words == NULL) {
+  if (table->words == nullptr) {
     abort();
   }
   for (size_t i = 0; i < old.room; i++) {
@@ -87,7 +86,7 @@ static bool is_before(const struct word *word, const struct word *other) {
 }
 
 char *most_frequent_words(const char *text, size_t length) {
-  struct table table = {0};
+  struct table table = {};
   for (size_t start = 0, end; start < length; start = end + 1) {
     end = start + word_length(&text[start], length - start);
     if (end > start) {
