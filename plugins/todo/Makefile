@@ -18,11 +18,11 @@ $(NAME).wasm: build/core.wasm build/system.wasm
 		--adapt wasi_snapshot_preview1=build/system.wasm
 
 build/core.wasm: $(bindings) $(sources)
-	$(call need,go,install Go 1.25 or later)
+	$(call need,go,install Go 1.27 or later)
 	GOOS=wasip1 GOARCH=wasm go build -trimpath -buildmode=c-shared -ldflags='-s -w' -o $@ .
 
 build/system.wasm: component/wasi.wat component/wasi.wit
-	$(call need,wasm-tools,cargo install --locked wasm-tools@1.263.0)
+	$(call need,wasm-tools,cargo install --locked wasm-tools@1.264.0)
 	@mkdir -p build
 	wasm-tools component embed --world system component/wasi.wit component/wasi.wat -o $@
 
@@ -41,7 +41,7 @@ $(bindings): world.wit $(wildcard $(WIT)/*.wit)
 .DELETE_ON_ERROR:
 .PHONY: test clean
 test:
-	$(call need,go,install Go 1.25 or later)
+	$(call need,go,install Go 1.27 or later)
 	go test -timeout 1m ./notes
 
 clean:

@@ -20,11 +20,11 @@ $(NAME).wasm: build/core.wasm build/system.wasm
 		--adapt wasi_snapshot_preview1=build/system.wasm
 
 build/core.wasm: $(bindings) $(sources)
-	$(call need,go,install Go 1.25 or later)
+	$(call need,go,install Go 1.27 or later)
 	GOOS=wasip1 GOARCH=wasm go build -trimpath -buildmode=c-shared -ldflags='-s -w' -o $@ .
 
 build/system.wasm: $(SHARED)/wasi.wat $(SHARED)/wasi.wit
-	$(call need,wasm-tools,cargo install --locked wasm-tools@1.263.0)
+	$(call need,wasm-tools,cargo install --locked wasm-tools@1.264.0)
 	@mkdir -p build
 	wasm-tools component embed --world system $(SHARED)/wasi.wit $(SHARED)/wasi.wat -o $@
 
@@ -43,7 +43,7 @@ $(bindings): world.wit $(wildcard $(WIT)/*.wit) $(MAKEFILE_LIST)
 .DELETE_ON_ERROR:
 .PHONY: test clean
 test:
-	$(call need,go,install Go 1.25 or later)
+	$(call need,go,install Go 1.27 or later)
 	$(if $(TESTS),go test -timeout 1m $(TESTS))
 
 clean:

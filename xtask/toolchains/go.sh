@@ -4,8 +4,8 @@
 # Needs Rust's cargo. Put FOLDER/bin first on PATH afterwards.
 set -eu
 here=$(dirname "$0")
-least=1.25
-release=1.25.5
+least=1.27
+release=1.27.5
 PATH=$1/bin:$PATH
 
 is_recent() {

@@ -17,4 +17,4 @@ install() {
   esac
 }
 install wit-bindgen wit-bindgen-cli 0.63.0 c,go
-[ "$2" = c ] || install wasm-tools wasm-tools 1.263.0 component
+[ "$2" = c ] || install wasm-tools wasm-tools 1.264.0 component

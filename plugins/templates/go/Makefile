@@ -31,8 +31,8 @@ build/world: $(wildcard wit/*.wit)
 # copy cannot pause the clock, which Go's allocator needs.
 $(ADAPTER):
 	@mkdir -p build/downloads
-	printf '%s\n' '[package]' 'name = "downloads"' 'edition = "2021"' '[workspace]' '[lib]' \
-		'path = "none.rs"' '[dependencies]' '$(CRATE) = "=51.0.2"' >build/Cargo.toml
+	printf '%s\n' '[package]' 'name = "downloads"' 'edition = "2024"' '[workspace]' '[lib]' \
+		'path = "none.rs"' '[dependencies]' '$(CRATE) = "=52.0.1"' >build/Cargo.toml
 	cargo vendor --quiet --respect-source-config --manifest-path build/Cargo.toml build/downloads
 
 .DELETE_ON_ERROR:

@@ -1,10 +1,10 @@
 module example/{{name}}
 
-go 1.25.0
+go 1.27.0
 
 require (
 	apex v0.0.0
-	golang.org/x/text v0.37.0
+	golang.org/x/text v0.45.0
 )
 
 require go.bytecodealliance.org/pkg v0.4.0 // indirect
