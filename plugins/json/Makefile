@@ -25,7 +25,8 @@ build/wit_world: $(INTERFACES)
 bindings: build/wit_world
 
 test:
-	@$(PYTHON) -c 'import tomllib' || { echo "make test needs Python 3.11 or later" >&2; exit 1; }
+	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 15))' || \
+		{ echo "make test needs Python 3.15 or later" >&2; exit 1; }
 	PYTHONPATH=src $(PYTHON) -B -m unittest discover tests
 
 clean:
