@@ -31,7 +31,7 @@ pub(super) fn standard_library(packages: &Packages) -> Result<Vec<Notice>, Chore
             "Source: https://github.com/rust-lang/rust".into(),
         ],
         texts: vec![
-            stored("rust", "Rust 1.95's copyright lines, with standard texts")?,
+            stored("rust", "Rust 1.100's copyright lines, with standard texts")?,
             stored("Apache-2.0", "The standard text of Apache-2.0")?,
         ],
     };
@@ -55,7 +55,7 @@ pub(super) fn standard_library(packages: &Packages) -> Result<Vec<Notice>, Chore
 
 /// Returns the notices for the libraries and data that only a static archive includes.
 pub(super) fn static_archive() -> Result<Vec<Notice>, ChoreError> {
-    let zig = "The licence file in Zig 0.15.2";
+    let zig = "The licence file in Zig 0.17.1";
     let debian = "The copyright file of Debian 12's package";
     let llvm = "Apache-2.0 WITH LLVM-exception";
     let parts = [
