@@ -2,7 +2,7 @@
 # Prepares one of GitHub's Ubuntu runners, and runs a command there as root: runner.sh COMMAND...
 #
 # xtask installs system packages without a question only as root. The runner already has rustup, Go,
-# Node.js, Python, Chromium and nginx.
+# Chromium and nginx. The workflow selects Node.js and Python.
 set -eu
 if [ "${RUNNER_ENVIRONMENT-}" != github-hosted ]; then
   echo "runner.sh deletes system directories, so it runs only on GitHub's own runners." >&2
@@ -21,6 +21,9 @@ sudo apt-get update -q
 # Some tests create user namespaces, and some run the built programs as the user nobody.
 sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
 chmod o+x "$HOME"
+
+# The runner's default GCC has no -std=c23.
+export CC=gcc-14
 
 # sudo would replace these two variables, and install.sh skips a step if it sees SUDO_USER.
 exec sudo --preserve-env env -u SUDO_USER "HOME=$HOME" "PATH=$PATH" "$@"

@@ -9,6 +9,12 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - name: Install the toolchains and the programs that tests run
         run: |
           rustup toolchain install stable --profile minimal --component clippy \
