@@ -23,25 +23,25 @@ type Decoration struct {
 	// The text that it belongs to. Where styles overlap, the span that starts later is on top,
 	// then the shorter one, then the later one in the list.
 	At apex_tool_types.Span
-	//   - 0 style: paints the span in the style.
-	//   - 1 sign: shows the first character of `text`, which should be one cell wide, in the gutter
-	//     of every line that the span touches.
-	//   - 2 end-of-line text: shows the first line of `text` after the line where the span starts.
-	//   - 3 hint, 4 information, 5 warning, 6 error: a diagnostic with the message `text`. It is
-	//     underlined, has a sign and end-of-line text, and is visited by the next-error key.
-	//     Warnings and errors are counted in the tag.
-	//   - 7 inline text: shows the first line of `text` inside the line, before the span. If the
-	//     span is empty, the cursor and typed text come before it, as suits a type after a name.
-	//     Otherwise they come after it, as suits a parameter's name before an argument.
-	//   - 8 lines above, 9 lines below: shows each line of `text` as a row above the line where the
-	//     span starts, or below the line of its last character. Each row counts as an item. Rows are
-	//     shaded like kind 12, unless their style is `ui.virtual`.
-	//   - 10 foldable range: the user can hide the lines after the span's first, up to that of its
-	//     last character. That line stays visible if another range starts in it.
-	//   - 11 folded range: the same, but hidden when a window first has it, unless the cursor is in
-	//     it. Setting it again does not hide it again.
-	//   - 12 row style: paints the whole width of every line that the span touches, below other
-	//     styles. A style without a background gets a shade of its text colour.
+	// - 0 style: paints the span in the style.
+	// - 1 sign: shows the first character of `text`, which should be one cell wide, in the gutter
+	//   of every line that the span touches.
+	// - 2 end-of-line text: shows the first line of `text` after the line where the span starts.
+	// - 3 hint, 4 information, 5 warning, 6 error: a diagnostic with the message `text`. It is
+	//   underlined, has a sign and end-of-line text, and is visited by the next-error key.
+	//   Warnings and errors are counted in the tag.
+	// - 7 inline text: shows the first line of `text` inside the line, before the span. If the
+	//   span is empty, the cursor and typed text come before it, as suits a type after a name.
+	//   Otherwise they come after it, as suits a parameter's name before an argument.
+	// - 8 lines above, 9 lines below: shows each line of `text` as a row above the line where the
+	//   span starts, or below the line of its last character. Each row counts as an item. Rows are
+	//   shaded like kind 12, unless their style is `ui.virtual`.
+	// - 10 foldable range: the user can hide the lines after the span's first, up to that of its
+	//   last character. That line stays visible if another range starts in it.
+	// - 11 folded range: the same, but hidden when a window first has it, unless the cursor is in
+	//   it. Setting it again does not hide it again.
+	// - 12 row style: paints the whole width of every line that the span touches, below other
+	//   styles. A style without a background gets a shade of its text colour.
 	//
 	// Any other value fails with unsupported (7).
 	Kind uint32

@@ -105,12 +105,12 @@ type BufferInfo struct {
 	LineEnd uint32
 	// A bit mask. Ignore unknown bits.
 	//
-	//   - 1 modified since it was last saved.
-	//   - 2 scratch: apex never warns about its unsaved changes.
-	//   - 4 directory listing.
-	//   - 8 read-only.
-	//   - 16 lossy: the file is not valid UTF-8. Each invalid byte is represented by one private-use
-	//     code point, which is converted back to that byte on save.
+	// - 1 modified since it was last saved.
+	// - 2 scratch: apex never warns about its unsaved changes.
+	// - 4 directory listing.
+	// - 8 read-only.
+	// - 16 lossy: the file is not valid UTF-8. Each invalid byte is represented by one private-use
+	//   code point, which is converted back to that byte on save.
 	Marks uint64
 }
 
