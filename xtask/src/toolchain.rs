@@ -2,7 +2,6 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::path::Path;
 
 use crate::files;
 use crate::process::{ProcessError, Step};
@@ -32,13 +31,12 @@ pub(crate) fn require_python_tools() -> Result<(), ProcessError> {
     of("running").arg("python").run_quietly()
 }
 
-/// Describes the compilers that `rust.sh` chooses from, and the variables that affect its choice.
+/// Describes the Rust compiler, and the variables by which `rust.sh` chooses a C compiler.
 pub(crate) fn describe_rust() -> Result<String, ProcessError> {
     let rustc = Step::new("rustc").arg("--version").folder(&files::root());
-    let own = rustc.output()?;
-    let system = files::describe(Path::new("/usr/bin/rustc"));
-    let variables = ["APEX_GUESTS", "CC_wasm32_wasip2", "WASI_SDK_PATH"].map(env::var_os);
-    Ok(format!("{own} {variables:?} {system}"))
+    let version = rustc.output()?;
+    let variables = ["CC_wasm32_wasip2", "WASI_SDK_PATH"].map(env::var_os);
+    Ok(format!("{version} {variables:?}"))
 }
 
 /// Returns `PATH` with the installed toolchains first.

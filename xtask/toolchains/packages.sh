@@ -31,7 +31,7 @@ packages() {
   apt-get:python3) echo python3 python3-venv ;;
   pacman:python3) echo python ;;
   *:qemu-*) echo qemu-user ;;
-  apt-get:rust-wasm) echo rustc-web rust-web-src cargo-web wasi-libc lld-22 ;;
+  apt-get:rust-wasm) echo libstd-rust-dev-wasm32 ;;
   dnf:rust-wasm) echo rust-std-static-wasm32-wasip2 ;;
   *:rg) echo ripgrep ;;
   *:sha256sum) echo coreutils ;;
@@ -51,6 +51,7 @@ packages() {
   apt-get:wasi-clang) echo clang wasi-libc libclang-rt-dev-wasm32 ;;
   dnf:wasi-clang) echo clang wasi-libc-devel wasi-libc-static ;;
   pacman:wasi-clang) echo clang wasi-libc wasi-compiler-rt ;;
+  apt-get:wasi-clang-22) echo clang-22 wasi-libc libclang-rt-22-dev-wasm32 ;;
   apt-get:Xvfb) echo xvfb ;;
   dnf:Xvfb) echo xorg-x11-server-Xvfb ;;
   pacman:Xvfb) echo xorg-server-xvfb ;;

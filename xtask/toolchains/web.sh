@@ -4,34 +4,14 @@
 #   web.sh FOLDER setup               installs the compiler and the npm packages
 #   web.sh FOLDER packages            installs only the npm packages
 #   web.sh FOLDER build [ARGUMENT...] runs `cargo build` for wasm32-unknown-unknown
-#
-# It prefers the Rust on PATH, and adds the target with rustup if necessary. Where that fails, it
-# installs conda-forge's Rust under FOLDER. APEX_WEB_RUST=conda allows only that one.
 set -eu
 here=$(dirname "$0")
-conda=$1/conda/rust-web
 action=$2
 shift 2
 target=wasm32-unknown-unknown
-conda_version=1.96.0
 
 has_target() {
-  [ -d "$("$1" --print sysroot 2>/dev/null)/lib/rustlib/$target/lib" ]
-}
-
-find_compiler() {
-  if [ "${APEX_WEB_RUST-}" != conda ]; then
-    if has_target rustc; then return; fi
-    if [ ! -d "$conda" ] && command -v rustup >/dev/null && rustup target add $target &&
-      has_target rustc; then return; fi
-  fi
-  if ! has_target "$conda/bin/rustc"; then
-    command -v micromamba >/dev/null || return 1
-    micromamba create -q -y -p "$conda" --override-channels -c conda-forge --no-deps \
-      "rust=$conda_version" "rust-std-$(rustc --print host-tuple)=$conda_version" \
-      "rust-std-$target=$conda_version" || return 1
-  fi
-  PATH=$conda/bin:$PATH
+  [ -d "$(rustc --print sysroot)/lib/rustlib/$target/lib" ]
 }
 
 install_packages() (
@@ -42,9 +22,9 @@ install_packages() (
   cp package-lock.json node_modules/installed.json
 )
 
-if [ "$action" != packages ] && ! find_compiler; then
+if [ "$action" != packages ] && ! has_target && ! rustup target add $target; then
   echo "Cannot build the browser page without Rust's $target target." >&2
-  echo "Run \`rustup target add $target\`, or install micromamba." >&2
+  echo "Install it with rustup (https://rustup.rs) or from your distribution." >&2
   exit 1
 fi
 if [ "$action" != build ]; then

@@ -58,9 +58,7 @@ fn installer(scratch: &Home) -> Command {
     scratch.add_program("rustc", RUSTC);
     let apex = install_programs(scratch).join("apex");
     let mut install = scratch.program(&apex, &["tool", "install", "--bundled"]);
-    install
-        .env("APEX_GUESTS", "own")
-        .env_remove("CARGO_TARGET_DIR");
+    install.env_remove("CARGO_TARGET_DIR");
     install
 }
 
@@ -69,13 +67,16 @@ fn a_tool_that_fails_to_build_keeps_its_old_version_and_the_others_are_installed
     let scratch = scratch();
     let plugins = scratch.path().join("lib/apex/plugins");
     let mut install = installer(&scratch);
-    fail(install.env("APEX_GUESTS", "none"), "no tool was installed");
+    scratch.add_program("rustc", "#!/bin/sh\necho /without-the-target\n");
+    scratch.add_program("rustup", "#!/bin/sh\nexit 1\n");
+    fail(&mut install, "no tool was installed");
     assert_eq!(files_in(&plugins), [""; 0]);
 
     for file in ["git.toml", "git.wasm"] {
         fs::write(plugins.join(file), "old").unwrap();
     }
-    install.env("APEX_GUESTS", "own").env("BROKEN", "git");
+    scratch.add_program("rustc", RUSTC);
+    install.env("BROKEN", "git");
     fail(&mut install, "cannot build git; fix the errors above");
     assert_eq!(files_in(&plugins), bundled_files());
     let files = ["find.wasm", "git.toml", "git.wasm", "script.engine"];
