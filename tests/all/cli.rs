@@ -63,7 +63,9 @@ fn what_screens_left_of_a_session_goes_with_it_and_nothing_else() {
         let id: SessionId = serde_json::from_value(session["id"].clone()).unwrap();
         let entry = Bytes::from(Vec::new());
         let left = (id, BufferId::new(7), "/a", Seq::new(1), entry);
-        fs::write(spool.join(name), postcard::to_allocvec_cobs(&left).unwrap()).unwrap();
+        let mut frame = cobs::encode_vec(&postcard::to_vec(&left).unwrap());
+        frame.push(0);
+        fs::write(spool.join(name), frame).unwrap();
     }
     home.ok(&["kill", "one"]);
     assert!(!spool.join("one").exists());

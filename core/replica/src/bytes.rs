@@ -112,8 +112,8 @@ mod tests {
             let bytes = Bytes::from(plain.as_slice());
             assert_eq!(*bytes, *plain);
             assert_eq!(bytes.clone(), Bytes::from(plain.clone()));
-            let encoded = postcard::to_allocvec(&bytes).unwrap();
-            assert_eq!(encoded, postcard::to_allocvec(&plain).unwrap());
+            let encoded = postcard::to_vec(&bytes).unwrap();
+            assert_eq!(encoded, postcard::to_vec(&plain).unwrap());
             assert_eq!(postcard::from_bytes::<Bytes>(&encoded), Ok(bytes));
         }
     }

@@ -67,7 +67,7 @@ struct Codec<T> {
 impl<T: Serialize + DeserializeOwned> Codec<T> {
     /// What postcard does.
     const PLAIN: Self = Self {
-        encode: |value| postcard::to_allocvec(value).unwrap(),
+        encode: |value| postcard::to_vec(value).unwrap(),
         decode: |bytes| postcard::from_bytes(bytes).ok(),
         place_at: 0,
     };

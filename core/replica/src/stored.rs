@@ -36,7 +36,7 @@ pub struct InvalidEntry;
 /// Never: an entry always encodes.
 #[must_use]
 pub fn encode_entry(entry: &Entry) -> Bytes {
-    let bytes = postcard::to_allocvec(entry).expect("an entry always encodes");
+    let bytes = postcard::to_vec(entry).expect("an entry always encodes");
     Bytes::from(bytes)
 }
 

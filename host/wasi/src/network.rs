@@ -301,8 +301,8 @@ impl HostResolveAddressStream for NamesView<'_> {
         HostResolveAddressStream::subscribe(&mut self.sockets, stream)
     }
 
-    fn drop(&mut self, stream: Resource<ResolveAddressStream>) -> wasmtime::Result<()> {
-        HostResolveAddressStream::drop(&mut self.sockets, stream)
+    async fn drop(&mut self, stream: Resource<ResolveAddressStream>) -> wasmtime::Result<()> {
+        HostResolveAddressStream::drop(&mut self.sockets, stream).await
     }
 }
 

@@ -131,14 +131,14 @@ fn proxies(variable: impl Fn(&str) -> Option<String>) -> Matcher {
 
     let exceptions = read("no_proxy");
     if exceptions.trim() == "*" {
-        return Matcher::builder().build();
+        return Matcher::builder().build_lossy();
     }
     Matcher::builder()
         .all(proxy("all_proxy"))
         .http(proxy("http_proxy"))
         .https(proxy("https_proxy"))
         .no(exceptions.replace("*.", "."))
-        .build()
+        .build_lossy()
 }
 
 fn looks_public(name: &str) -> bool {
@@ -175,7 +175,7 @@ mod tests {
 
     #[test]
     fn a_proxy_gets_only_what_could_leave_without_it_or_has_a_public_name() {
-        let proxies = Matcher::builder().all("http://proxy.test:3128").build();
+        let proxies = Matcher::builder().all("http://proxy.test:3128").build_lossy();
         for (host, permitted, refused, expected) in [
             ("a.example.org", "192.0.2.1:80", "", "proxy"),
             ("a.example.org", "", "", "proxy"),

@@ -49,7 +49,7 @@ pub struct Keys {
 impl Keys {
     /// Returns the body of the request.
     pub fn encode(&self) -> Bytes {
-        postcard::to_allocvec(self)
+        postcard::to_vec(self)
             .expect("a number and a string always encode")
             .into()
     }

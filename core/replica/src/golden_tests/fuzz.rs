@@ -68,7 +68,7 @@ fn damaged(file: File, head: usize, mut read: impl FnMut(&[u8])) {
         }
         for at in head..whole.len() {
             for claim in [u64::MAX, 1 << 62, 1 << 40, 1 << 33] {
-                let claim = postcard::to_allocvec(&claim).unwrap();
+                let claim = postcard::to_vec(&claim).unwrap();
                 read(&[&whole[..at], &claim, &whole[at + 1..]].concat());
                 read(&[&whole[..at], &claim].concat());
             }

@@ -104,7 +104,7 @@ fn write_unfinished<F: Folder>(
         hasher.update(bytes);
         folder.append(UNFINISHED, bytes)
     };
-    let encoded = postcard::to_allocvec(&head).expect("a checkpoint always encodes");
+    let encoded = postcard::to_vec(&head).expect("a checkpoint always encodes");
     let mut front = Vec::from(MAGIC);
     front.extend_from_slice(&(encoded.len() as u64).to_le_bytes());
     front.extend_from_slice(&encoded);

@@ -70,7 +70,7 @@ impl<S: Source> Export<S> {
             label: label.into(),
             files: files.clone(),
         };
-        let head = postcard::to_allocvec(&head).expect("a head always encodes");
+        let head = postcard::to_vec(&head).expect("a head always encodes");
         let len = u32::try_from(head.len()).expect("a head is far below 4 GiB");
         let mut first = Vec::from(MAGIC);
         for number in [FORMAT, APPLY_VERSION, len] {

@@ -195,7 +195,7 @@ impl<F: Folder> Writer<F> {
     /// # Panics
     /// Never: an item always encodes.
     pub fn put(&mut self, place: Place, item: &Item) {
-        let body = postcard::to_allocvec(&ItemForm::from(item)).expect("an item always encodes");
+        let body = postcard::to_vec(&ItemForm::from(item)).expect("an item always encodes");
         let offset = self.len + self.unwritten.len();
         let seed = Seed::new(self.session, self.number);
         let places = (place, self.synced);

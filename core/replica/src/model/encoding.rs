@@ -2,8 +2,10 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::convert::Infallible;
 
 use postcard::ser_flavors::Flavor;
+use postcard::{BufferFull, DecodeError, DeserializerError, UnexpectedEnd};
 use serde::{Deserialize, Serialize};
 
 use crate::model::entry::APPLY_VERSION;
@@ -36,8 +38,10 @@ impl HashFlavor {
 
 impl Flavor for HashFlavor {
     type Output = [u8; 32];
+    type PushError = Infallible;
+    type FinalizeError = Infallible;
 
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), Infallible> {
         self.gathered.push(byte);
         if self.gathered.len() >= GATHERED_LEN {
             self.pass_on();
@@ -45,7 +49,7 @@ impl Flavor for HashFlavor {
         Ok(())
     }
 
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), Infallible> {
         if bytes.len() >= GATHERED_LEN {
             self.pass_on().update(bytes);
         } else {
@@ -57,7 +61,7 @@ impl Flavor for HashFlavor {
         Ok(())
     }
 
-    fn finalize(mut self) -> postcard::Result<[u8; 32]> {
+    fn finalize(mut self) -> Result<[u8; 32], Infallible> {
         let hash = match self.hasher {
             None => blake3::hash(&self.gathered),
             Some(_) => self.pass_on().finalize(),
@@ -103,12 +107,14 @@ impl<'a> Window<'a> {
 
 impl Flavor for Window<'_> {
     type Output = ();
+    type PushError = BufferFull;
+    type FinalizeError = Infallible;
 
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), BufferFull> {
         self.try_extend(&[byte])
     }
 
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), BufferFull> {
         let skipped = self.skip.min(bytes.len());
         self.skip -= skipped;
         let bytes = &bytes[skipped..];
@@ -116,20 +122,37 @@ impl Flavor for Window<'_> {
         self.room -= len;
         self.out.extend_from_slice(&bytes[..len]);
         if len < bytes.len() {
-            return Err(postcard::Error::SerializeBufferFull);
+            return Err(BufferFull);
         }
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<()> {
+    fn finalize(self) -> Result<(), Infallible> {
         Ok(())
     }
 }
 
+/// Encodes a value into `flavor`. Returns `None` if that has no room for all of it.
+pub(crate) fn encode<F: Flavor>(value: &impl Serialize, flavor: F) -> Option<F::Output> {
+    postcard::serialize_with_flavor(value, flavor).ok()
+}
+
+/// Why a value was not decoded.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Unread {
+    #[error("the rest of the bytes is missing")]
+    Incomplete,
+    #[error("the bytes are damaged")]
+    Damaged,
+}
+
 /// Decodes a value and advances `bytes` past it. After an error they are unchanged, so that the
 /// caller can try again with more.
-pub(crate) fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> postcard::Result<T> {
-    let (value, rest) = postcard::take_from_bytes(bytes)?;
+pub(crate) fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T, Unread> {
+    let (value, rest) = postcard::take_from_bytes(bytes).map_err(|error| match error {
+        DeserializerError::Decode(DecodeError::Pop(UnexpectedEnd)) => Unread::Incomplete,
+        _ => Unread::Damaged,
+    })?;
     *bytes = rest;
     Ok(value)
 }
@@ -141,7 +164,7 @@ mod tests {
     #[test]
     fn windows_on_an_encoding_make_the_whole() {
         let value = (7_u8, "é and more", alloc::vec![300_u64; 5], Some(true));
-        let whole = postcard::to_allocvec(&value).unwrap();
+        let whole = postcard::to_vec(&value).unwrap();
         for room in 1..=whole.len() + 1 {
             let mut out = Vec::new();
             let mut is_done = false;

@@ -216,8 +216,8 @@ mod tests {
             assert!(map.iter().eq(&plain) && map.keys().eq(plain.keys()));
             let behind = plain.range((Bound::Excluded(key), Bound::Unbounded));
             assert!(map.range(Bound::Excluded(key)).eq(behind));
-            let bytes = postcard::to_allocvec(&map).unwrap();
-            assert_eq!(bytes, postcard::to_allocvec(&plain).unwrap());
+            let bytes = postcard::to_vec(&map).unwrap();
+            assert_eq!(bytes, postcard::to_vec(&plain).unwrap());
             let read: MruMap<u64, i32> = postcard::from_bytes(&bytes).unwrap();
             assert_eq!(
                 read.iter().collect::<Vec<_>>(),

@@ -458,10 +458,10 @@ mod tests {
     #[test]
     fn refusals_inside_refusals_are_no_refusal() {
         let one = Refusal::Several(vec![Refusal::SplitLeadership]);
-        let bytes = postcard::to_allocvec(&one).unwrap();
+        let bytes = postcard::to_vec(&one).unwrap();
         assert_eq!(postcard::from_bytes::<Refusal>(&bytes), Ok(one.clone()));
         let two = Refusal::Several(vec![one.clone()]);
-        let bytes = postcard::to_allocvec(&two).unwrap();
+        let bytes = postcard::to_vec(&two).unwrap();
         assert!(postcard::from_bytes::<Refusal>(&bytes).is_err());
         // Ten is the number of the variant, one the length of its list.
         let deep = [10, 1].repeat(4 << 20);

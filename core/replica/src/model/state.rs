@@ -316,11 +316,11 @@ impl State {
     #[must_use]
     pub(crate) fn shard_snapshot(&self, shard: Shard) -> Vec<u8> {
         let bytes = match shard {
-            Shard::Meta => postcard::to_allocvec(&self.meta),
-            Shard::Layout => postcard::to_allocvec(&self.layout),
-            Shard::Buffer(id) => postcard::to_allocvec(&self.buffers.get(&id)),
-            Shard::Window(id) => postcard::to_allocvec(&self.windows.get(&id)),
-            Shard::Term(id) => postcard::to_allocvec(&self.terms.get(&id)),
+            Shard::Meta => postcard::to_vec(&self.meta),
+            Shard::Layout => postcard::to_vec(&self.layout),
+            Shard::Buffer(id) => postcard::to_vec(&self.buffers.get(&id)),
+            Shard::Window(id) => postcard::to_vec(&self.windows.get(&id)),
+            Shard::Term(id) => postcard::to_vec(&self.terms.get(&id)),
         };
         bytes.expect("a state always encodes")
     }

@@ -249,7 +249,7 @@ pub fn encode_server(message: &ServerMessage) -> Vec<u8> {
 /// # Panics
 /// When `write` appends another number of bytes.
 pub fn encode_piece(len: usize, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
-    let head = postcard::to_allocvec(&(SNAPSHOT_VARIANT, len)).expect("two numbers always encode");
+    let head = postcard::to_vec(&(SNAPSHOT_VARIANT, len)).expect("two numbers always encode");
     let frame_len = u32::try_from(2 + head.len() + len).expect("pieces are bounded");
     out.reserve(HEADER_LEN + head.len() + len);
     out.extend(frame_len.to_le_bytes());
@@ -290,7 +290,7 @@ fn compressed_frame(frames: &[u8]) -> Vec<u8> {
 fn frame<T: Serialize>(kind: u16, message: &T) -> Vec<u8> {
     let mut bytes = alloc::vec![0; HEADER_LEN];
     bytes[4..].copy_from_slice(&kind.to_le_bytes());
-    let mut bytes = postcard::to_extend(message, bytes).expect("a message always encodes");
+    let mut bytes = postcard::serialize_with_flavor(message, bytes).expect("a message always encodes");
     let len = u32::try_from(bytes.len() - 4).expect("messages are bounded");
     bytes[..4].copy_from_slice(&len.to_le_bytes());
     bytes

@@ -77,7 +77,7 @@ impl Receipts {
 
     /// Notes a write that is about to begin. The previous receipt stays, in case it fails.
     pub(crate) fn announce(&self, id: BufferId, receipt: &Receipt) {
-        let bytes = postcard::to_allocvec(receipt).expect("a receipt is plain data");
+        let bytes = postcard::to_vec(receipt).expect("a receipt is plain data");
         let path = self.announced(id);
         let mut options = private::options();
         let file = options.create(true).truncate(true).write(true).open(&path);

@@ -73,7 +73,7 @@ impl Holders {
     ) -> io::Result<Option<Held>> {
         let (ours, theirs) = UnixStream::pair()?;
         let input = memory_file()?;
-        let bytes = postcard::to_allocvec(launch).map_err(|_| io::ErrorKind::InvalidInput)?;
+        let bytes = postcard::to_vec(launch).map_err(|_| io::ErrorKind::InvalidInput)?;
         input.write_all_at(&bytes, 0)?;
         let spawned = Command::new(Process::current().executable())
             .arg0(HOLDER_NAME)

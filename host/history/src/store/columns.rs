@@ -39,7 +39,7 @@ impl FromSql for Author {
 }
 
 pub(super) fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("a record always encodes")
+    postcard::to_vec(value).expect("a record always encodes")
 }
 
 /// Returns none if the bytes are damaged.

@@ -63,7 +63,7 @@ impl<'a> Delta<'a> {
     }
 
     pub(crate) fn encode(&self) -> Vec<u8> {
-        let bytes = postcard::to_allocvec(&self.replacements).expect("a delta always encodes");
+        let bytes = postcard::to_vec(&self.replacements).expect("a delta always encodes");
         let is_short = bytes.len() < COMPRESSED_LEN_MIN;
         compress_to_vec(&bytes, if is_short { 0 } else { COMPRESSION_LEVEL })
     }

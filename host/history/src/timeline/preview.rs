@@ -10,7 +10,7 @@ const LISTED_COUNT_MAX: usize = 10_000;
 pub(super) fn of(title: String, mut steps: Vec<PlannedStep>, doubt: Option<&str>) -> Preview {
     steps.order_by_key(|step| step.action);
 
-    let encoded = postcard::to_allocvec(&steps).expect("a step always encodes");
+    let encoded = postcard::to_vec(&steps).expect("a step always encodes");
     let digest = blake3::hash(&encoded);
     let digest = u64::from_le_bytes(std::array::from_fn(|index| digest.as_bytes()[index]));
 

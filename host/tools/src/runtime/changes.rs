@@ -38,7 +38,7 @@ pub(super) fn convert(
     let mut len = 0;
     for change in changes {
         let change = builder.convert(change)?;
-        len += postcard::serialize_with_flavor(&change, postcard::ser_flavors::Size::default())
+        len += postcard::serialized_size(&change)
             .expect("a change always encodes");
         // A leader has a lower limit for what it appends, and layers are appended whole.
         let most = match change {

@@ -218,7 +218,7 @@ impl Overlays {
 
     /// Queues an update until the tool's call has returned.
     pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result {
-        let len = postcard::serialize_with_flavor(&update, postcard::ser_flavors::Size::default())
+        let len = postcard::serialized_size(&update)
             .unwrap_or(usize::MAX);
         if len > UPDATE_LEN_MAX {
             return Err(Code::Limit.error("at most 3 MiB of items at once"));

@@ -142,7 +142,7 @@ impl From<Control> for Token {
 impl Serialize for Token {
     /// Each byte of its encoding becomes one character.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let bytes = postcard::to_allocvec(&self.0).map_err(ser::Error::custom)?;
+        let bytes = postcard::to_vec(&self.0).map_err(ser::Error::custom)?;
         serializer.serialize_str(&String::from_iter(bytes.into_iter().map(char::from)))
     }
 }

@@ -57,7 +57,7 @@ pub(super) fn decode_update(encoded: &[u8]) -> Option<(SessionId, Update)> {
 }
 
 fn seal(version: u8, contents: &impl Serialize) -> Vec<u8> {
-    let mut bytes = postcard::to_extend(contents, vec![version]).expect("a frame is plain data");
+    let mut bytes = postcard::serialize_with_flavor(contents, vec![version]).expect("a frame is plain data");
     bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
     let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
     let len = cobs::encode(&bytes, &mut encoded);
@@ -102,7 +102,8 @@ mod tests {
 
     #[test]
     fn frames_of_both_versions_are_read() {
-        let old = postcard::to_allocvec_cobs(&frame()).unwrap();
+        let mut old = cobs::encode_vec(&postcard::to_vec(&frame()).unwrap());
+        old.push(0);
         assert_eq!(Frame::decode(&old), Some(frame()));
         assert_eq!(Frame::decode(&frame().encode()), Some(frame()));
     }

@@ -320,8 +320,8 @@ mod tests {
                 len = len - at.len() + splices[0].count();
             }
             assert_eq!(
-                postcard::to_allocvec(&layer).unwrap(),
-                postcard::to_allocvec(&slow).unwrap(),
+                postcard::to_vec(&layer).unwrap(),
+                postcard::to_vec(&slow).unwrap(),
                 "the encoding is that of a plain list"
             );
         }
@@ -344,9 +344,9 @@ mod tests {
         ] {
             edited.apply(&[Splice::new(at, text)]);
         }
-        let bytes = postcard::to_allocvec(&edited).unwrap();
+        let bytes = postcard::to_vec(&edited).unwrap();
         let fresh: Layer = postcard::from_bytes(&bytes).unwrap();
-        assert_eq!(postcard::to_allocvec(&fresh).unwrap(), bytes);
+        assert_eq!(postcard::to_vec(&fresh).unwrap(), bytes);
         assert_eq!(
             fresh.touching(Span::new(0, 2)),
             edited.touching(Span::new(0, 2))

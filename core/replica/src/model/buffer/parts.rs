@@ -11,7 +11,7 @@ use triomphe::Arc;
 use super::Buffer;
 use super::history::{Group, Groups, History};
 use crate::ids::BufferId;
-use crate::model::encoding::{Window, take};
+use crate::model::encoding::{Unread, encode, Window, take};
 use crate::model::entry::BufferKind;
 use crate::text::TextBuilder;
 
@@ -76,7 +76,7 @@ impl Buffer {
         if part == Part::Text {
             return window.write(|from| self.text.bytes_from(from));
         }
-        self.encode_part(id, part, window).is_ok()
+        self.encode_part(id, part, window).is_some()
     }
 
     fn encode_part<F: Flavor>(
@@ -84,34 +84,34 @@ impl Buffer {
         id: BufferId,
         part: Part,
         flavor: F,
-    ) -> postcard::Result<F::Output> {
+    ) -> Option<F::Output> {
         let (top, below, undone) = self.history.parts();
         match part {
             Part::Front => {
                 let len = self.text.len_bytes();
-                postcard::serialize_with_flavor(&(id, self.kind, &self.name, len), flavor)
+                encode(&(id, self.kind, &self.name, len), flavor)
             }
-            Part::Text => flavor.finalize(),
+            Part::Text => flavor.finalize().ok(),
             Part::Standing => {
                 let versions = (self.version, self.content, self.clean);
                 let standing = (versions, &self.saved, &self.views, top, below.len());
-                postcard::serialize_with_flavor(&standing, flavor)
+                encode(&standing, flavor)
             }
             Part::Below(index) => encode_group(below.get(index), flavor),
-            Part::UndoneCount => postcard::serialize_with_flavor(&undone.len(), flavor),
+            Part::UndoneCount => encode(&undone.len(), flavor),
             Part::Undone(index) => encode_group(undone.get(index), flavor),
             Part::Back => {
                 let kept = (&self.settings, &self.layers, &self.authors);
-                postcard::serialize_with_flavor(&(self.history.lost(), kept), flavor)
+                encode(&(self.history.lost(), kept), flavor)
             }
         }
     }
 }
 
-fn encode_group<F: Flavor>(group: Option<&Arc<Group>>, flavor: F) -> postcard::Result<F::Output> {
+fn encode_group<F: Flavor>(group: Option<&Arc<Group>>, flavor: F) -> Option<F::Output> {
     match group {
-        Some(group) => postcard::serialize_with_flavor(group, flavor),
-        None => flavor.finalize(),
+        Some(group) => encode(group, flavor),
+        None => flavor.finalize().ok(),
     }
 }
 
@@ -152,7 +152,7 @@ impl Reading {
 
     /// Reads the rest of the buffer, and advances `bytes`. If they end too early, the call can be
     /// repeated with more.
-    pub(crate) fn read(&mut self, bytes: &mut &[u8]) -> postcard::Result<(BufferId, Buffer)> {
+    pub(crate) fn read(&mut self, bytes: &mut &[u8]) -> Result<(BufferId, Buffer), Unread> {
         loop {
             self.read_part(bytes)?;
             match self.part.next(self.below_count, self.undone_count) {
@@ -164,7 +164,7 @@ impl Reading {
         Ok((whole.id, whole.buffer))
     }
 
-    fn read_part(&mut self, bytes: &mut &[u8]) -> postcard::Result<()> {
+    fn read_part(&mut self, bytes: &mut &[u8]) -> Result<(), Unread> {
         let buffer = &mut self.buffer;
         match self.part {
             Part::Front => {
@@ -191,15 +191,15 @@ impl Reading {
         Ok(())
     }
 
-    fn read_text(&mut self, bytes: &mut &[u8]) -> postcard::Result<()> {
+    fn read_text(&mut self, bytes: &mut &[u8]) -> Result<(), Unread> {
         let left = usize::try_from(self.text_left).unwrap_or(usize::MAX);
         let (piece, rest) = bytes.split_at(left.min(bytes.len()));
         *bytes = rest;
         self.text_left -= piece.len() as u64;
-        let bad = |_| postcard::Error::DeserializeBadUtf8;
+        let bad = |_| Unread::Damaged;
         self.text.push(piece).map_err(bad)?;
         if self.text_left > 0 {
-            return Err(postcard::Error::DeserializeUnexpectedEnd);
+            return Err(Unread::Incomplete);
         }
         self.buffer.text = core::mem::take(&mut self.text).finish().map_err(bad)?;
         Ok(())

@@ -57,7 +57,7 @@ impl State {
                 .terms
                 .insert_mut(id, Arc::new(term.without_scrollback()));
         }
-        let bytes = postcard::to_allocvec(&(Bytes::from(outline.to_snapshot()), excerpts)).ok()?;
+        let bytes = postcard::to_vec(&(Bytes::from(outline.to_snapshot()), excerpts)).ok()?;
         (bytes.len() <= limits::APPEND_LEN_MAX).then_some(bytes)
     }
 

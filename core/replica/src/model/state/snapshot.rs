@@ -19,7 +19,7 @@ use crate::bytes::Bytes;
 use crate::ids::{BufferId, TermId};
 use crate::limits;
 use crate::model::buffer::parts::{Part, Reading};
-use crate::model::encoding::{Window, take};
+use crate::model::encoding::{Unread, encode, Window, take};
 use crate::model::entry::{APPLY_VERSION, APPLY_VERSION_MIN};
 
 /// One part of a state.
@@ -166,27 +166,27 @@ impl State {
                 .buffers
                 .get(&id)
                 .is_none_or(|buffer| buffer.write_part(id, part, window)),
-            place => self.encode_place(place, window).is_ok(),
+            place => self.encode_place(place, window).is_some(),
         }
     }
 
-    fn encode_place<F: Flavor>(&self, place: Place, flavor: F) -> postcard::Result<F::Output> {
+    fn encode_place<F: Flavor>(&self, place: Place, flavor: F) -> Option<F::Output> {
         match place {
             Place::Head => {
                 let count = self.buffers.len();
                 let head = (APPLY_VERSION, &self.meta, &self.layout, count);
-                postcard::serialize_with_flavor(&head, flavor)
+                encode(&head, flavor)
             }
             Place::Windows => {
                 let windows = (&self.windows, self.terms.size());
-                postcard::serialize_with_flavor(&windows, flavor)
+                encode(&windows, flavor)
             }
             Place::Term(id) => match self.terms.get(&id) {
-                Some(term) => postcard::serialize_with_flavor(&(id, term), flavor),
-                None => flavor.finalize(),
+                Some(term) => encode(&(id, term), flavor),
+                None => flavor.finalize().ok(),
             },
-            Place::Applied => postcard::serialize_with_flavor(&self.applied, flavor),
-            Place::Buffer(..) | Place::End => flavor.finalize(),
+            Place::Applied => encode(&self.applied, flavor),
+            Place::Buffer(..) | Place::End => flavor.finalize().ok(),
         }
     }
 }
@@ -275,12 +275,12 @@ impl SnapshotReader {
         while !matches!(self.next, Next::End) {
             match self.read_part(&mut bytes) {
                 Ok(()) => {}
-                Err(Stop::Decode(postcard::Error::DeserializeUnexpectedEnd)) => {
+                Err(Stop::Decode(Unread::Incomplete)) => {
                     self.kept.extend_from_slice(bytes);
                     self.enough_len = 2 * bytes.len();
                     return Ok(());
                 }
-                Err(Stop::Decode(error)) => return Err(error.into()),
+                Err(Stop::Decode(Unread::Damaged)) => return Err(SnapshotError::Bytes),
                 Err(Stop::Invalid(error)) => return Err(error),
             }
         }
@@ -328,7 +328,7 @@ impl SnapshotReader {
 #[derive(Debug, thiserror::Error)]
 #[error(transparent)]
 enum Stop {
-    Decode(#[from] postcard::Error),
+    Decode(#[from] Unread),
     Invalid(#[from] SnapshotError),
 }
 
@@ -351,12 +351,6 @@ impl State {
         let mut reader = SnapshotReader::new();
         reader.push(bytes)?;
         reader.finish()
-    }
-}
-
-impl From<postcard::Error> for SnapshotError {
-    fn from(_: postcard::Error) -> Self {
-        Self::Bytes
     }
 }
 

@@ -38,7 +38,7 @@ fn after(ops: &[TermOp]) -> Term {
     for op in ops {
         term.apply(op, &LIMITS).unwrap();
         // The text is that of the lines, however it came about.
-        let bytes = postcard::to_allocvec(&term).unwrap();
+        let bytes = postcard::to_vec(&term).unwrap();
         let read: Term = postcard::from_bytes(&bytes).unwrap();
         assert_eq!(read.text().text().to_string(), text(&term), "{op:?}");
         assert_eq!(read.screen(), term.screen(), "{op:?}");

@@ -41,8 +41,8 @@ fn splices_are_written_and_read_as_a_list_of_them() {
         let splices = Splices::from(list.clone());
         assert_eq!(splices.as_slice(), list);
         assert!(count != 1 || splices == Splices::from(list[0].clone()));
-        let bytes = postcard::to_allocvec(&list).unwrap();
-        assert_eq!(postcard::to_allocvec(&splices).unwrap(), bytes);
+        let bytes = postcard::to_vec(&list).unwrap();
+        assert_eq!(postcard::to_vec(&splices).unwrap(), bytes);
         assert_eq!(postcard::from_bytes::<Splices>(&bytes), Ok(splices));
         for cut in 0..bytes.len() {
             assert!(

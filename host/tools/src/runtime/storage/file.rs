@@ -63,7 +63,7 @@ impl Snapshot {
         let _lock = lock(directory)?;
         let mut snapshot = Self::read_locked(directory, kind)?;
         snapshot.apply(changes);
-        let mut body = postcard::to_allocvec(&snapshot.values).map_err(io::Error::other)?;
+        let mut body = postcard::to_vec(&snapshot.values).map_err(io::Error::other)?;
         if HEADER.len() + blake3::OUT_LEN + body.len() > LEN_MAX {
             return Err(io::Error::other("its instances have exceeded the quota"));
         }

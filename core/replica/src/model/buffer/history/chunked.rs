@@ -102,7 +102,7 @@ mod tests {
             *list.last_mut().unwrap() += 1;
             assert_eq!(list.as_slice(), plain);
             assert!(list.iter().rev().eq(plain.iter().rev()));
-            assert_eq!(postcard::to_allocvec(&list), postcard::to_allocvec(&plain));
+            assert_eq!(postcard::to_vec(&list), postcard::to_vec(&plain));
         }
         let clone = list.clone();
         let pairs = list.iter().zip(clone.iter());

@@ -71,7 +71,7 @@ impl Desk {
 
     /// As a snapshot has it.
     fn bytes(&self) -> Vec<u8> {
-        postcard::to_allocvec(&self.buffer).unwrap()
+        postcard::to_vec(&self.buffer).unwrap()
     }
 }
 

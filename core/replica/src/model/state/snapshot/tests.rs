@@ -66,7 +66,7 @@ fn long() -> State {
 
 /// What serde makes of a state: the definition.
 fn defined(state: &State) -> Vec<u8> {
-    postcard::to_allocvec(&(APPLY_VERSION, state)).unwrap()
+    postcard::to_vec(&(APPLY_VERSION, state)).unwrap()
 }
 
 #[test]
@@ -160,9 +160,9 @@ fn claims_of_lengths_make_no_room() {
     let huge = u64::MAX >> 1;
     let meta = crate::model::meta::Meta::default();
     let layout = None::<crate::model::layout::Layout>;
-    let head = postcard::to_allocvec(&(APPLY_VERSION, &meta, &layout, huge)).unwrap();
+    let head = postcard::to_vec(&(APPLY_VERSION, &meta, &layout, huge)).unwrap();
     let front = (BufferId::new(1), BufferKind::File, "name", huge);
-    let front = postcard::to_allocvec(&front).unwrap();
+    let front = postcard::to_vec(&front).unwrap();
     let mut reader = SnapshotReader::new();
     for piece in [&head[..], &front[..], b"some text"] {
         reader.push(piece).unwrap();

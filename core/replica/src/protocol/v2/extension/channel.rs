@@ -94,7 +94,7 @@ impl ToUi {
     /// Never: every message can be encoded.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a message always encodes")
+        postcard::to_vec(self).expect("a message always encodes")
     }
 
     /// Decodes the message in an answer, if it holds one.
@@ -149,6 +149,6 @@ impl ToTool {
     /// Returns the size of the encoded message in bytes.
     #[must_use]
     pub fn encoded_len(&self) -> usize {
-        postcard::to_allocvec(self).map_or(usize::MAX, |bytes| bytes.len())
+        postcard::to_vec(self).map_or(usize::MAX, |bytes| bytes.len())
     }
 }

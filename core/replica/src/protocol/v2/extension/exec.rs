@@ -74,7 +74,7 @@ impl Packet {
     /// Never: every packet can be encoded.
     #[must_use]
     pub fn to_answer(&self) -> Answer {
-        let bytes = postcard::to_allocvec(self).expect("a packet always encodes");
+        let bytes = postcard::to_vec(self).expect("a packet always encodes");
         Answer::Piece {
             bytes: bytes.into(),
             is_last: matches!(self, Self::Finished(_)),

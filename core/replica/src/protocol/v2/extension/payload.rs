@@ -13,7 +13,7 @@ use crate::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 /// # Errors
 /// It does not fit in a frame.
 pub fn encode(value: &impl Serialize) -> Result<Answer, ErrorMessage> {
-    match postcard::to_allocvec(value) {
+    match postcard::to_vec(value) {
         Ok(bytes) if bytes.len() <= limits::APPEND_LEN_MAX => Ok(Answer::Piece {
             bytes: bytes.into(),
             is_last: true,

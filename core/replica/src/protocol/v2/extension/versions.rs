@@ -128,7 +128,7 @@ impl Contents {
 impl Payload for Contents {
     /// Contents may exceed the limit of other payloads, but they fit in a frame.
     fn to_answer(&self, _: AnswerCodec<Self>) -> Result<Answer, ErrorMessage> {
-        let bytes = postcard::to_allocvec(self).expect("contents always encode");
+        let bytes = postcard::to_vec(self).expect("contents always encode");
         Ok(Answer::Piece {
             bytes: bytes.into(),
             is_last: true,
